@@ -130,7 +130,7 @@ export class FileLogStore implements LogStore {
   leaveFree(volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume || this.#closing !== undefined) return;
-    pool.headroomBytes = bytes;
+    pool.setHeadroom(bytes);
     appender.onSpaceAvailable();
   }
 

@@ -174,6 +174,25 @@ describe('a full disk (S5)', () => {
     await log.close();
   });
 
+  test('frees a segment that a read had delayed, even if nothing is appended', async () => {
+    const { context } = createManualTimers();
+    let nowMs = 0;
+    const clock = { ...context.clock, nowMs: () => nowMs };
+    const directory = createTempDirectory();
+    const { log } = await openAndRecover(directory, options, undefined, { ...context, clock });
+    for (const slot of range(1, 3)) await append(log, [vote(slot, 1, 40_000)]);
+    const reading = log.read(1, 3, 1e9);
+    log.truncate(3);
+    await append(log, [vote(4)]);
+    await reading;
+    await eventually(() => {
+      nowMs += 1_000;
+      log.info();
+      return !fs.existsSync(path.join(directory, '0000000001.log'));
+    });
+    await log.close();
+  });
+
   test('still writes a sync marker on close', async () => {
     // Without the marker, corruption in the last group would look like a torn write.
     const disk = new FillableDisk();
@@ -361,6 +380,45 @@ describe('a small file system', () => {
     log.leaveFree(String(fs.statSync(mountPoint).dev), 32 * KiB);
     await eventually(() => fs.statfsSync(mountPoint).bavail > 0);
     await append(log, [vote(1, 1, 40_000)]);
+    await log.close();
+  });
+
+  test('does not count the space that a save has just taken as free (S5)', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
+    const context = { ...contextWithClock(() => 0) };
+    context.limits = { ...context.limits, logReserveBytes: 64 * KiB };
+    const log = await openFileLog(mountPoint, { sync: 'inline' }, undefined, context);
+    await eventually(() => log.info().bytesUsed === 2 * MiB);
+    const volume = String(fs.statSync(mountPoint).dev);
+    log.leaveFree(volume, 12 * MiB);
+    const before = log.info().bytesFree;
+    fs.writeFileSync(path.join(mountPoint, 'draft'), new Uint8Array(4 * MiB));
+    log.leaveFree(volume, 8 * MiB);
+    expect(log.info().bytesFree).toBe(before);
+    await log.close();
+  });
+
+  test('regains its reserve with larger spares if only one inode is free', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=16m,nr_inodes=40') ?? skip(mountSkipReason);
+    let nowMs = 0;
+    const open = (logReserveBytes: number) => {
+      const context = contextWithClock(() => nowMs);
+      const limits = { ...context.limits, logReserveBytes };
+      return openFileLog(mountPoint, { sync: 'inline' }, undefined, { ...context, limits });
+    };
+    const first = await open(64 * KiB);
+    await eventually(() => first.info().bytesUsed === 2 * MiB);
+    await first.close();
+    // The lock needs two inodes for a moment, and then frees those of the previous lock.
+    for (let i = 0; fs.statfsSync(mountPoint).ffree > 2; i += 1)
+      fs.writeFileSync(path.join(mountPoint, `other-${i}`), '');
+    const log = await open(4 * MiB);
+    await log.recover(() => {});
+    log.leaveFree(String(fs.statSync(mountPoint).dev), MiB);
+    await eventually(() => {
+      nowMs += 1_000;
+      return log.info().bytesFree > 5 * MiB && fs.statfsSync(mountPoint).ffree === 1;
+    });
     await log.close();
   });
 

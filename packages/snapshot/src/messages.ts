@@ -123,8 +123,13 @@ export type SnapshotRequest =
   | { readonly kind: 'suspend-copy' }
   /** A peer needs a snapshot that covers `neededSlot`. The slot has executed but is not saved. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /** The log is filling up, so a save is due. See `SpacePressure` for the levels. */
-  | { readonly kind: 'space-needed'; readonly level: 'short' | 'critical' | 'full' }
+  /** The log is filling up. See `SpacePressure` for the levels. */
+  | {
+      readonly kind: 'space-needed';
+      readonly level: 'short' | 'critical' | 'full';
+      /** False if a new snapshot would free too little of the log. */
+      readonly shouldSave: boolean;
+    }
   /** The log is to be truncated past the older snapshots. Response: `verified`, or none. */
   | { readonly kind: 'verify-newest' }
   /** Sent when a difference is found, and whenever it changes. No response. */
@@ -158,6 +163,8 @@ export type SnapshotResponse =
   | { readonly kind: 'verified'; readonly digest: string }
   /** Sent with every new list of snapshots, and as a save proceeds, which has written `draftBytes`. */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
+  /** A `saveNow` call has succeeded, in a store that may share its volume with the log. */
+  | { readonly kind: 'saved-on-request' }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }
   /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */

@@ -138,9 +138,12 @@ function listen(directory: string, address: string): Promise<net.Server> {
       socket.end(String(process.pid), () => socket.destroy());
     });
     server.unref();
-    server.once('error', (cause) => {
+    server.once('error', (cause: NodeJS.ErrnoException) => {
       const problem = `${directory}: cannot create the lock socket (${cause.message})`;
-      const advice = 'use a writable local file system';
+      const isFull = cause.code === 'ENOSPC' || cause.code === 'EDQUOT';
+      const advice = isFull
+        ? 'free some space or inodes (see df -i)'
+        : 'use a writable local file system';
       reject(new StorageError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause }));
     });
     server.listen(address, () => {

@@ -54,4 +54,40 @@ export const diskSpaceMutants: readonly Mutant[] = [
       replace: ': wasCritical && wasFull;',
     },
   ]),
+  ...inFile(
+    'packages/snapshot/src/protocol/space-pressure.ts',
+    ['packages/snapshot/test/protocol/space-pressure.test.ts'],
+    [
+      {
+        name: 'lets the log take the space of a download',
+        rule: 'S5',
+        find: 'unsaved.downloadBytes > 0 ? unsaved.downloadBytes : saveBytes',
+        replace: 'saveBytes',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/snapshot/src/store/snapshot-writer.ts',
+    ['packages/snapshot/test/store/disk-failures.test.ts'],
+    [
+      {
+        name: 'deletes a listed snapshot when replacing it fails',
+        rule: 'S6',
+        find: 'if (!isTargetNeeded()) await',
+        replace: 'if (isTargetNeeded !== undefined) await',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/log-file/src/shared/group-log.ts',
+    ['packages/log-file/test/shared/groups.test.ts'],
+    [
+      {
+        name: 'repeats a rejected append without its truncation',
+        rule: 'S5',
+        find: 'if (hasTruncation && error !== undefined) this.#isTruncationPending = true;',
+        replace: '',
+      },
+    ],
+  ),
 ];

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { defineMachine, silentLogger } from '@rsl/core';
+import { sharedFileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { type NodeOptions, startNode } from '@rsl/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -26,7 +27,10 @@ function createFolder(): string {
 }
 
 /** Starts a group of one, overwrites its 400 kB state until `bytes` are written, and stops it. */
-async function overwrite(bytes: number, options: Pick<NodeOptions, 'dataDir' | 'listen' | 'log'>) {
+async function overwrite(
+  bytes: number,
+  options: Pick<NodeOptions, 'dataDir' | 'group' | 'listen' | 'log'>,
+) {
   const common = { id: 1, bootstrap: true, checks: false, logger: silentLogger };
   const members = { 1: options.listen as string };
   const node = await startNode({ ...common, ...options, members, machine });
@@ -55,6 +59,24 @@ test('a file log on a small volume, which another program then fills', async ({ 
   await overwrite(80 * MiB, options);
   expect(() => writeFileSync(join(dataDir, 'other'), new Uint8Array(64 * MiB))).toThrow(/ENOSPC/);
   await overwrite(20 * MiB, options);
+});
+
+test('two groups that share a file log on a small volume', async ({ skip }) => {
+  const folder = createFolder();
+  const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=48m', 'small', folder]);
+  skip(status !== 0, 'mounting a file system needs root on Linux');
+  const shared = sharedFileLog(join(folder, 'log'));
+  await Promise.all(
+    ['a', 'b'].map(async (group) => {
+      const listen = `127.0.0.1:${await freePort()}`;
+      await overwrite(32 * MiB, {
+        group,
+        dataDir: join(folder, group),
+        log: shared.group(),
+        listen,
+      });
+    }),
+  );
 });
 
 test('an NVM log', async () => {

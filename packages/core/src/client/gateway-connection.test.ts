@@ -52,7 +52,13 @@ function createFixture(
     queryCount: 0,
   };
   const replica = {
-    limits: { commandBytesMax: 99, pendingBytesMax: 98, pendingCommandsMax: 97, frameBytesMax: 0, sendQueueBytesMax: 0 },
+    limits: {
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+      frameBytesMax: 0,
+      sendQueueBytesMax: 0,
+    },
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,

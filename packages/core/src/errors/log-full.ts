@@ -4,7 +4,9 @@ import { StorageError } from './errors.ts';
 /** `isTruncated` is true if the replica has a layer that truncates its log. */
 export const logFullAdvice = (isTruncated: boolean): string =>
   isTruncated
-    ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space'
+    ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. If the ' +
+      'state itself fills half of the volume, stop all writers, save a snapshot on each member ' +
+      '(saveNow or SAVE), and then delete data'
     : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
       'member, or add disk space';
 

@@ -75,12 +75,15 @@ export class GroupLog implements LogStore {
       });
       return;
     }
-    if (records.length > 0) this.#isTruncationPending = false;
+    const hasTruncation = this.#isTruncationPending && records.length > 0;
+    if (hasTruncation) this.#isTruncationPending = false;
     const { pendingAppends } = this.#owner;
     pendingAppends.push(records);
     this.#storage.append(writeGroup, (error) => {
       const completed = pendingAppends.shift();
       requires(() => completed === records, "file-13 a replica's appends complete in call order");
+      // The replica repeats a rejected append, which must then carry the truncation again.
+      if (hasTruncation && error !== undefined) this.#isTruncationPending = true;
       done(error);
     });
   }

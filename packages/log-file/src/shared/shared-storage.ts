@@ -159,7 +159,7 @@ export class SharedStorage {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume) return;
     this.#headrooms.set(group, bytes);
-    pool.headroomBytes = Math.max(...this.#headrooms.values());
+    pool.setHeadroom(Math.max(...this.#headrooms.values()));
     appender.onSpaceAvailable();
   }
 

@@ -140,9 +140,11 @@ export class Appender {
     this.#scheduleAdvance();
   }
 
-  /** Retries work that may have failed for lack of disk space. */
+  /** Retries work that may have failed for lack of disk space, or had to wait for a read. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
+    // A full log gets no appends, which would otherwise trigger this.
+    this.#reclaimer.reclaimNext();
     this.#context.pool.adjust();
     this.#scheduleMarker();
   }

@@ -30,6 +30,8 @@ export class DiskMonitor {
   #isPolling = false;
   /** Allocations that `#freeBytes` does not reflect yet. */
   #bytesToDeduct = 0;
+  /** Counts the updates that make the result of a poll in progress obsolete. */
+  #updateCount = 0;
   #closed = false;
   /** How many more files the volume can hold, as of the last poll. */
   freeInodes: number;
@@ -48,8 +50,22 @@ export class DiskMonitor {
 
   /** Deducts `bytes` from the free space until the next poll. Negative for a deletion. */
   recordAllocation(bytes: number): void {
+    this.#updateCount += 1;
     this.#bytesToDeduct += bytes;
     this.freeInodes = Math.max(0, this.freeInodes - Math.sign(bytes));
+  }
+
+  /** Measures at once, on this thread. A file that is being preallocated counts as used. */
+  measureNow(): void {
+    try {
+      const stats = fs.statfsSync(this.#options.directory);
+      this.#freeBytes = freeBytesOf(stats);
+      this.freeInodes = freeInodesOf(stats);
+      this.#bytesToDeduct = 0;
+      this.#updateCount += 1;
+    } catch {
+      // As in `#refresh`, a problem with the directory is reported elsewhere.
+    }
   }
 
   pollIfDue(isSpaceShort = false): void {
@@ -68,7 +84,7 @@ export class DiskMonitor {
   }
 
   async #refresh(): Promise<void> {
-    const bytesToDeductBefore = this.#bytesToDeduct;
+    const updateCountBefore = this.#updateCount;
     try {
       const tempFiles = this.#options.tempFiles();
       // Temp files count as free space. Measure them before statfs, or growth would count twice.
@@ -79,7 +95,7 @@ export class DiskMonitor {
       // A failed preallocation deletes its temp file, and statfs may already count that as free.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
-      if (this.#bytesToDeduct === bytesToDeductBefore) {
+      if (this.#updateCount === updateCountBefore) {
         this.#freeBytes = freeBytes + (tempFilesExist ? tempBytes : 0);
         this.#bytesToDeduct = 0;
       }

@@ -42,7 +42,7 @@ export interface SegmentPoolOptions {
   readonly isDirect: boolean;
   readonly logger: Logger;
   readonly spares: readonly Spare[];
-  readonly disk: Pick<DiskMonitor, 'freeBytes' | 'freeInodes' | 'recordAllocation'>;
+  readonly disk: Pick<DiskMonitor, 'freeBytes' | 'freeInodes' | 'measureNow' | 'recordAllocation'>;
   /** Returns the total size of the segments in use. */
   bytesInSegments(this: void): number;
   /** Returns the space left in the active segment. */
@@ -68,7 +68,7 @@ export class SegmentPool {
   /** True if the last preallocation failed, even if the file system still reports free space. */
   #hasAllocationFailed = false;
   /** The part of the volume that is left for snapshots. */
-  headroomBytes = 0;
+  #headroomBytes = 0;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -90,7 +90,7 @@ export class SegmentPool {
     if (this.#hasAllocationFailed) return Math.max(0, ownBytes);
     // Elections may use the headroom, but commands may not: they need more than the reserve.
     const electionBytes = Math.min(ownBytes + this.#allocatableBytes(0), 0.75 * reserveBytes);
-    return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.headroomBytes));
+    return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.#headroomBytes));
   }
 
   /** The size of a new segment, unless less space than that is available. */
@@ -101,7 +101,7 @@ export class SegmentPool {
 
   /** True if the volume has little space beyond the headroom. */
   get isVolumeShort(): boolean {
-    return this.#volumeBytes(this.headroomBytes) < ampleSegments * this.segmentBytes;
+    return this.#volumeBytes(this.#headroomBytes) < ampleSegments * this.segmentBytes;
   }
 
   /** The files being preallocated. */
@@ -113,12 +113,21 @@ export class SegmentPool {
     return this.#spares.length > 0;
   }
 
+  setHeadroom(bytes: number): void {
+    const { disk } = this.#options;
+    // The headroom falls as a save takes that space, and jumps once an old snapshot is deleted.
+    // In both cases the last poll is out of date.
+    const riseBytes = bytes - this.#headroomBytes;
+    if (riseBytes < 0 ? this.isVolumeShort : riseBytes > disk.freeBytes / 8) disk.measureNow();
+    this.#headroomBytes = bytes;
+  }
+
   /** Starts to preallocate a spare if one is needed, or to delete one if the volume is short. */
   adjust(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
     if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjust());
     if (!this.#needsSpare(this.bytesUsed)) return;
-    const bytes = Math.min(this.segmentBytes, this.#allocatableBytes(this.headroomBytes));
+    const bytes = this.#nextSpareBytes;
     if (bytes === 0) return;
     this.#isPreallocating = true;
     const { logger, directory } = this.#options;
@@ -183,6 +192,22 @@ export class SegmentPool {
     return spareBytes === 0 || (segmentBytes >= reserveBytes && spareBytes < 1.5 * reserveBytes);
   }
 
+  /**
+   * The last inode is used only for a spare that is larger than the oldest one. `adjust` then
+   * deletes that one, so the log regains its reserve without needing more files.
+   */
+  get #nextSpareBytes(): number {
+    const { disk, reserveBytes, segmentBytes } = this.#options;
+    const [oldest] = this.#spares;
+    if (disk.freeInodes !== 1 || this.#headroomBytes === 0 || oldest === undefined)
+      return Math.min(this.segmentBytes, this.#allocatableBytes(this.#headroomBytes));
+    const wantedBytes = 1.5 * reserveBytes - (this.bytesUsed - oldest.bytes);
+    const freeBytes = Math.min(disk.freeBytes - this.#headroomBytes, this.#remainingQuotaBytes);
+    const bytesMax = Math.min(wantedBytes, freeBytes, segmentBytes);
+    const bytes = bytesMax - (bytesMax % this.#smallestBytes);
+    return bytes > oldest.bytes ? bytes : 0;
+  }
+
   get #canDeleteSpare(): boolean {
     if (this.#spares.length !== 1) return this.hasSpare;
     return this.#options.segmentFreeBytes() >= truncationBytes;
@@ -194,7 +219,7 @@ export class SegmentPool {
     if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeShort) return false;
     const otherBytes = this.bytesUsed - spare.bytes;
     if (!this.#needsSpare(otherBytes)) return true;
-    if (this.headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
+    if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
     // Half of the reserve stays for elections. A much larger spare is replaced by smaller ones.
     return segmentFreeBytes() + otherBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes;
   }

@@ -1,9 +1,11 @@
 /** Tests how replica groups share one log: batching, isolation, lifecycle and copy detection. */
 import fs from 'node:fs';
+import { StorageError } from '@rsl/core';
 import type { LogStore } from '@rsl/core/protocol';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
 import { fileLog, sharedFileLog } from '../../src/index.ts';
+import { SharedStorage } from '../../src/shared/shared-storage.ts';
 import {
   append,
   createContext,
@@ -36,6 +38,21 @@ function createCountingFileSystem() {
 }
 
 const groupNames = (count: number): string[] => range(1, count).map((n) => `group ${n}`);
+
+test('an append that is repeated after a rejection carries its truncation again (S5)', async () => {
+  const log = await openGroup(createSharedLog(createTempDirectory()), 'a');
+  const appended = vi.spyOn(SharedStorage.prototype, 'append');
+  onTestFinished(() => appended.mockRestore());
+  log.truncate(5);
+  const records = [vote(5)];
+  const full = new StorageError('RSL_STORAGE_FULL', 'the disk is full');
+  appended.mockImplementationOnce((_, done) => queueMicrotask(() => done(full)));
+  await expect(append(log, records)).rejects.toBe(full);
+  await append(log, records);
+  const kinds = appended.mock.lastCall?.[0].records.map(({ kind }) => kind);
+  expect(kinds).toEqual(['first-slot', 'vote']);
+  await log.close();
+});
 
 describe('many groups in one log', () => {
   test("batches all groups' appends from one turn into a single write", async () => {

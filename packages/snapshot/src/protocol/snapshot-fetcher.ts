@@ -49,6 +49,7 @@ export class SnapshotFetcher {
   #installSources: readonly ReplicaId[] = [];
   #failureCount = 0;
   #requestId = 0;
+  #missingBytes = 0;
   #lastQueryAtMs = -Infinity;
   /** When the fetch last had a responsive source (a peer to copy from), or last warned of none. */
   #noSourceSinceMs = Infinity;
@@ -78,6 +79,11 @@ export class SnapshotFetcher {
 
   get inFlightBytes(): number {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
+  }
+
+  /** The bytes that a `state` fetch has yet to write, also while it waits to retry. */
+  get missingBytes(): number {
+    return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }
 
   /** Called when this replica needs `neededSlot`, but a peer has truncated it from its log. */
@@ -152,6 +158,7 @@ export class SnapshotFetcher {
 
   #startCopy(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
     this.#requestId += 1;
+    this.#missingBytes = meta.bytes;
     const request = { kind: 'copy', meta, requestId: this.#requestId } as const;
     const links = this.#context.links();
     const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs, links);
@@ -250,6 +257,8 @@ export class SnapshotFetcher {
     if (state.kind !== 'copying' || !('requestId' in response)) return;
     if (response.kind === 'read' || response.kind === 'read-failed') return;
     if (response.requestId !== state.copy.requestId) return;
+    if (response.kind === 'copying' || response.kind === 'written')
+      this.#missingBytes = state.copy.meta.bytes - response.bytes;
     switch (response.kind) {
       case 'copying':
         return state.copy.onCopyStarted(response.bytes, nowMs, out);
@@ -322,5 +331,6 @@ export class SnapshotFetcher {
     this.#target.goal = undefined;
     this.#installSources = [];
     this.#failureCount = 0;
+    this.#missingBytes = 0;
   }
 }

@@ -29,7 +29,7 @@ import { RequestedFetch } from './requested-fetch.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
 import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
-import { SpacePressure } from './space-pressure.ts';
+import { SpacePressure, type Unsaved } from './space-pressure.ts';
 import { computeTruncationPoint, type RetentionState } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
@@ -202,9 +202,8 @@ export class SnapshotLayer implements Protocol {
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
-    const isShort = this.#pressure.onTick(nowMs, this.#out);
+    const isShort = this.#pressure.onTick(this.#unsaved, nowMs, this.#out);
     if (isShort || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
-    this.#pressure.updateHeadroom(this.#unsavedBytes, this.#out);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -250,7 +249,11 @@ export class SnapshotLayer implements Protocol {
       return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
     }
     if (response.kind === 'footprint') return this.#pressure.onFootprint(response);
-    if (response.kind === 'store-full') return this.#server.dropOlderPins(this.#out);
+    if (response.kind === 'saved-on-request') return this.#pressure.onSavedOnRequest();
+    if (response.kind === 'store-full') {
+      this.#pressure.onStoreFull();
+      return this.#server.dropOlderPins(this.#out);
+    }
     if (response.kind === 'verified') {
       this.#pressure.verifiedDigest = response.digest;
       return this.#truncateLog(nowMs);
@@ -258,6 +261,11 @@ export class SnapshotLayer implements Protocol {
     if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
+    if (
+      response.kind === 'snapshots' &&
+      response.snapshots[0]?.slot !== this.#server.snapshots[0]?.slot
+    )
+      this.#pressure.onNewSnapshot();
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
     this.#fetcher.onResponse(response, nowMs, this.#out);
@@ -350,9 +358,15 @@ export class SnapshotLayer implements Protocol {
     return reduced;
   }
 
-  /** The size of the values that were executed after the newest snapshot. */
-  get #unsavedBytes(): number {
-    return this.#logSizes.bytesAfter(this.#server.snapshots[0]?.slot ?? 0);
+  get #unsaved(): Unsaved {
+    const newestSlot = this.#server.snapshots[0]?.slot ?? 0;
+    const downloadBytes = this.#fetcher.missingBytes;
+    return {
+      slots: Math.max(0, this.#inner.view.executedThrough - newestSlot),
+      bytes: this.#logSizes.bytesAfter(newestSlot),
+      downloadBytes,
+      isDownloading: downloadBytes > 0 && this.#fetcher.state === 'copying',
+    };
   }
 
   /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */

@@ -1,7 +1,7 @@
 /**
  * Derives from the log's free space when a snapshot must be saved, and how much of the log can be
  * retained. *Room* is the free space beyond the reserve for elections. There are three levels:
- *   - `short`: the room has halved since the last save that was requested here.
+ *   - `short`: the room has halved since space was last requested here.
  *   - `critical`: the room is less than half of the reserve.
  *   - `full`: there is no room, so commands are refused.
  *
@@ -14,6 +14,19 @@ import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
 type Footprint = Extract<SnapshotResponse, { readonly kind: 'footprint' }>;
 
+/** What the next snapshot must cover. */
+export interface Unsaved {
+  /** The slots that were executed after the newest snapshot, and the size of their values. */
+  readonly slots: number;
+  readonly bytes: number;
+  /** What is left to download of a snapshot that this replica needs. Otherwise 0. */
+  readonly downloadBytes: number;
+  /** False between the attempts of that download. */
+  readonly isDownloading: boolean;
+}
+
+/** A log may pad each slot to a disk block. */
+const slotOverheadBytesMax = 4_096;
 /** How often a save is requested again while the log stays full. */
 const repeatIntervalMs = 1_000;
 /** The space that is left for the next snapshot is a multiple of this, and at least this much. */
@@ -28,6 +41,10 @@ export class SpacePressure {
   #isFull = false;
   #footprint: Footprint | undefined;
   #headroomBytes = 0;
+  /** The part of the next snapshot's space that the log may use, so that data can be deleted. */
+  #lentBytes = 0;
+  /** True from a write that did not fit the store until the next snapshot. */
+  #wasStoreFull = false;
   /** The digest of the snapshot that was last read and found intact. */
   verifiedDigest: string | undefined;
 
@@ -47,8 +64,9 @@ export class SpacePressure {
     return bytesUsed <= budgetBytes ? Infinity : Math.floor((slotCount * budgetBytes) / bytesUsed);
   }
 
-  /** Requests a save if one is needed, and then returns true. */
-  onTick(nowMs: number, out: SnapshotOutbox): boolean {
+  /** Asks the snapshot service to make room if that is needed, and then returns true. */
+  onTick(unsaved: Unsaved, nowMs: number, out: SnapshotOutbox): boolean {
+    this.#updateHeadroom(unsaved, out);
     const { isCritical } = this;
     const roomBytes = this.#roomBytes;
     const [wasCritical, wasFull] = [this.#wasCritical, this.#isFull];
@@ -63,7 +81,11 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    out.toApplication({ kind: 'space-needed', level });
+    // Snapshots take room too. If that alone caused a save, each save would cause the next one.
+    const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
+    // A download frees the whole log, and a save would compete with it for space.
+    const shouldSave = (this.#isFull || freesEnough) && !unsaved.isDownloading;
+    out.toApplication({ kind: 'space-needed', level, shouldSave });
     return true;
   }
 
@@ -72,13 +94,37 @@ export class SpacePressure {
   }
 
   /**
-   * Keeps the log from taking the space that the next snapshot needs, in case they share a volume.
-   * That snapshot is assumed to exceed the newest one by at most the `unsavedBytes` of commands.
+   * If the log is full although everything is saved, the state itself fills the volume. Commands
+   * that delete data look like any others, so the room for them is opened only on request. A later
+   * snapshot still fits, because the log can give up half of its reserve.
    */
-  updateHeadroom(unsavedBytes: number, out: SnapshotOutbox): void {
+  onSavedOnRequest(): void {
+    this.#wasStoreFull = false;
+    if (this.#isFull) this.#lentBytes = this.#context.limits.logReserveBytes / 2;
+  }
+
+  /** The estimate of the snapshot may be too low, so the log gives up half of its reserve. */
+  onStoreFull(): void {
+    this.#lentBytes = 0;
+    this.#wasStoreFull = true;
+  }
+
+  onNewSnapshot(): void {
+    this.#wasStoreFull = false;
+  }
+
+  /**
+   * Keeps the log from taking the space that the next snapshot needs, in case they share a volume.
+   * That snapshot is assumed to exceed the newest one by at most the size of the later commands.
+   */
+  #updateHeadroom(unsaved: Unsaved, out: SnapshotOutbox): void {
     if (this.#footprint === undefined) return;
     const { draftBytes, newestBytes, volume } = this.#footprint;
-    const neededBytes = Math.max(0, newestBytes + unsavedBytes - draftBytes);
+    if (this.#roomBytes > 2 * this.#lentBytes) this.#lentBytes = 0;
+    const saveBytes = Math.max(0, newestBytes + unsaved.bytes - draftBytes - this.#lentBytes);
+    const extraBytes = this.#wasStoreFull ? this.#context.limits.logReserveBytes / 2 : 0;
+    const neededBytes =
+      extraBytes + (unsaved.downloadBytes > 0 ? unsaved.downloadBytes : saveBytes);
     const bytes = (1 + Math.round(neededBytes / headroomStepBytes)) * headroomStepBytes;
     if (bytes === this.#headroomBytes) return;
     this.#headroomBytes = bytes;

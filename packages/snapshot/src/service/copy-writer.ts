@@ -1,18 +1,27 @@
 /** Writes the snapshots that this replica downloads (copies) from peers, one at a time. */
-import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
+import type { OpenContext, SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
 import { errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { ProgressReporter } from './progress.ts';
 
+const warningIntervalMs = 60_000;
+
 export class CopyWriter {
   readonly #catalog: SnapshotCatalog;
   readonly #reporter: ProgressReporter;
+  readonly #context: Pick<OpenContext, 'clock' | 'logger'>;
+  #warnedAtMs = -Infinity;
   #copy: { readonly meta: SnapshotMeta; readonly writer: SnapshotWriter } | undefined;
   /** The ID passed to the latest `begin` call. Every response includes it. */
   #requestId = 0;
 
-  constructor(catalog: SnapshotCatalog, reporter: ProgressReporter) {
+  constructor(
+    catalog: SnapshotCatalog,
+    reporter: ProgressReporter,
+    context: Pick<OpenContext, 'clock' | 'logger'>,
+  ) {
+    this.#context = context;
     this.#catalog = catalog;
     this.#reporter = reporter;
   }
@@ -63,9 +72,18 @@ export class CopyWriter {
     try {
       return await run();
     } catch (error) {
+      this.#warn(error);
       await this.suspend().catch(() => {});
       return { kind: 'copy-failed', code: errorCodeOf(error), requestId: this.#requestId };
     }
+  }
+
+  #warn(err: unknown): void {
+    const { clock, logger } = this.#context;
+    if (clock.nowMs() - this.#warnedAtMs < warningIntervalMs) return;
+    this.#warnedAtMs = clock.nowMs();
+    const { bytes, slot } = this.#copy?.meta ?? {};
+    logger.warn({ err, slot, bytes }, 'failed to store a snapshot from a peer; will retry');
   }
 
   /** Reports progress, and returns the number of bytes copied. */

@@ -163,7 +163,10 @@ export class SnapshotService implements ApplicationLayer {
 
   /** If no slot has been executed yet, the save waits until the first slot is executed. */
   saveNow(): Promise<SavedSnapshot> {
-    return this.#startedComponents.saver.saveNow();
+    return this.#startedComponents.saver.saveNow().then((saved) => {
+      if (this.#store.footprint !== undefined) this.#respond({ kind: 'saved-on-request' });
+      return saved;
+    });
   }
 
   fetchNow(): Promise<SavedSnapshot | undefined> {
@@ -229,7 +232,7 @@ export class SnapshotService implements ApplicationLayer {
     const saver = this.#createSaver({ replica, catalog, divergence, reporter, space });
     const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
-    const copyWriter = new CopyWriter(catalog, reporter);
+    const copyWriter = new CopyWriter(catalog, reporter, this.#context);
     return {
       replica,
       catalog,
@@ -305,7 +308,7 @@ export class SnapshotService implements ApplicationLayer {
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
       case 'space-needed':
-        saver.onSpaceNeeded(request.level !== 'short');
+        if (request.shouldSave) saver.onSpaceNeeded(request.level !== 'short');
         if (request.level === 'full' && !this.#isAwaitingSnapshot) saver.onLogFull();
         return space.onSpaceNeeded(request.level !== 'short');
       case 'verify-newest':

@@ -11,8 +11,12 @@ import { isCorrupt } from './snapshot-loader.ts';
 
 /** The progress of a save is reported in steps of this size. */
 const draftStepBytes = 1024 * 1024;
-/** Older snapshots are deleted early if the store has no space for this many new ones. */
-const ampleSnapshots = 3;
+/** This much of a save may still be in the store's buffers, and so take no space yet. */
+const bufferedBytesMax = 2 * draftStepBytes;
+/** Older snapshots are deleted right after a save unless this many new ones would fit. */
+const freeSnapshotsMin = 2;
+/** The same, once the log is filling up. */
+const freeSnapshotsMinIfShort = 3;
 
 export interface SpaceReclaimerContext {
   readonly catalog: SnapshotCatalog;
@@ -35,6 +39,8 @@ export class SpaceReclaimer {
   #running: Promise<void> | undefined;
   #footprint: SnapshotFootprint | undefined;
   #draftBytes = 0;
+  /** True from a change of the snapshots until the `measure` task has dealt with it. */
+  #isFootprintStale = false;
   #verifiedDigest: string | undefined;
   #hasWarned = false;
   #isClosed = false;
@@ -46,14 +52,17 @@ export class SpaceReclaimer {
   /** Called whenever the list of snapshots has changed. */
   onSnapshots(): void {
     this.#draftBytes = 0;
-    if (this.#context.catalog.store.footprint !== undefined) this.#schedule('measure');
+    if (this.#context.catalog.store.footprint === undefined) return;
+    this.#isFootprintStale = true;
+    this.#schedule('measure');
   }
 
   /** A save has written `bytes` of content, which may take less space if it is compressed. */
   onDraftBytes(bytes: number): void {
     const contentBytes = this.#context.catalog.snapshots[0]?.bytes ?? 0;
     const storedBytes = this.#footprint?.newestBytes ?? 0;
-    const draftBytes = bytes * (storedBytes < contentBytes ? storedBytes / contentBytes : 1);
+    const ratio = storedBytes < contentBytes ? storedBytes / contentBytes : 1;
+    const draftBytes = Math.max(0, bytes - bufferedBytesMax) * ratio;
     if (Math.abs(draftBytes - this.#draftBytes) < draftStepBytes) return;
     this.#draftBytes = draftBytes;
     this.#report();
@@ -64,6 +73,7 @@ export class SpaceReclaimer {
   }
 
   onSpaceNeeded(isCritical: boolean): void {
+    if (this.#isFootprintStale) this.#schedule('measure');
     this.#schedule(isCritical ? 'free' : 'free-if-short');
   }
 
@@ -101,24 +111,45 @@ export class SpaceReclaimer {
   async #run(task: Task): Promise<void> {
     const { catalog, mayBeDiverged, respond } = this.#context;
     if (this.#isClosed) return;
-    if (task === 'measure') {
-      this.#footprint = await catalog.store.footprint?.();
-      return this.#report();
-    }
+    if (task === 'measure') return this.#measure();
     if (mayBeDiverged()) return;
-    const [newest] = catalog.loadable;
     if (task === 'verify') {
+      const [newest] = catalog.loadable;
       if (newest === undefined) return;
       if (newest.digest !== this.#verifiedDigest && !(await this.#verify(newest))) return;
       return respond({ kind: 'verified', digest: newest.digest });
     }
-    if (task === 'free-if-short') {
-      const bytesFree = (await catalog.store.bytesFree?.()) ?? Infinity;
-      if (bytesFree >= ampleSnapshots * (this.#footprint?.newestBytes ?? 0)) return;
+    if (task === 'free-if-short' && (await this.#hasSpaceFor(freeSnapshotsMinIfShort))) return;
+    await this.#free({ partialCopy: task === 'free-all' });
+  }
+
+  /**
+   * Makes room for the next snapshot before reporting its size. Otherwise the log would have to
+   * leave that room, and could refuse commands after every save.
+   */
+  async #measure(): Promise<void> {
+    const { catalog } = this.#context;
+    try {
+      this.#footprint = await catalog.store.footprint?.();
+      if (catalog.snapshots.length > 0 && !(await this.#hasSpaceFor(freeSnapshotsMin)))
+        await this.#free({ partialCopy: false });
+      this.#isFootprintStale = this.#waiting.has('measure');
+    } finally {
+      // After a failure, such as a lack of file descriptors, the last known size is reported.
+      this.#report();
     }
-    if (newest !== undefined) await this.#discardBefore(newest);
-    if (!this.#isClosed && !mayBeDiverged())
-      await catalog.store.reclaim?.({ partialCopy: task === 'free-all' });
+  }
+
+  async #hasSpaceFor(snapshotCount: number): Promise<boolean> {
+    const bytesFree = (await this.#context.catalog.store.bytesFree?.()) ?? Infinity;
+    return bytesFree >= snapshotCount * (this.#footprint?.newestBytes ?? 0);
+  }
+
+  async #free(options: { readonly partialCopy: boolean }): Promise<void> {
+    const { catalog, mayBeDiverged } = this.#context;
+    const [newest] = catalog.loadable;
+    if (newest !== undefined && !mayBeDiverged()) await this.#discardBefore(newest);
+    if (!this.#isClosed && !mayBeDiverged()) await catalog.store.reclaim?.(options);
   }
 
   async #discardBefore(newest: SnapshotMeta): Promise<void> {

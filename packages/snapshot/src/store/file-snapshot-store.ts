@@ -59,6 +59,8 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #context: StoreContext;
   readonly #files: FileSystem;
   readonly #committed = new Map<Slot, SnapshotMeta>();
+  /** The slots of the latest save and the latest copy, which may be committing at the same time. */
+  readonly #writtenSlots = { save: 0, copy: 0 };
   readonly #readers = new Set<SnapshotReader>();
   readonly #deleter: ThrottledDeleter;
   #pendingOpens = 0; // The number of readers that are being opened, and so are not in `#readers`.
@@ -143,6 +145,7 @@ export class FileSnapshotStore implements SnapshotStore {
     if (this.#saveWriter !== undefined) throw busyError('create');
     this.#saveWriter = 'opening';
     this.#draftCount += 1;
+    this.#writtenSlots.save = descriptor.slot;
     const file = draftPath(this.#directory, this.#draftCount);
     const onClosed = (): void => void (this.#saveWriter = undefined);
     const options = {
@@ -159,6 +162,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#assertOpen();
     if (this.#copyWriter !== undefined) throw busyError('copy');
     this.#copyWriter = 'opening';
+    this.#writtenSlots.copy = meta.slot;
     const file = copyPath(this.#directory, meta);
     const onClosed = (): void => void (this.#copyWriter = undefined);
     const { layout, membership, slot } = meta;
@@ -319,7 +323,9 @@ export class FileSnapshotStore implements SnapshotStore {
     const directory = this.#directory;
     const target = committedPath(directory, descriptor.slot);
     const onCommitted = (meta: SnapshotMeta): void => void this.#committed.set(meta.slot, meta);
-    return { files: this.#files, file, target, directory, header, onCommitted };
+    const isTargetNeeded = (): boolean =>
+      this.#committed.has(descriptor.slot) || this.#writtenSlots.save === this.#writtenSlots.copy;
+    return { files: this.#files, file, target, directory, header, isTargetNeeded, onCommitted };
   }
 
   async #openWriter(

@@ -36,6 +36,8 @@ export interface SnapshotWriterOptions {
   readonly expected?: SnapshotMeta;
   /** Bypasses the page cache. */
   readonly isDirect?: boolean;
+  /** True if the store lists a snapshot at `target`, or another writer may be committing one. */
+  readonly isTargetNeeded: () => boolean;
   readonly onClosed: () => void;
   readonly onCommitted: (meta: SnapshotMeta) => void;
 }
@@ -104,7 +106,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async commit(): Promise<SnapshotMeta> {
-    const { directory, file: tempFile, files, header, target, expected } = this.#options;
+    const { file: tempFile, header, expected } = this.#options;
     const { bytes } = this;
     if (this.#tailBytes > 0) this.#finishChunk();
     await this.#flushBatch();
@@ -122,12 +124,24 @@ export class FileSnapshotWriter implements SnapshotWriter {
       this.#isDurabilityInDoubt = true;
       await this.#openFile.sync();
       await this.#close();
-      await files.rename(tempFile, target);
-      await files.syncDirectory(directory);
+      await this.#moveIntoPlace();
     });
     const meta = toSnapshotMeta(header.descriptor, { bytes, digest });
     this.#options.onCommitted(meta);
     return meta;
+  }
+
+  /** Leaves no file behind on failure. The store would not list it, and so never free its space. */
+  async #moveIntoPlace(): Promise<void> {
+    const { directory, file, files, isTargetNeeded, target } = this.#options;
+    try {
+      await files.rename(file, target);
+      await files.syncDirectory(directory);
+    } catch (error) {
+      await files.remove(file).catch(() => {});
+      if (!isTargetNeeded()) await files.remove(target).catch(() => {});
+      throw error;
+    }
   }
 
   async abort(): Promise<void> {

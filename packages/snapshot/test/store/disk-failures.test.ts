@@ -47,6 +47,23 @@ test('a copy can start after a transient failure to list the directory', async (
   await store.close();
 });
 
+test('a failed commit frees its file, unless that has replaced a snapshot (S6)', async () => {
+  const fileSystem = new FakeFileSystem();
+  const store = await openStore(fileSystem, '/data', options);
+  const save = async () => {
+    const writer = await store.create(descriptorOf(7));
+    await writer.write(sampleBytes(900));
+    return writer.commit();
+  };
+  failOnce(fileSystem, 'syncDirectory', 'EMFILE');
+  await expect(save()).rejects.toThrow('EMFILE');
+  expect(await fileSystem.list('/data')).toEqual([]);
+  await save();
+  failOnce(fileSystem, 'syncDirectory', 'EMFILE');
+  await expect(save()).rejects.toThrow('EMFILE');
+  expect(await fileSystem.list('/data')).toHaveLength(1);
+});
+
 test('a snapshot that is listed at startup survives a later power loss (S6)', async () => {
   const fileSystem = new FakeFileSystem();
   const store = await openStore(fileSystem, '/data', options);
@@ -54,6 +71,7 @@ test('a snapshot that is listed at startup survives a later power loss (S6)', as
   await writer.write(sampleBytes(900));
   // As if the process had died after the rename, before the directory fsync.
   failOnce(fileSystem, 'syncDirectory', 'EIO');
+  fileSystem.remove = () => Promise.reject(systemError('EIO'));
   await expect(writer.commit()).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await store.close();
 
