@@ -34,6 +34,18 @@ export const linkMutants: readonly Mutant[] = [
       replace: '',
     },
   ]),
+  ...inFile(
+    'packages/core/src/limits.ts',
+    ['packages/core/test/members/extreme-limits.test.ts'],
+    [
+      {
+        name: 'makes a follower’s log queue smaller than the leader’s window',
+        rule: 'L6',
+        find: 'logQueueBytesMax: 4 * pipelineBytesMax,',
+        replace: 'logQueueBytesMax: 4 * undecidedBytesMax,',
+      },
+    ],
+  ),
   ...inFile('packages/core/src/paxos/links/election-hold.ts', killers, [
     {
       name: 'lets a congested link suppress elections forever',

@@ -22,7 +22,7 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
     pendingCommandsMax: isSmall ? 128 : 10_000,
     pendingReadsMax: isSmall ? 4 : 1_000,
     forwardsInFlightMax: random.pick([1, 4, 64]),
-    // The first choice is about the lowest value that any accepted limits lead to.
+    // Far below the real size, so that the queue fills and followers drop frames.
     logQueueBytesMax: random.pick([1 * KiB, 4 * KiB, 1_024 * KiB]),
     voteAheadSlotsMax: random.pick([128, 256]),
   };

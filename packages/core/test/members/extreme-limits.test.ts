@@ -137,13 +137,21 @@ test.each(['inline', 'thread'] as const)(
 
 test('a member with lower limits than the leader drops no 2a while its log is behind', async () => {
   const group = new MixedGroup();
-  const log = memoryLog({ scheduleWrite: (run) => void group.clock.schedule(20, run) });
-  const limits = { commandBytesMax: KiB, batchBytesMax: 1 };
-  await group.bootstrap([{}, {}, { limits, log }]);
+  let writeMs = 0;
+  const log = memoryLog({
+    disk: new MemoryDisk(),
+    scheduleWrite: (run) => group.clock.schedule(writeMs, run),
+  });
+  await group.bootstrap([{}, {}, { log }]);
   await group.proposeOnAll();
-  const outcomes = times(1_000, () => group.propose(1, 1, KiB));
-  expect(new Set(await Promise.all(outcomes))).toEqual(new Set([1]));
-  await group.replica(3).barrier('linearizable');
+  await group.stop(3);
+  for (let i = 0; i < 3; i += 1) expect(await group.propose(1, 1, 70 * KiB)).toBe(1);
+  // The values arrive one by one, and faster than the log writes them.
+  let delayMs = 0;
+  group.delaysOf = (_, __, frame) => [frame.length > 70 * KiB ? (delayMs += 1) : 0];
+  writeMs = 10;
+  await group.start(3, { limits: lowestLimits, log });
+  await group.clock.until('the follower', () => group.machine(3).commandCount === 3 + 3);
   expect(group.replica(3).status().counters).not.toHaveProperty('framesDroppedLogFull');
 });
 
