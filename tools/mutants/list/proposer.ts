@@ -179,8 +179,8 @@ const followerProgress = inFile(
       name: 'never resends a 2a',
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
-    this.#resendCount =`,
-      replace: 'this.#resendCount =',
+    this.#resendCount = this`,
+      replace: 'this.#resendCount = this',
     },
     {
       name: 'resends 2a without backoff',
