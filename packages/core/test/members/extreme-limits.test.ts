@@ -125,16 +125,35 @@ test.each(['inline', 'thread'] as const)(
     expect(new Set(await Promise.all(outcomes))).toEqual(new Set(['RSL_OUTCOME_UNKNOWN']));
 
     group.delaysOf = () => [0];
-    const limits = { commandBytesMax: 16, batchBytesMax: 16 };
+    const logQueueBytesMax = 64 * KiB;
+    const limits = overrideLimits({ commandBytesMax: 16, batchBytesMax: 16, logQueueBytesMax });
     for (const [i, log] of logs.entries()) await group.start(i + 1, { log, limits });
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
     await group.replica(1).barrier('linearizable');
     expect(group.machine(1).commandCount).toBe(3 + 45 + 3);
-    const { logQueueBytesMax } = group.replica(1).limits;
-    expect(logQueueBytesMax).toBeLessThan(4 * 20 * KiB);
     for (const log of logs) expect(log.peakBytes).toBeLessThanOrEqual(logQueueBytesMax);
   },
 );
+
+test('a member with lower limits than the leader drops no 2a while its log is behind', async () => {
+  const group = new MixedGroup();
+  let writeMs = 0;
+  const log = memoryLog({
+    disk: new MemoryDisk(),
+    scheduleWrite: (run) => group.clock.schedule(writeMs, run),
+  });
+  await group.bootstrap([{}, {}, { log }]);
+  await group.proposeOnAll();
+  await group.stop(3);
+  for (let i = 0; i < 3; i += 1) expect(await group.propose(1, 1, 70 * KiB)).toBe(1);
+  // The values arrive one by one, and faster than the log writes them.
+  let delayMs = 0;
+  group.delaysOf = (_, __, frame) => [frame.length > 70 * KiB ? (delayMs += 1) : 0];
+  writeMs = 10;
+  await group.start(3, { limits: lowestLimits, log });
+  await group.clock.until('the follower', () => group.machine(3).commandCount === 3 + 3);
+  expect(group.replica(3).status().counters).not.toHaveProperty('framesDroppedLogFull');
+});
 
 test('a member with the lowest limits catches up on older, larger values', async () => {
   const group = await new MixedGroup().bootstrap([{}, {}, {}]);
