@@ -152,7 +152,9 @@ export class DurabilityChecker {
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const isLearned = stored !== undefined && stored.ballot === undefined;
       const isDecided = this.#decisions.decidedChecksumOf(slot) !== undefined;
-      check(hasVoted || isLearned || (isDecided && stored !== undefined), () => {
+      // A truncated slot was durable in a snapshot, which a fault may have destroyed since.
+      const wasStored = stored !== undefined || slot < disk.firstSlot;
+      check(hasVoted || isLearned || (isDecided && wasStored), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
         return `${action} through slot ${through}, but has no durable vote for ${slot} (P2, P6)`;
       });
