@@ -4,6 +4,7 @@ import {
   type Invocation,
   type Logger,
   type Replica,
+  silentLogger,
   StorageError,
   startReplica,
 } from '@rsl/core';
@@ -54,6 +55,21 @@ test('a call that would overflow the queue is rejected whole, and a smaller one 
   await expect(proposeAll(replica, fiveCommands)).rejects.toMatchObject({ code: 'RSL_OVERLOADED' });
   expect(await proposeAll(replica, fiveCommands.slice(1))).toHaveLength(4);
 });
+
+test.each(['pendingCommandsMax', 'pendingReadsMax'])(
+  'logs once that %s refuses calls',
+  async (limit) => {
+    const lines: object[] = [];
+    const logger: Logger = { ...silentLogger, warn: (fields) => void lines.push(fields) };
+    cluster = await new Cluster({ limits: { [limit]: 1 }, logger }).bootstrap();
+    const replica = await cluster.follower();
+    const call = (): Promise<unknown> =>
+      limit === 'pendingReadsMax' ? replica.barrier('linearizable') : replica.propose(bytesOf('a'));
+    const outcomes = await Promise.allSettled([call(), call(), call()]);
+    expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected']);
+    expect(lines.filter((fields) => 'limit' in fields)).toEqual([{ event: 'overloaded', limit }]);
+  },
+);
 
 test('a command larger than commandBytesMax is rejected', async () => {
   cluster = await new Cluster({ limits: { commandBytesMax: 8 } }).bootstrap();

@@ -121,15 +121,20 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-/** A replica appends up to `logQueueBytesMax`, or one value, which may be as large as a frame. */
-export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
-  const { segmentBytes, storeBytesMax, waitingBytesMax } = options;
+export function checkReserveFits(limits: Limits, options: ResolvedOptions): void {
+  const { segmentBytes, storeBytesMax } = options;
   // The oldest segment may be mostly truncated, and commands need more than the reserve.
   const storeBytesMin = 2 * limits.logReserveBytes + segmentBytes;
   if (storeBytesMax < storeBytesMin) {
     const expected = `at least ${storeBytesMin} (a segment plus twice the reserve for elections)`;
     throw new InvalidOptionError('storeBytesMax', `expected ${expected}, got ${storeBytesMax}`);
   }
+}
+
+/** A replica appends up to `logQueueBytesMax`, or one value, which may be as large as a frame. */
+export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
+  checkReserveFits(limits, options);
+  const { waitingBytesMax } = options;
   const bytesMin = limits.logQueueBytesMax + limits.frameBytesMax;
   if (waitingBytesMax >= bytesMin) return;
   const needed = `${bytesMin} (the replica's log queue plus the largest value)`;

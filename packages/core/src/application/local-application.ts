@@ -8,6 +8,7 @@ import {
   ClosedError,
   CommandUnreadableError,
   DivergedError,
+  OverloadedError,
   type RslError,
 } from '../errors/errors.ts';
 import { logFullError } from '../errors/log-full.ts';
@@ -61,6 +62,7 @@ export interface LocalApplicationOptions {
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
 const exceptionLogIntervalMs = 1_000;
+const overloadLogIntervalMs = 10_000;
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
@@ -82,6 +84,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   #exceptionLoggedAtMs = -Infinity;
+  #overloadLoggedAtMs = -Infinity;
   #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
@@ -101,7 +104,7 @@ export class LocalApplication implements Application, ProposalSink {
       awaitsGroupLimit: true,
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
-    this.#barriers = new ReadBarriers(limits);
+    this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
@@ -147,15 +150,23 @@ export class LocalApplication implements Application, ProposalSink {
     if (session !== controlMarker) this.throwIfDiverged();
     if (this.#engine()?.refusesCommands === true)
       throw logFullError(this.#options.truncatesLog === true);
-    const firstSequence = this.#proposals.add(
-      commands,
-      listener,
-      deadlineMs,
-      session,
-      firstSessionSequence,
-    );
-    this.#engine()?.wake();
-    return firstSequence;
+    try {
+      const proposals = this.#proposals;
+      const first = proposals.add(commands, listener, deadlineMs, session, firstSessionSequence);
+      this.#engine()?.wake();
+      return first;
+    } catch (error) {
+      if (error instanceof OverloadedError) this.#logOverload(error);
+      throw error;
+    }
+  }
+
+  /** The refused caller may be a remote client, so the operator would not otherwise see this. */
+  #logOverload({ limit, message }: OverloadedError): void {
+    const { clock, logger } = this.#options;
+    if (clock.nowMs() - this.#overloadLoggedAtMs < overloadLogIntervalMs) return;
+    this.#overloadLoggedAtMs = clock.nowMs();
+    logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
   place(sequence: number, placement: Placement): void {

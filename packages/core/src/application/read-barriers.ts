@@ -37,8 +37,10 @@ export class ReadBarriers {
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
   #nextDeadlineMs = Infinity;
+  readonly #onOverloaded: ((error: OverloadedError) => void) | undefined;
 
-  constructor(limits: Limits) {
+  constructor(limits: Limits, onOverloaded?: (error: OverloadedError) => void) {
+    this.#onOverloaded = onOverloaded;
     this.#limits = limits;
   }
 
@@ -140,7 +142,9 @@ export class ReadBarriers {
     const { pendingReadsMax } = this.#limits;
     if (this.#waiterCount >= pendingReadsMax) {
       const reason = `too many pending reads (pendingReadsMax = ${pendingReadsMax})`;
-      return Promise.reject(new OverloadedError('pendingReadsMax', `${reason}; retry later`));
+      const error = new OverloadedError('pendingReadsMax', `${reason}; retry later`);
+      this.#onOverloaded?.(error);
+      return Promise.reject(error);
     }
     if (signal?.aborted) return Promise.reject(new AbortedError(signal.reason));
     return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import type { LogStore, Factory, OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
-import { checkSegmentsFit, resolveOptions } from '../options.ts';
+import { checkReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
@@ -32,7 +32,13 @@ interface StorageHandle {
  * at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
  */
 export function sharedFileLog(directory: string, options: FileLogOptions = {}): SharedFileLog {
-  return createSharedFileLog(directory, resolveSharedOptions(directory, options));
+  const resolved = resolveSharedOptions(directory, options);
+  const shared = createSharedFileLog(directory, resolved);
+  const open = async (context: OpenContext): Promise<LogStore> => {
+    checkReserveFits(context.limits, resolved);
+    return shared.group().open(context);
+  };
+  return { group: () => ({ open }) };
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {

@@ -220,6 +220,11 @@ describe('opening a shared log', () => {
     });
   });
 
+  test('requires storeBytesMax to leave room for commands beside the reserve', async () => {
+    const shared = sharedFileLog('x', { segmentBytes: 64 * KiB, storeBytesMax: 1024 * KiB });
+    await expect(openGroup(shared, 'a')).rejects.toThrow('twice the reserve');
+  });
+
   test('requires storeBytesMax to allow four segments', () => {
     const storeBytesMax = 3 * 64 * KiB;
     expect(() => sharedFileLog('x', { segmentBytes: 64 * KiB, storeBytesMax })).toThrow(
