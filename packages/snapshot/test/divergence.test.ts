@@ -202,7 +202,11 @@ test('members compare by time in the same slots, after an install and a restart'
     return Object.assign(digestMachine, { save: () => (slots.push(digestMachine.slot), save()) });
   };
   const snapshots = { ...options, everySlots: 0, compareEverySlots: 0, compareEveryMs: 500 };
-  group = new Group({ snapshots: { ...snapshots, followersOnly: true, retainSlots: 0 }, machine });
+  group = new Group({
+    snapshots: { ...snapshots, followersOnly: true, retainSlots: 0 },
+    limits: { cacheBytesMax: 1 }, // The leader could otherwise serve truncated slots from its cache.
+    machine,
+  });
   const run = async (slots: number): Promise<void> => {
     for (let i = 0; i < slots; i += 1) {
       await wait(120);

@@ -133,7 +133,8 @@ export class SharedStorage {
       return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.bytesUsed >= segmentBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    const freeBytes = pool.bytesFree;
+    // Only another attempt can show that an allocation no longer fails.
+    const freeBytes = pool.estimatedBytesFree;
     if (freeBytes - bytes >= segmentBytes) return undefined;
     this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);

@@ -83,11 +83,16 @@ export class SegmentPool {
     return this.#spares.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** Unused preallocated space, plus as many new segments as the disk and the quota allow. */
+  /** Like `estimatedBytesFree`, but only the preallocated space after an allocation has failed. */
   get bytesFree(): number {
+    if (!this.#hasAllocationFailed) return this.estimatedBytesFree;
+    return Math.max(0, this.#options.segmentFreeBytes() + this.bytesUsed);
+  }
+
+  /** Unused preallocated space, plus as many new segments as the disk and the quota allow. */
+  get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const ownBytes = segmentFreeBytes() + this.bytesUsed;
-    if (this.#hasAllocationFailed) return Math.max(0, ownBytes);
     // Elections may use the headroom, but commands may not: they need more than the reserve.
     const electionBytes = Math.min(ownBytes + this.#allocatableBytes(0), 0.75 * reserveBytes);
     return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.#headroomBytes));

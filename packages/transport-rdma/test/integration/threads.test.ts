@@ -62,7 +62,8 @@ test('a sender stops at its credit limit if the receiver stalls, and loses no fr
   const before = count('messagesOut');
   const frames = 200;
   const frame = new Uint8Array(4_000);
-  for (let i = 0; i < frames; i++) expect(endpoint.send(2, 'bulk', [frame])).toBe(true);
+  // The bulk lane is paced, so it would stop before the credits run out.
+  for (let i = 0; i < frames; i++) expect(endpoint.send(2, 'votes', [frame])).toBe(true);
   await until('the sender is out of credits', () => count('stalls') > 0);
   for (let i = 0; i < 100; i++) await nextTurn();
   expect(count('messagesOut') - before).toBeLessThanOrEqual(credits);
