@@ -4,6 +4,7 @@ import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus, warnNotMoved } from '@rsl/storage';
 import { createLog } from './create.ts';
+import { discardDamagedHead } from './damaged-head.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
 import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
 import type { NvmIdentity } from './identity.ts';
@@ -11,8 +12,8 @@ import { type MetadataArea, readMetadataArea, writeMetadataArea } from './metada
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 import { defaultOptions, type ResolvedOptions } from './options.ts';
-import { RingState } from './ring-state.ts';
-import { corruptRecordError, readChunks, scanRing } from './scan.ts';
+import { readRing, type RingState } from './ring-state.ts';
+import { readChunks } from './scan.ts';
 
 export type NativeLogFactory = (path: string, assumePersistent: boolean) => NativeLog;
 
@@ -49,7 +50,7 @@ export async function openLog(
       return {
         native,
         created: newLog !== undefined,
-        ...recoverState(path, native, options, context),
+        ...(await recoverState(path, native, options, context)),
       };
     } catch (error) {
       native.close();
@@ -60,16 +61,15 @@ export async function openLog(
   }
 }
 
-function recoverState(
+async function recoverState(
   path: string,
   native: NativeLog,
   { bytes, moved }: ResolvedOptions,
   context: OpenContext,
-): { readonly state: RingState; readonly copied: CopyStatus } {
+): Promise<{ readonly state: RingState; readonly copied: CopyStatus }> {
   const status = native.open();
   if (status !== 'ok') throw openFailedError(path, status);
-  const metadata = readMetadataArea(native, path);
-  checkIdentity(path, metadata.identity, context);
+  checkIdentity(path, readMetadataArea(native, path).identity, context);
   checkRingSize(native.readState().ringBytes, context);
   const { ringBytes } = native.readState();
   if (bytes !== ringBytes && bytes !== defaultOptions.bytes) {
@@ -78,52 +78,61 @@ function recoverState(
       'ignoring the given size, because an existing log keeps its own; see growNvmLog',
     );
   }
-  const state = readOrRepairRing(path, native, metadata, context);
+  const state = await readOrRepairRing(path, native, context);
   const origin = fileIdOfPath(path);
-  const copied = compareFileIds(metadata.identity.origin, origin);
+  const copied = compareFileIds(state.identity.origin, origin);
   if (copied === 'no' && moved) warnNotMoved(context.logger, path);
   if (copied === 'no' || !moved) return { state, copied };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
   state.identity = { ...state.identity, origin };
-  writeMetadataArea(native, path, { ...metadata, identity: state.identity }, state);
+  const { records } = readMetadataArea(native, path); // A repair may have replaced them.
+  writeMetadataArea(native, path, { records, identity: state.identity }, state);
   return { state, copied: 'no' };
 }
 
-function readRing(path: string, native: NativeLog, { identity, records }: MetadataArea): RingState {
-  const state = new RingState(identity, native.readState(), records);
-  scanRing(path, native, state, identity.gaps, (memory, stored, position) => {
-    if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
-  });
-  return state;
-}
-
-/**
- * If the ring is unreadable from some position to its tail, durably replaces that range with a gap
- * that holds the records of the end marker. Throws if the marker does not cover the whole range.
- */
-function readOrRepairRing(
+/** Throws if the ring is corrupt and cannot be repaired safely. Nothing has changed in that case. */
+async function readOrRepairRing(
   path: string,
   native: NativeLog,
-  area: MetadataArea,
-  { logger }: OpenContext,
-): RingState {
+  context: OpenContext,
+): Promise<RingState> {
+  const area = readMetadataArea(native, path);
   try {
     return readRing(path, native, area);
   } catch (error) {
-    const committed = native.readState();
-    const { end, gaps = [] } = area.identity;
-    if (!(error instanceof CorruptionError) || end?.position !== committed.tail) throw error;
-    const gap = { from: error.offset, to: end.position, records: end.records };
-    // A later valid record shows that this is corruption within the log, and not a lost tail.
-    for (const { memory } of readChunks(native, gap.from + layout.lineBytes, gap.to))
-      if (memory !== undefined) throw error;
-    const fields = { path, position: gap.from, durablePosition: gap.to };
-    logger.warn(fields, 'the log has lost its tail; check the device');
-    const earlierGaps = gaps.filter(({ to }) => to <= gap.from);
-    const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: end.votes };
-    writeMetadataArea(native, path, { ...area, identity }, committed);
-    return readRing(path, native, { ...area, identity });
+    if (!(error instanceof CorruptionError)) throw error;
+    const isRepaired =
+      repairLostTail(path, native, area, error.offset, context) ||
+      (await discardDamagedHead(path, native, area, context));
+    if (!isRepaired) throw error;
+    return readRing(path, native, readMetadataArea(native, path));
   }
+}
+
+/**
+ * If the ring is unreadable from position `from` to its tail, durably replaces that range with a
+ * gap that holds the records of the end marker. The marker must cover the whole range.
+ */
+function repairLostTail(
+  path: string,
+  native: NativeLog,
+  area: MetadataArea,
+  from: number,
+  { logger }: OpenContext,
+): boolean {
+  const committed = native.readState();
+  const { end, gaps = [] } = area.identity;
+  if (end?.position !== committed.tail) return false;
+  const gap = { from, to: end.position, records: end.records };
+  // A later valid record shows that this is corruption within the log, and not a lost tail.
+  for (const { memory } of readChunks(native, gap.from + layout.lineBytes, gap.to))
+    if (memory !== undefined) return false;
+  const fields = { path, position: gap.from, durablePosition: gap.to };
+  logger.warn(fields, 'the log has lost its tail; check the device');
+  const earlierGaps = gaps.filter(({ to }) => to <= gap.from);
+  const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: end.votes };
+  writeMetadataArea(native, path, { ...area, identity }, committed);
+  return true;
 }
 
 function checkRingSize(ringBytes: number, { limits }: OpenContext): void {

@@ -6,9 +6,11 @@ import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
 import { byteViewOf, LostValues, MetadataRecords, SlotIndex, VoteTracker } from '@rsl/storage';
 import type { NvmIdentity } from './identity.ts';
-import type { CommittedState } from './native-log.ts';
+import type { MetadataArea } from './metadata-area.ts';
+import type { CommittedState, NativeLog } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
 import { packRecords, writePackedRecords } from './record.ts';
+import { corruptRecordError, scanRing } from './scan.ts';
 
 const twoPow32 = 2 ** 32;
 /** Space is reclaimed in spans, each of which covers about 1/64 of the ring. */
@@ -191,6 +193,20 @@ export class RingState {
     this.#index.dropVotesAbove(formerThrough, () => {});
     this.lostValues.dropVotesAbove(formerThrough);
   }
+}
+
+/** Builds the state from the records in `range`. Throws at any damage except to a slot's value. */
+export function readRing(
+  path: string,
+  native: NativeLog,
+  { identity, records }: MetadataArea,
+  range: CommittedState = native.readState(),
+): RingState {
+  const state = new RingState(identity, range, records);
+  scanRing(path, native, state, identity.gaps, (memory, stored, position) => {
+    if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
+  });
+  return state;
 }
 
 export const withoutPromise = (records: readonly LogRecord[]): readonly LogRecord[] =>

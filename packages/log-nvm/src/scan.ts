@@ -73,7 +73,10 @@ export function scanRing(
 }
 
 /** The records get the gap's last position, so that they follow a change of store ID within it. */
-export function forEachRestoredRecord({ records, to }: Gap, visit: RecordVisitor): void {
+export function forEachRestoredRecord(
+  { records, to }: Omit<Gap, 'from'>,
+  visit: RecordVisitor,
+): void {
   const bytes = Uint8Array.from(Buffer.from(records, 'base64'));
   forEachRecord(byteViewOf(bytes), bytes.length, 0, (memory, header) =>
     visit(memory, header, to - layout.lineBytes),

@@ -84,4 +84,12 @@ export const backlogMutants: readonly Mutant[] = [
     find: 'if (!slots.has(slot)) return false;',
     replace: 'if (!slots.has(slot)) break;',
   },
+  {
+    name: 'discards a corrupt NVM record that is newer than the end marker',
+    rule: 'S6',
+    file: 'packages/log-nvm/src/damaged-head.ts',
+    killers: ['packages/log-nvm/test/damaged-head.test.ts'],
+    find: ' || end.position < damageEnd',
+    replace: '',
+  },
 ];

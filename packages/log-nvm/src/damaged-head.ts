@@ -1,0 +1,76 @@
+/**
+ * Opens a corrupt NVM log by discarding its *head*: everything up to the end of the last damage.
+ * That is safe if a snapshot covers every slot that has no record after the damage, and if the end
+ * marker, which holds the promise and the other metadata, was written after the damaged records.
+ */
+import type { LogRecord, OpenContext, Slot } from '@rsl/core/protocol';
+import type { Gap } from './identity.ts';
+import { type MetadataArea, writeMetadataArea } from './metadata-area.ts';
+import type { NativeLog } from './native-log.ts';
+import { isSlotRecord, readRecord, recordBytesOf } from './record.ts';
+import { readRing } from './ring-state.ts';
+import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
+
+/** Takes one commit. Returns false, and changes nothing, if the log cannot do without its head. */
+export async function discardDamagedHead(
+  path: string,
+  native: NativeLog,
+  { identity }: MetadataArea,
+  { findSnapshotSlot, logger }: OpenContext,
+): Promise<boolean> {
+  const { end, gaps } = identity;
+  const { damageEnd, highestSlot } = surveyRing(native, gaps);
+  if (end === undefined || end.position < damageEnd) return false;
+  const records: LogRecord[] = [];
+  forEachRestoredRecord({ records: end.records, to: end.position }, (memory, header) => {
+    const record = readRecord(memory, header);
+    if (record !== undefined) records.push(record);
+  });
+  const group = records.find((record) => record.kind === 'configuration')?.membership.group;
+  const snapshotSlot = group === undefined ? 0 : ((await findSnapshotSlot?.(group)) ?? 0);
+  if (snapshotSlot === 0) return false;
+  const committed = native.readState();
+  const firstSlot = Math.max(committed.firstSlot, snapshotSlot + 1);
+  const range = { ...committed, head: damageEnd, firstSlot };
+  const state = readRing(path, native, { identity, records }, range);
+  const neededThrough = Math.max(end.votes.through, highestSlot);
+  for (let slot = firstSlot; slot <= neededThrough; slot += 1)
+    if (state.find(slot) === undefined && !state.lostValues.isDamaged(slot)) return false;
+  writeMetadataArea(native, path, { identity, records }, range);
+  const fields = { path, snapshotSlot, position: damageEnd };
+  logger.warn(
+    fields,
+    'discarded a corrupt part of the log that a snapshot covers; check the device',
+  );
+  return true;
+}
+
+/**
+ * Finds the position after the last damage other than a slot's value, and the highest slot that a
+ * readable record mentions. A value cannot pass for a header, because a header's checksum covers
+ * its position and is seeded with the log's random ID.
+ */
+function surveyRing(
+  native: NativeLog,
+  gaps: readonly Gap[] | undefined,
+): { readonly damageEnd: number; readonly highestSlot: Slot } {
+  const committed = native.readState();
+  let damageEnd = committed.head;
+  let highestSlot = 0;
+  for (const { from, to, gap } of splitAtGaps(committed, gaps)) {
+    if (gap !== undefined) continue;
+    for (const chunk of readChunks(native, from, to)) {
+      if (chunk.memory === undefined) {
+        damageEnd = chunk.position + chunk.bytes;
+        continue;
+      }
+      forEachRecord(chunk.memory, chunk.bytes, chunk.position, (memory, header, position) => {
+        if (header.isValueCorrupt && !isSlotRecord(header))
+          damageEnd = position + recordBytesOf(header.length);
+        else if (isSlotRecord(header) || readRecord(memory, header)?.kind === 'decided-through')
+          highestSlot = Math.max(highestSlot, header.slot);
+      });
+    }
+  }
+  return { damageEnd, highestSlot };
+}
