@@ -90,7 +90,7 @@ async function recoverState(
   return { state, copied: 'no' };
 }
 
-/** Throws if the ring is corrupt and cannot be repaired safely. Nothing has changed in that case. */
+/** Throws, and changes nothing, if the ring is corrupt and cannot be repaired safely. */
 async function readOrRepairRing(
   path: string,
   native: NativeLog,
