@@ -1,4 +1,4 @@
-/** Tests opening a log whose corrupt part is covered by a snapshot. */
+/** Tests opening a log with a corrupt header or a missing file, below and above a snapshot. */
 import fs from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { emptyMembership, type LogRecord } from '@rsl/core/protocol';
@@ -68,7 +68,18 @@ test.each(damages)('opens despite %s', async (_, slotCount, snapshotSlot, damage
   }
 });
 
-test.each(damages)('changes nothing after %s that the snapshot does not cover', async (...args) => {
+test.each(damages.slice(0, 3))('keeps the slots around %s above the snapshot', async (...args) => {
+  const [, slotCount, , damage] = args;
+  const directory = await createLog(slotCount);
+  damage(directory);
+  const { log, records } = await open(directory, 2);
+  expect(records).toContainEqual({ kind: 'promise', ballot: ballot(7) });
+  expect(log.info()).toMatchObject({ firstSlot: 1, damaged: new Map([[3, ballot(1)]]) });
+  expect(await log.read(4, slotCount, Infinity)).toHaveLength(slotCount - 3);
+  await log.close();
+});
+
+test.each(damages.slice(3))('changes nothing after %s above the snapshot', async (...args) => {
   const [, slotCount, , damage] = args;
   const directory = await createLog(slotCount);
   damage(directory);
@@ -76,4 +87,17 @@ test.each(damages)('changes nothing after %s that the snapshot does not cover', 
   const before = checksums();
   await expect(open(directory, 2)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   expect(checksums()).toEqual(before);
+});
+
+test('replaces a write group at any place in a segment, including its end', async () => {
+  const original = await createLog(18);
+  expect(filesOf(original)).toHaveLength(2);
+  for (let slot = 1; slot <= 18; slot += 1) {
+    const directory = createTempDirectory();
+    fs.cpSync(original, directory, { recursive: true, filter: (file) => !/lock\.\d+$/.test(file) });
+    flipBefore(slot, 10)(directory);
+    const { log } = await open(directory, 0);
+    expect([...log.info().damaged.keys()]).toEqual([slot]);
+    await log.close();
+  }
 });

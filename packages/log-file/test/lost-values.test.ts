@@ -270,7 +270,7 @@ describe('a lost value (S3)', () => {
     await reopened.close();
   });
 
-  test('prevents opening the log if it is a membership', async () => {
+  test('is restored from the end marker if it is a membership', async () => {
     const membership = {
       group: 'feedfacefeedface',
       number: 1,
@@ -284,6 +284,9 @@ describe('a lost value (S3)', () => {
     // The value still parses as a membership, but of another group.
     stored[stored.indexOf('feedface')] = 'a'.charCodeAt(0);
     fs.writeFileSync(file, stored);
-    await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    const { log, records } = await openAndRecover(directory);
+    const configurations = records.filter(({ kind }) => kind === 'configuration');
+    expect(configurations).toEqual([{ kind: 'configuration', membership }]);
+    await log.close();
   });
 });

@@ -92,4 +92,20 @@ export const backlogMutants: readonly Mutant[] = [
     find: ' || end.position < damageEnd',
     replace: '',
   },
+  {
+    name: 'replaces a corrupt write group that is newer than the end marker',
+    rule: 'S3',
+    file: 'packages/log-file/src/write/damaged-write-group.ts',
+    killers: ['packages/log-file/test/damaged-write-group.test.ts'],
+    find: 'if (marker.position < number) return false;',
+    replace: '',
+  },
+  {
+    name: 'lets a vote pass for a decided value that was in a corrupt write group',
+    rule: 'S3',
+    file: 'packages/log-file/src/write/damaged-write-group.ts',
+    killers: ['packages/log-file/test/damaged-write-group.test.ts'],
+    find: 'if (slot <= this.#decidedThrough)',
+    replace: 'if (slot < this.#decidedThrough)',
+  },
 ];

@@ -13,6 +13,7 @@ import {
 import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
 import { readEndMarkers, type StoredEndMarker } from '../format/end-marker.ts';
 import { discardDamagedHead, isDamage } from './damaged-head.ts';
+import { replaceDamagedWriteGroup } from './damaged-write-group.ts';
 import { EndMarkerWriter } from './end-marker-writer.ts';
 import { repairLostTail, restoreSegmentFiles } from './lost-tail.ts';
 import { fileMissingError } from './errors.ts';
@@ -147,7 +148,11 @@ async function recoverState<S extends SegmentCatalog>(
   const repair = { directory, identity, marker, files, writeBytesMax, logger, random };
   restoreSegmentFiles(repair);
   const result = await read().catch(async (error: unknown) => {
-    if (!isDamage(error) || !(await discardDamagedHead(repair, context, error))) throw error;
+    if (!isDamage(error)) throw error;
+    const isRepaired =
+      (await discardDamagedHead(repair, context, error)) ||
+      (error instanceof CorruptionError && (await replaceDamagedWriteGroup(repair)));
+    if (!isRepaired) throw error;
     return read();
   });
   if (!result.recovered.isTailLost) return result;

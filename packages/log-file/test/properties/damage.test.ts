@@ -1,11 +1,13 @@
 /** Property tests of how a log handles corruption after random histories. */
 import fs from 'node:fs';
+import { silentLogger } from '@rsl/core';
 import type { LogRecord, LogStore } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { FileLogStore } from '../../src/file-log-store.ts';
 import { CrashFileSystem } from '../crash-file-system.ts';
 import { openFileLog, recoverRecords, formatRecords, createTempDirectory } from '../fixture.ts';
+import { createContext, smallOptions } from '../fixture.ts';
 import { type Action, historyArbitrary, HistoryRunner } from './history.ts';
 import {
   writeDiffAt,
@@ -81,11 +83,18 @@ const hasSameData = (current: DiskImage, before: DiskImage): boolean =>
     return !/\.log$|^identity$/.test(name) || current.get(name)?.equals(bytes) === true;
   });
 
+/** The logs in which recovery replaced an unreadable write group with a substitute. */
+const logsWithSubstitute = new WeakSet<LogStore>();
+
 /** Opens the image. If it is rejected as corrupt, checks that nothing was modified. */
 async function tryOpen(contents: DiskImage): Promise<FileLogStore | undefined> {
   const directory = writeDiskImage(contents);
   try {
-    return await openFileLog(directory);
+    const warnings: unknown[] = [];
+    const logger = { ...silentLogger, warn: (...args: unknown[]) => void warnings.push(args[1]) };
+    const log = await openFileLog(directory, smallOptions, undefined, createContext({ logger }));
+    if (warnings.join().includes('a write in the log is corrupt')) logsWithSubstitute.add(log);
+    return log;
   } catch (error) {
     expect((error as { code?: string }).code).toMatch(/^RSL_(LOG_CORRUPT|WRONG_STORE)$/);
     expect(hasSameData(readDiskImage(directory), contents), 'the files are unchanged').toBe(true);
@@ -105,6 +114,7 @@ async function expectMatchesModel(
 ) {
   const { damaged, firstSlot } = log.info();
   const appended = model.groups.flat();
+  if (logsWithSubstitute.has(log)) return expectOnlyDecisionsForgotten(log, records, model);
   const isIntact = (r: LogRecord) => !isSlotRecord(r) || !damaged.has(r.slot);
   const [actual, expected] = [records, appended].map((list) =>
     effectiveRecordsOf(list.filter(isIntact)),
@@ -121,6 +131,36 @@ async function expectMatchesModel(
   values.firstSlot = firstSlot;
   for (let slot = firstSlot; slot <= firstSlot + 15; slot += 1) {
     await expectValue(log, slot, damaged.has(slot), values);
+  }
+}
+
+/** A log with a substitute may forget that a slot is decided, but no vote and no other metadata. */
+async function expectOnlyDecisionsForgotten(
+  log: FileLogStore,
+  records: readonly LogRecord[],
+  model: LogModel,
+) {
+  const { damaged, firstSlot } = log.info();
+  const appended = model.groups.flat();
+  expect(highestRoundOf(records), 'the promise').toBe(highestRoundOf(appended));
+  for (const kind of ['start', 'configuration', 'bootstrap'] as const) {
+    const newest = (list: readonly LogRecord[]) => list.findLast((r) => r.kind === kind);
+    expect(newest(records), `the newest ${kind}`).toEqual(newest(appended));
+  }
+  model.expectFirstSlot(firstSlot, model.groups.length);
+  const [all, votes] = [new LogModel(), new LogModel()];
+  all.append(appended);
+  votes.append(appended.filter((r) => r.kind === 'vote'));
+  for (let slot = firstSlot; slot <= firstSlot + 15; slot += 1) {
+    const lastAt = appended.findLastIndex((r) => isSlotRecord(r) && r.slot === slot);
+    const marks = (r: LogRecord) => r.kind === 'decided-through' && r.slot >= slot;
+    // Unlike a replica, a history can change a slot after marking it as decided.
+    if (damaged.has(slot) || appended.slice(0, lastAt + 1).some(marks)) continue;
+    const isMarked = records.some(marks);
+    // It can also vote in a slot that has a decided value.
+    const endsInVote = appended[lastAt]?.kind === 'vote';
+    const allowed = [all.value(slot), ...(isMarked && !endsInVote ? [] : [votes.value(slot)])];
+    expect(allowed).toContain((await log.read(slot, slot, 1e9)).map(formatValue)[0]);
   }
 }
 

@@ -1,0 +1,195 @@
+/**
+ * Opens a log with one unreadable write group (atomic append) that no snapshot covers. A substitute
+ * takes its place. The substitute restores the metadata from the end marker (the separate record of
+ * how far the log was durable), and has a corrupt value for each slot whose newest record may have
+ * been in the lost write group. The log then reports those slots in `LogInfo.damaged`, so that the
+ * replica abstains in them and fetches them from its peers. An interrupted repair is repeated.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Slot } from '@rsl/core/protocol';
+import { type ByteView, byteViewOf, MetadataRecords } from '@rsl/storage';
+import { listDirectory, segmentFile } from '../format/directory.ts';
+import type { EndMarker } from '../format/end-marker.ts';
+import type { FileRecord, WriteGroupHeader } from '../format/record.ts';
+import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from '../format/record.ts';
+import { forEachRecord, isSlotRecord, sealWriteGroup } from '../format/record.ts';
+import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
+import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
+import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts';
+import { Segment } from '../read/segment.ts';
+import type { RepairContext } from './lost-tail.ts';
+
+/** Bounds the memory of the search. A substitute rarely has room for this many slots. */
+const doubtfulSlotsMax = 100_000;
+/** The checksum of an empty value is 0, so every reader finds this value corrupt. */
+const corruptValue = { bytes: new Uint8Array(0), checksum: 1 };
+
+/** The place of the unreadable write group: from the end of `previous` to the offset `end`. */
+interface Hole {
+  readonly segment: Segment;
+  readonly previous: WriteGroupHeader;
+  readonly end: number;
+}
+
+/** Returns false, and changes nothing, if the log has any other damage, or there is no room. */
+export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
+  const { identity, marker, files, logger } = repair;
+  // A shared log has no records of owner 0.
+  const isMember = marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
+  if (!isMember || marker.store !== identity.store) return false;
+  const segments = openSegments(repair);
+  const survey = new Survey(marker);
+  for (const [i, segment] of segments.entries())
+    if (!(await surveySegment(survey, segment, segments[i + 1]?.header))) return false;
+  if (survey.hole === undefined) return false;
+  const { segment, previous, end } = survey.hole;
+  const number = previous.number + 1;
+  // The marker vouches only for the write groups that were durable when it was written.
+  if (marker.position < number) return false;
+  const records = survey.buildSubstitute();
+  if (records === undefined) return false;
+  const group = buildWriteGroup(records);
+  const offset = previous.offset + previous.length;
+  if (group.bytes > end - offset) return false;
+  const memory = byteViewOf(new Uint8Array(group.bytes));
+  const firstSlot = Math.max(previous.firstSlot, marker.firstSlot);
+  encodeWriteGroup(memory, 0, group, {
+    ...previous,
+    number,
+    offset,
+    firstSlot,
+    isCarryOver: false,
+  });
+  sealWriteGroup(memory, 0, end - offset, segment.checksumSeed);
+  const { file } = segment;
+  logger.warn({ file, offset }, 'a write in the log is corrupt, and needs a peer; check the disk');
+  const fd = files.open(file, 'existing');
+  try {
+    files.write(fd, memory.bytes, offset);
+  } finally {
+    files.close(fd);
+  }
+  return true;
+}
+
+/** Returns none unless all needed segments are there, with valid headers and the same store ID. */
+function openSegments({ directory, identity, marker }: RepairContext): Segment[] {
+  const segments: Segment[] = [];
+  for (const sequence of listDirectory(directory).segments) {
+    const file = segmentFile(directory, sequence);
+    const { block, size } = readFirstBlock(file);
+    const header = readSegmentHeader(block);
+    if (typeof header === 'string' || header.store !== identity.store) return [];
+    if (findSegmentMismatch(header, sequence, size, identity) !== undefined) return [];
+    const previous = segments.at(-1);
+    const isInSequence =
+      previous === undefined
+        ? sequence <= marker.oldestNeededSegment
+        : sequence === previous.sequence + 1;
+    if (!isInSequence) return [];
+    segments.push(new Segment(file, header));
+  }
+  return segments;
+}
+
+/** Returns false unless the segment is intact, or has the log's only unreadable write group. */
+async function surveySegment(
+  survey: Survey,
+  segment: Segment,
+  next: SegmentHeader | undefined,
+): Promise<boolean> {
+  const reader = await SegmentReader.open(segment);
+  try {
+    const end = next?.previousEnd;
+    const last: { header?: WriteGroupHeader } = {};
+    const visit: WriteGroupVisitor = (memory, at, header) => {
+      last.header = header;
+      survey.visit(segment, memory, at, header);
+    };
+    let scan = await reader.scan(blockBytes, segment.header.firstGroupNumber, visit, end);
+    const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
+    if (scan.end >= syncedEnd) return true;
+    if (survey.hole !== undefined || last.header === undefined) return false;
+    const number = scan.nextGroupNumber + 1;
+    const resume = await reader.findNextHeader(scan.end, number);
+    const isLast = next?.firstGroupNumber === number && !next.followsLostTail;
+    if (!isLast && resume?.number !== number) return false;
+    const holeEnd = isLast || resume === undefined ? syncedEnd : resume.offset;
+    survey.startHole({ segment, previous: last.header, end: holeEnd });
+    scan = await reader.scan(holeEnd, number, visit, end);
+    return scan.end >= syncedEnd;
+  } finally {
+    await reader.close();
+  }
+}
+
+/** Works out, from the readable write groups in order, what the unreadable one may have held. */
+class Survey {
+  hole: Hole | undefined;
+  readonly #marker: EndMarker;
+  /** The metadata that a replay of the readable write groups gives. */
+  readonly #metadata = new MetadataRecords();
+  /** The slots through `#checkedThrough` whose newest record may have been in the hole. */
+  readonly #doubtful = new Set<Slot>();
+  #checkedThrough: Slot = 0;
+  #decidedThrough: Slot = 0;
+  #isFirst = true;
+  #hasOverflowed = false;
+
+  constructor(marker: EndMarker) {
+    this.#marker = marker;
+  }
+
+  /** A slot that was truncated, or marked as decided before the hole, cannot change any more. */
+  startHole(hole: Hole): void {
+    this.hole = hole;
+    const firstSlot = Math.max(this.#marker.firstSlot, hole.previous.firstSlot);
+    this.#checkedThrough = Math.max(this.#decidedThrough, firstSlot - 1);
+  }
+
+  visit(segment: Segment, memory: ByteView, at: number, header: WriteGroupHeader): void {
+    const isReplayed = this.#isFirst || !header.isCarryOver || segment.header.followsLostTail;
+    this.#isFirst = false;
+    forEachRecord(memory, at, header, (stored) => {
+      const record = isSlotRecord(stored) ? undefined : decodeRecord(memory, stored);
+      if (record !== undefined && isReplayed) this.#metadata.apply(record);
+      if (record?.kind === 'decided-through')
+        this.#decidedThrough = Math.max(this.#decidedThrough, record.slot);
+      if (this.hole === undefined || !isSlotRecord(stored)) return true;
+      // A record after the hole supersedes any earlier one in its slot.
+      this.#doubtThrough(stored.slot);
+      this.#doubtful.delete(stored.slot);
+      return true;
+    });
+  }
+
+  /** Returns undefined if too many slots are in doubt. */
+  buildSubstitute(): FileRecord[] | undefined {
+    const saved = this.#marker.records.get(0) ?? [];
+    const votes = saved.find((record) => record.kind === 'lost-tail');
+    if (votes === undefined) return undefined;
+    this.#doubtThrough(Math.max(votes.through, this.#decidedThrough));
+    if (this.#hasOverflowed) return undefined;
+    // Any metadata that is newer than the marker's follows the hole, and so overrides it.
+    const surviving = this.#metadata.records();
+    const records = saved.filter(
+      (record) => record !== votes && !surviving.some((one) => isDeepStrictEqual(one, record)),
+    );
+    const vote = { ballot: votes.ballot, value: corruptValue };
+    for (const slot of this.#doubtful) {
+      if (slot <= votes.through) records.push({ kind: 'vote', slot, vote });
+      // Otherwise, a surviving vote for another value could pass for the decided one.
+      if (slot <= this.#decidedThrough)
+        records.push({ kind: 'decided', slot, value: corruptValue });
+    }
+    return records;
+  }
+
+  #doubtThrough(slot: Slot): void {
+    this.#hasOverflowed ||= this.#doubtful.size + slot - this.#checkedThrough > doubtfulSlotsMax;
+    while (!this.#hasOverflowed && this.#checkedThrough < slot) {
+      this.#checkedThrough += 1;
+      this.#doubtful.add(this.#checkedThrough);
+    }
+  }
+}
