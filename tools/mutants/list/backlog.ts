@@ -84,4 +84,28 @@ export const backlogMutants: readonly Mutant[] = [
     find: 'if (!slots.has(slot)) return false;',
     replace: 'if (!slots.has(slot)) break;',
   },
+  {
+    name: 'discards a corrupt NVM record that is newer than the end marker',
+    rule: 'S6',
+    file: 'packages/log-nvm/src/damaged-head.ts',
+    killers: ['packages/log-nvm/test/damaged-head.test.ts'],
+    find: ' || end.position < damageEnd',
+    replace: '',
+  },
+  {
+    name: 'replaces a corrupt write group that is newer than the end marker',
+    rule: 'S3',
+    file: 'packages/log-file/src/write/damaged-write-group.ts',
+    killers: ['packages/log-file/test/damaged-write-group.test.ts'],
+    find: 'if (marker.position < number) return false;',
+    replace: '',
+  },
+  {
+    name: 'lets a vote pass for a decided value that was in a corrupt write group',
+    rule: 'S3',
+    file: 'packages/log-file/src/write/damaged-write-group.ts',
+    killers: ['packages/log-file/test/damaged-write-group.test.ts'],
+    find: 'if (slot <= this.#decidedThrough)',
+    replace: 'if (slot < this.#decidedThrough)',
+  },
 ];
