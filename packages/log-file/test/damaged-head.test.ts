@@ -44,7 +44,7 @@ const flipBefore = (slot: number, distance: number) => (directory: string) => {
   fs.writeFileSync(file as string, bytes);
 };
 
-const damages: readonly [string, number, number, (directory: string) => void][] = [
+const damageCases: readonly [string, number, number, (directory: string) => void][] = [
   ['a record header in the only segment', 8, 3, flipBefore(3, 10)],
   ['a write group header in the only segment', 8, 3, flipBefore(3, 100)],
   ['a record header in an old segment', 40, 3, flipBefore(3, 10)],
@@ -53,7 +53,7 @@ const damages: readonly [string, number, number, (directory: string) => void][] 
   ['an empty segment', 40, 20, (directory) => fs.truncateSync(filesOf(directory)[0] as string)],
 ];
 
-test.each(damages)('opens despite %s', async (_, slotCount, snapshotSlot, damage) => {
+test.each(damageCases)('opens despite %s', async (_, slotCount, snapshotSlot, damage) => {
   const directory = await createLog(slotCount);
   damage(directory);
   // The repair is durable, so the second open needs no snapshot.
@@ -68,18 +68,21 @@ test.each(damages)('opens despite %s', async (_, slotCount, snapshotSlot, damage
   }
 });
 
-test.each(damages.slice(0, 3))('keeps the slots around %s above the snapshot', async (...args) => {
-  const [, slotCount, , damage] = args;
-  const directory = await createLog(slotCount);
-  damage(directory);
-  const { log, records } = await open(directory, 2);
-  expect(records).toContainEqual({ kind: 'promise', ballot: ballot(7) });
-  expect(log.info()).toMatchObject({ firstSlot: 1, damaged: new Map([[3, ballot(1)]]) });
-  expect(await log.read(4, slotCount, Infinity)).toHaveLength(slotCount - 3);
-  await log.close();
-});
+test.each(damageCases.slice(0, 3))(
+  'keeps the slots around %s above the snapshot',
+  async (...args) => {
+    const [, slotCount, , damage] = args;
+    const directory = await createLog(slotCount);
+    damage(directory);
+    const { log, records } = await open(directory, 2);
+    expect(records).toContainEqual({ kind: 'promise', ballot: ballot(7) });
+    expect(log.info()).toMatchObject({ firstSlot: 1, damaged: new Map([[3, ballot(1)]]) });
+    expect(await log.read(4, slotCount, Infinity)).toHaveLength(slotCount - 3);
+    await log.close();
+  },
+);
 
-test.each(damages.slice(3))('changes nothing after %s above the snapshot', async (...args) => {
+test.each(damageCases.slice(3))('changes nothing after %s above the snapshot', async (...args) => {
   const [, slotCount, , damage] = args;
   const directory = await createLog(slotCount);
   damage(directory);

@@ -17,7 +17,7 @@ export const workLimits = {
   replyBytesMax: 40 * 1024 * 1024,
   /** The rate at which the log's `WorkMeter` allows work. */
   stepsPerMs: 2_000,
-  /** Each slot also allows this much, because replicated time stands still if it is ahead. */
+  /** Each slot also allows this much, because replicated time stops advancing if it is ahead. */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,

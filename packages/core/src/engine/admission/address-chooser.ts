@@ -1,7 +1,7 @@
 /**
  * Chooses where to dial a member whose address in the `peers` option differs from the one in the
  * stored configuration. Either may be outdated, and the stored one cannot be corrected without a
- * quorum, so both are tried in turn. An address grants nothing: whoever answers there still needs
+ * quorum, so both are tried in turn. An address grants nothing: a process that answers still needs
  * the member's ID and store ID (the random ID of its log) to count as that member.
  */
 import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';

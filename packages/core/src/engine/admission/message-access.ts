@@ -55,7 +55,7 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'quiesce-ack': { from: members, to: members },
   wake: { from: readers, to: members },
 
-  // Links. Whoever may send or receive values may measure the link that carries them.
+  // Links. A peer that may send or receive values may measure the link that carries them.
   'link-probe': { from: learners, to: learners },
   'link-echo': { from: learners, to: learners },
   'link-progress': { from: learners, to: learners },

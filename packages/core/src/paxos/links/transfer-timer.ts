@@ -26,7 +26,7 @@ export class TransferTimer {
     this.#wasInTransit = false;
   }
 
-  /** Call on every tick while waiting. Without a `peer`, the timer never stands still. */
+  /** Call on every tick while waiting. Without a `peer`, the timer never pauses. */
   hasExpired(peer: ReplicaId | undefined, timeoutMs: number, nowMs: number): boolean {
     const pastHalfMs = nowMs - this.#startMs - timeoutMs / 2;
     if (pastHalfMs < 0) return false;

@@ -23,7 +23,7 @@ export interface GroupSizes {
   readonly scale: number;
 }
 
-const standingFor = (commandBytesMax: number, realBytes: number): GroupSizes => ({
+const scaledDown = (commandBytesMax: number, realBytes: number): GroupSizes => ({
   commandBytesMax,
   scale: realBytes / commandBytesMax,
 });
@@ -34,10 +34,10 @@ const groupSizes: readonly GroupSizes[] = [
   { commandBytesMax: 1_000, scale: 1 },
   // A frame's allowance for headers cannot hide a miscalculation with commands of this size.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
-  standingFor(4 * KiB, defaultPrimaryLimits.commandBytesMax),
-  standingFor(4 * KiB, highestLimits.commandBytesMax / 4),
-  standingFor(4 * KiB, highestLimits.commandBytesMax),
-  standingFor(16 * KiB, highestLimits.commandBytesMax),
+  scaledDown(4 * KiB, defaultPrimaryLimits.commandBytesMax),
+  scaledDown(4 * KiB, highestLimits.commandBytesMax / 4),
+  scaledDown(4 * KiB, highestLimits.commandBytesMax),
+  scaledDown(16 * KiB, highestLimits.commandBytesMax),
 ];
 
 export const randomGroupSizes = (random: SeededRandom): GroupSizes => random.pick(groupSizes);
