@@ -160,10 +160,12 @@ test.each([
 );
 
 test('a connection above its share of the buffers still sends whole bundles', async () => {
-  const { tested } = await start({ bufferedBytesMax: 1 });
+  const { tested, counters } = await start({ bufferedBytesMax: 1 });
   const client = await tested.client();
+  client.send('INCR');
+  await poll(() => counters.bufferedBytes).toBeGreaterThan(1);
   const proposeMany = vi.spyOn(tested.replica, 'proposeMany');
-  client.send('INCR a\r\n'.repeat(200));
+  client.send(` a\r\n${'INCR a\r\n'.repeat(199)}`);
   expect((await client.replies(200)).at(-1)).toBe(200);
   expect(proposeMany.mock.calls.length).toBeLessThan(10);
 });

@@ -2,7 +2,7 @@
 import type { Replica } from '@rsl/core';
 import { DigestMachine, type MemoryDisk } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { Group, until } from './group.ts';
+import { clock, Group, until } from './group.ts';
 
 let group: Group;
 /** While set, `load` waits for it. */
@@ -34,6 +34,7 @@ const snapshots = {
 };
 const limits = { slotsInFlightMax: 2, voteAheadSlotsMax: 4, cacheBytesMax: 1 };
 const snapshotChannel = 16;
+const heartbeatReplyKind = 7;
 
 async function propose(replica: Replica, count: number): Promise<void> {
   for (let i = 0; i < count; i += 1) await replica.propose(new Uint8Array(16).fill(i));
@@ -102,6 +103,24 @@ test('a member votes while its state machine loads a snapshot', async () => {
   expect(isLoading).toBe(true);
   finishLoad();
   await group.waitForConvergence();
+});
+
+test('withholdVotes takes effect while the state machine loads a snapshot', async () => {
+  const { leader, behind } = await startWithCopy();
+  let finishLoad = (): void => {};
+  loadGate = new Promise((resolve) => (finishLoad = resolve));
+  isCopyBlocked = false;
+  await until('the load begins', () => isLoading);
+  await group.replica(behind).withholdVotes([leader.id]);
+  const kinds: number[] = [];
+  group.shouldDeliver = (from, _to, _lane, frame) => {
+    if (from === behind && frame[2] === 0) kinds.push(frame[3] as number);
+    return true;
+  };
+  const endMs = clock.nowMs() + 200;
+  await until('several heartbeats have passed', () => clock.nowMs() >= endMs);
+  finishLoad();
+  expect(kinds).not.toContain(heartbeatReplyKind);
 });
 
 test('the up-to-date member leads if the leader fails during a copy', async () => {

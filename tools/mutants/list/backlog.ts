@@ -85,14 +85,6 @@ export const backlogMutants: readonly Mutant[] = [
     replace: 'if (!slots.has(slot)) break;',
   },
   {
-    name: 'discards a corrupt NVM record that is newer than the end marker',
-    rule: 'S6',
-    file: 'packages/log-nvm/src/damaged-head.ts',
-    killers: ['packages/log-nvm/test/damaged-head.test.ts'],
-    find: ' || end.position < damageEnd',
-    replace: '',
-  },
-  {
     name: 'replaces a corrupt write group that is newer than the end marker',
     rule: 'S3',
     file: 'packages/log-file/src/write/damaged-write-group.ts',

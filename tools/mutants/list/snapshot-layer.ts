@@ -18,6 +18,13 @@ const snapshotLayer: readonly Mutant[] = inFile(
       replace: '',
     },
     {
+      name: 'defers withholdVotes during a snapshot install',
+      rule: 'R8',
+      find: "case 'policy':\n      case 'clock-skew':",
+      replace: "case 'clock-skew':",
+      killers: ['packages/snapshot/test/vote-while-copying.test.ts'],
+    },
+    {
       name: 'buffers ticks during a snapshot install',
       rule: 'R8',
       find: "case 'tick':\n      case 'storage':",

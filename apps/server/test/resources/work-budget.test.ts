@@ -131,7 +131,8 @@ test('only a replica with a client computes costly replies, and all compare the 
     replica.wantsResults = hasClient;
     replica.comparesResults = true;
     lrange.mockClear();
-    const result = replica.executeNow(bundleOf('INCR a', [readAll, 'GET list', 'INCR list']));
+    const transaction = [readAll, 'GET list', 'INCR list', 'INCR a'];
+    const result = replica.executeNow(bundleOf('INCR a', transaction));
     expect([result.length > 0, lrange.mock.calls.length > 0]).toEqual([hasClient, hasClient]);
     expect(replica.summaries).not.toEqual([]);
     replica.wantsResults = true;

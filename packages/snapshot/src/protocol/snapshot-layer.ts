@@ -145,7 +145,11 @@ export class SnapshotLayer implements Protocol {
       case 'tick':
       case 'storage':
       case 'log-stall':
+      case 'policy':
+      case 'clock-skew':
+      case 'closing':
       case 'admitted':
+        // The replica votes during an install, so whatever affects its votes applies at once.
         return this.#stepInner(input, nowMs);
       case 'layer-message':
         // It could change the configuration. Safe to drop: layers tolerate message loss.
