@@ -1,12 +1,14 @@
 /** Surplus, stalled and flooding clients cost bounded memory, descriptors and time. */
 import { once } from 'node:events';
 import { connect, Socket } from 'node:net';
-import { NotLeaderError, silentLogger } from '@rsl/core';
-import { BufferBudget } from '@rsl/core/client';
+import { NotLeaderError, type Replica, silentLogger } from '@rsl/core';
+import { BufferBudget, WorkShare } from '@rsl/core/client';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
 import { OutputBuffer } from '../src/connection/output-buffer.ts';
+import { Pipeline } from '../src/connection/pipeline.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { Slab } from '../src/resp/slab.ts';
 import { encodeRequest } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
@@ -168,4 +170,18 @@ test('a connection above its share of the buffers still sends whole bundles', as
   client.send(` a\r\n${'INCR a\r\n'.repeat(199)}`);
   expect((await client.replies(200)).at(-1)).toBe(200);
   expect(proposeMany.mock.calls.length).toBeLessThan(10);
+});
+
+test('clients that do not read take no share of the pending commands', () => {
+  const share = new WorkShare();
+  const output = { isFull: true } as OutputBuffer;
+  const callbacks = { onProgress() {}, onReplyOverflow() {} };
+  const [replica, machine] = [{} as Replica, new KeyValueMachine()];
+  const pipeline = new Pipeline(replica, machine, defaultClientLimits, output, share, callbacks);
+  pipeline.enqueueSlotQuery(2);
+  expect(share.busyCount).toBe(1);
+  pipeline.advance();
+  expect(share.busyCount).toBe(0);
+  pipeline.close();
+  expect(share.busyCount).toBe(0);
 });

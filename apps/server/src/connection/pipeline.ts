@@ -65,6 +65,8 @@ export class Pipeline implements ResultListener {
   /** Time that a run spends waiting for the client to read does not count towards its timeout. */
   #isWaitingForClient = false;
   #resumedAtMs = 0;
+  /** Whether `#share` counts this connection. */
+  #isBusy = false;
 
   constructor(
     replica: Replica,
@@ -170,6 +172,14 @@ export class Pipeline implements ResultListener {
       this.#startRun(next);
     }
     this.#isAdvancing = false;
+    this.#updateBusy();
+  }
+
+  /** A client that does not read must not shrink the shares of the others. */
+  #updateBusy(): void {
+    const isBusy = !this.isIdle && !this.#isWaitingForClient;
+    this.#share.busyCount += Number(isBusy) - Number(this.#isBusy);
+    this.#isBusy = isBusy;
   }
 
   onOutputDrained(): void {
@@ -185,7 +195,6 @@ export class Pipeline implements ResultListener {
   }
 
   close(): void {
-    if (!this.isIdle) this.#share.busyCount--;
     this.#isClosed = true;
     this.#currentRun = undefined;
     this.#queuedRuns = 0;
@@ -193,6 +202,7 @@ export class Pipeline implements ResultListener {
     this.#pausedRun = undefined;
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
+    this.#updateBusy();
     this.#abandonment?.abort();
   }
 
@@ -258,11 +268,11 @@ export class Pipeline implements ResultListener {
 
   #addRun(run: CommandRun): void {
     if (this.#isClosed) return;
-    if (this.isIdle) this.#share.busyCount++;
     if (run.kind !== 'reply') this.#queuedRuns++;
     this.#runs.push(run);
     this.#pendingBytes += memoryBytesOf(run);
     this.#pendingCommands += replyCountOf(run);
+    this.#updateBusy();
   }
 
   #startRun(run: CommandRun): void {
@@ -354,6 +364,7 @@ export class Pipeline implements ResultListener {
     if (cursor.offset === cursor.end) return this.#finishRun();
     this.#pausedRun = run;
     this.#isWaitingForClient = true;
+    this.#updateBusy();
     this.#callbacks.onProgress();
   }
 
@@ -439,7 +450,6 @@ export class Pipeline implements ResultListener {
     const run = this.#currentRun;
     if (run === undefined) return;
     this.#currentRun = undefined;
-    if (this.isIdle) this.#share.busyCount--;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);

@@ -10,7 +10,7 @@ const fractionMin = 1 / 256;
 
 /** Divides the pending work of one listener equally among its busy connections. */
 export class WorkShare {
-  /** The number of connections with unanswered commands, which the connections maintain. */
+  /** The number of connections that wait for the replica, which the connections maintain. */
   busyCount = 0;
 
   /** The part of its limits on pending commands that each connection may use now. */
