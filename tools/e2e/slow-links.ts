@@ -48,7 +48,7 @@ interface Group {
   readonly leader: Member;
   readonly follower: Member;
   /** Opens a connection, which is closed at the end of the scenario. */
-  connect(member: Member): Promise<Redis>;
+  readonly connect: (member: Member) => Promise<Redis>;
 }
 
 /** Prepares the group, and returns the work to do while small commands run on the leader. */

@@ -176,7 +176,7 @@ test('clients that do not read take no share of the pending commands', () => {
   const share = new WorkShare();
   const output = { isFull: true } as OutputBuffer;
   const callbacks = { onProgress() {}, onReplyOverflow() {} };
-  const [replica, machine] = [{} as Replica, new KeyValueMachine()];
+  const [replica, machine] = [{} as Replica, new KeyValueMachine(Infinity)];
   const pipeline = new Pipeline(replica, machine, defaultClientLimits, output, share, callbacks);
   pipeline.enqueueSlotQuery(2);
   expect(share.busyCount).toBe(1);

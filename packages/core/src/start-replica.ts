@@ -9,10 +9,17 @@ import { asRslError } from './errors/as-rsl-error.ts';
 import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
-import { createEngine, openEngineResources, startEngine } from './engine/open-engine.ts';
+import {
+  createEngine,
+  type EngineResources,
+  openEngineResources,
+  startEngine,
+} from './engine/open-engine.ts';
 import { restoreStateMachine } from './application/restore.ts';
 import type { GroupId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
+import type { Clock } from './ports/clock.ts';
+import type { StateMachine } from './ports/state-machine.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from './options.ts';
@@ -98,7 +105,7 @@ async function startInline<C, R>(
     await resources.close();
   };
   try {
-    const { recovered, skipPlan } = resources;
+    const { recovered } = resources;
     const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
@@ -130,19 +137,7 @@ async function startInline<C, R>(
       fail: (error) => engine.fail(asRslError(error)),
     });
     application.attachLayers(applicationLayers);
-    const source = applicationLayers.isEmpty ? undefined : applicationLayers;
-    const { progress } = application;
-    const { restored } = recovered;
-    const log = instrumentation.metrics.measureReads(resources.log);
-    const slot = await restoreStateMachine(
-      log,
-      restored,
-      stateMachine,
-      progress,
-      source,
-      skipPlan,
-      clock,
-    );
+    const slot = await restoreState(application, applicationLayers, resources, stateMachine, clock);
     engine.onStateRestored(slot);
     startEngine(engine, context, resources, runId);
     return { application, engine, store: recovered.info.store, close };
@@ -150,4 +145,17 @@ async function startInline<C, R>(
     await close();
     throw error;
   }
+}
+
+/** Loads a snapshot and replays the log after it. Returns the slot that the state has reached. */
+function restoreState(
+  { metrics, progress }: LocalApplication,
+  layers: ApplicationLayers,
+  { log, recovered: { restored }, skipPlan }: EngineResources,
+  stateMachine: StateMachine,
+  clock: Clock,
+): Promise<Slot> {
+  const source = layers.isEmpty ? undefined : layers;
+  const reader = metrics.measureReads(log);
+  return restoreStateMachine(reader, restored, stateMachine, progress, source, skipPlan, clock);
 }

@@ -73,8 +73,7 @@ export async function startWorkerEngine<C, R>(
     checkAddedSkips(skips.addedSlots, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
-    const engine = new EngineProxy(deps, progress.executedThrough);
-    startedEngine = engine;
+    const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));
     handle.attachEngine(engine);
     await handle.running;
     return { application, engine, store, close };

@@ -217,10 +217,7 @@ function createComponents<S extends SegmentCatalog>(
   const usesThread = options.sync === 'thread';
   const descriptors = new DescriptorWaiter(directory, clock, logger);
   const writer = descriptors.wrap(setup.writer ?? createWriter(setup));
-  const isDirect = options.direct && supportsDirectIo(state.current.file);
-  if (options.direct && !isDirect) {
-    logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
-  }
+  const isDirect = usesDirectIo(setup, state.current.file);
   const poolOptions = {
     isDirect,
     directory,
@@ -252,15 +249,13 @@ function createComponents<S extends SegmentCatalog>(
   );
   pool.adjust();
   endMarker.schedule();
-  return {
-    ...setup,
-    volume: String(fs.statSync(directory, { bigint: true }).dev),
-    state,
-    pool,
-    diskMonitor,
-    writer,
-    descriptors,
-    appender,
-    endMarker,
-  };
+  const volume = String(fs.statSync(directory, { bigint: true }).dev);
+  return { ...setup, volume, state, pool, diskMonitor, writer, descriptors, appender, endMarker };
+}
+
+function usesDirectIo<S extends SegmentCatalog>(setup: LogSetup<S>, file: string): boolean {
+  const { context, directory, options } = setup;
+  if (!options.direct || supportsDirectIo(file)) return options.direct;
+  context.logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
+  return false;
 }

@@ -2,6 +2,7 @@
 import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';
+import { verifySnapshot } from './verify-snapshot.ts';
 
 /** Returns the slot of the newest snapshot of `group` that passes verification, or else 0. */
 export async function findSnapshotSlot(
@@ -14,8 +15,7 @@ export async function findSnapshotSlot(
     for (const meta of await store.list()) {
       if (meta.membership.group !== group || meta.layout !== imageLayout) continue;
       try {
-        const reader = await store.open(meta);
-        await reader.verify().finally(() => reader.close());
+        await verifySnapshot(store, meta);
         return meta.slot;
       } catch (error) {
         if (!isCorrupt(error)) throw error;

@@ -8,6 +8,7 @@ import { toError } from '../errors.ts';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
+import { verifySnapshot } from './verify-snapshot.ts';
 
 /** The progress of a save is reported in steps of this size. */
 const draftStepBytes = 1024 * 1024;
@@ -173,8 +174,7 @@ export class SpaceReclaimer {
   async #verify(meta: SnapshotMeta): Promise<boolean> {
     const { catalog, enqueue, onCorrupt } = this.#context;
     try {
-      const reader = await catalog.store.open(meta);
-      await reader.verify().finally(() => reader.close());
+      await verifySnapshot(catalog.store, meta);
     } catch (error) {
       if (catalog.findByDigest(meta.digest) === undefined) return false;
       if (!isCorrupt(error)) throw error;

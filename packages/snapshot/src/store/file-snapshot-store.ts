@@ -121,7 +121,11 @@ export class FileSnapshotStore implements SnapshotStore {
       const [newest] = await this.list();
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
-      return { volume, newestBytes: await file.length().finally(() => file.close()) };
+      try {
+        return { volume, newestBytes: await file.length() };
+      } finally {
+        await file.close();
+      }
     });
   }
 

@@ -61,8 +61,11 @@ test('passes messages on, rejects proposals and requests a snapshot while it has
 });
 
 test('the layer shows no executed slot until the replica has a state', () => {
-  const wrap = createSnapshotEngineLayer(resolveProtocolOptions({})).wrap;
-  const layer = wrap(createFixture().createProtocol, createLayerContext(3))(membership, restored);
+  const engineLayer = createSnapshotEngineLayer(resolveProtocolOptions({}));
+  const layer = engineLayer.wrap(createFixture().createProtocol, createLayerContext(3))(
+    membership,
+    restored,
+  );
   expect(layer.view.executedThrough).toBe(0);
 });
 

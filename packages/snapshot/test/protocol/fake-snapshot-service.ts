@@ -97,6 +97,8 @@ export class FakeSnapshotService {
       case 'verdict-overdue':
       case 'divergence-ended':
       case 'save-needed':
+      case 'space-needed':
+      case 'verify-newest':
       case 'fetch-ended':
         return;
       case 'read':

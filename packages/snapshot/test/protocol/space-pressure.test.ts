@@ -78,7 +78,7 @@ test('saves for space only if that frees a good part of the log, or the log is f
 
 test('leaves room for a download, and saves nothing during it (S5)', () => {
   const fixture = new Fixture();
-  const { step } = fixture.inner;
+  const step = fixture.inner.step.bind(fixture.inner);
   fixture.inner.step = () => [{ kind: 'snapshot-needed', neededSlot: 101, peer: 1 }];
   fixture.step({ kind: 'woken' });
   fixture.inner.step = step;
