@@ -204,7 +204,7 @@ test('members compare by time in the same slots, after an install and a restart'
   const snapshots = { ...options, everySlots: 0, compareEverySlots: 0, compareEveryMs: 500 };
   group = new Group({
     snapshots: { ...snapshots, followersOnly: true, retainSlots: 0 },
-    limits: { cacheBytesMax: 1 }, // The leader could otherwise serve truncated slots from its cache.
+    limits: { cacheBytesMax: 1 }, // A cache could supply the truncated slots.
     machine,
   });
   const run = async (slots: number): Promise<void> => {

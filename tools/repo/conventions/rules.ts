@@ -159,7 +159,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
   'packages/peering': {
     connection: ['address.ts', 'options.ts'],
     link: ['address.ts', 'backoff.ts', 'connection'],
-    transport: ['address.ts', 'backoff.ts', 'connection', 'link', 'options.ts'],
+    transport: ['address.ts', 'backoff.ts', 'connection', 'host-lookup.ts', 'link', 'options.ts'],
   },
   'packages/snapshot': {
     store: ['errors.ts', 'integer-options.ts'],

@@ -1,6 +1,6 @@
 /**
- * Makes V8 collect the whole heap less often. V8 counts new buffers toward the next full collection,
- * but sets that threshold from the growth of the JavaScript heap alone. A server allocates mostly
+ * Makes V8 collect the whole heap less often. V8 counts new buffers toward the next full
+ * collection, but sets that threshold from the JavaScript heap alone. A server allocates mostly
  * buffers, so V8 would otherwise mark the whole heap several times per second under load.
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';

@@ -151,6 +151,8 @@ class PendingReadsTester {
     this.#nowMs += ms;
     const number = this.#reads.nextRequest({ id: 2, ballot: ballot(this.#round, 2) }, this.#nowMs);
     if (number === undefined) return undefined;
+    // A reply may answer either copy of a repeated request, so only the first copy counts as sent.
+    if (number === this.#requests.at(-1)?.number) return number;
     expect(
       this.#requests.some((r) => r.number === number),
       'request number reused',
