@@ -14,7 +14,9 @@ import { chooseEvicted } from '@rsl/peering';
 export interface InboundSocket {
   readonly remoteAddress?: string | undefined;
   readonly localPort?: number | undefined;
+  /** Reports that the descriptor has been released. */
   once(event: 'close', listener: () => void): unknown;
+  /** Closes the socket at once. */
   destroy(): unknown;
 }
 

@@ -12,7 +12,9 @@ import type { Lane } from '../ports/transport.ts';
 
 /** The time source of `SimulatedLinks`, such as a `SimulatedClock`. */
 export interface LinkClock {
+  /** Returns the simulated time in milliseconds. */
   nowMs(): number;
+  /** Calls `run` once after this much simulated time. */
   schedule(delayMs: number, run: () => void): void;
 }
 

@@ -14,6 +14,7 @@ const messagesMin = 2;
 const headerBytes = 128;
 const resendMsMax = 2_000;
 
+/** The messages in flight to one peer, limited by the measured rate of its link. */
 export class SendWindow {
   readonly #bytesMax: number;
   /** The sizes of the unacknowledged messages, oldest first. */
@@ -38,6 +39,7 @@ export class SendWindow {
     this.#bytesMax = bytesMax;
   }
 
+  /** Whether a message of this size may be sent now. An empty window has room for any message. */
   hasRoomFor(bytes: number): boolean {
     const count = this.#sizes.length;
     if (count === 0) return true;

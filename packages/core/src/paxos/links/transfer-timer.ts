@@ -1,17 +1,18 @@
 /**
- * The timeout for a message that may take long to cross a link. Halfway through, the timer stands
- * still for as long as the message is in transit. The second half is left for the peer's answer.
+ * The timeout for a message that may take long to cross a link. Halfway through, the timer pauses
+ * for as long as the message is in transit. The second half is left for the peer's answer.
  */
 import type { ReplicaId } from '../membership.ts';
 import type { LinkDirection, LinkView } from './link-view.ts';
 
+/** A timeout that pauses while its message is still in transit. */
 export class TransferTimer {
   readonly #links: LinkView;
   readonly #direction: LinkDirection;
   #startMs = 0;
   #sentAtMs = 0;
   #wasInTransit = false;
-  /** How long the timer has stood still. Its owner may reset this sum. */
+  /** How long the timer has been paused. Its owner may reset this sum. */
   pausedMs = 0;
 
   constructor(links: LinkView, direction: LinkDirection) {
