@@ -216,7 +216,8 @@ test('members compare by time in the same slots, after an install and a restart'
   };
   await group.bootstrap();
   await group.stop(3);
-  await run(10);
+  // The first slot after the restart must not be one in which a comparison is due anyway.
+  await run(9);
   for (const id of [1, 2]) await group.layer(id).saveNow();
   await until('the logs are truncated', () =>
     [1, 2].every((id) => group.replica(id).status().firstSlot > 1),

@@ -136,6 +136,18 @@ describe('many groups in one log', () => {
   });
 });
 
+test('rejects an append that follows a rejected one, even if it would fit', async () => {
+  const log = await openGroup(createSharedLog(createTempDirectory()), 'a');
+  const full = new StorageError('RSL_STORAGE_FULL', 'the disk is full');
+  vi.spyOn(SharedStorage.prototype, 'checkCapacity').mockReturnValueOnce(full);
+  const appends = [append(log, [vote(1)]), append(log, [vote(2)]), append(log, [])];
+  const outcomes = await Promise.allSettled(appends);
+  expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected']);
+  await append(log, [vote(1)]);
+  expect(log.info().lastSlot).toBe(1);
+  await log.close();
+});
+
 test('rejects appends while the groups together have too many pending bytes', async () => {
   // No single queue is too long. A replica repeats a rejected append, and so rides out a stall.
   const shared = createSharedLog(createTempDirectory(), {
