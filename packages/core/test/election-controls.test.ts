@@ -1,5 +1,5 @@
 /** Tests priorities, vetoes, withheld votes and election timeouts through the `Replica` API. */
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { bytesOf, clock, Cluster, type ClusterOptions, clusterMode, until } from './cluster.ts';
 
 let cluster: Cluster;
@@ -141,6 +141,29 @@ describe('withheld votes', () => {
     await cluster.replica(1).propose(bytesOf('y'));
     expect(terms).not.toContain(1);
   });
+
+  // On a worker thread, the first deferred callback is not the engine's turn.
+  if (!clusterMode.useWorker) {
+    test('the call resolves only once the protocol has the setting', async () => {
+      await startLed();
+      await pass(3);
+      // After a pause of the process, a later callback can run before the engine's turn.
+      const defer = vi.spyOn(clock, 'defer').mockImplementationOnce(() => {});
+      const onResolved = vi.fn();
+      const call = cluster.replica(2).withholdVotes([1]).then(onResolved);
+      await pass(1);
+      expect(onResolved).not.toHaveBeenCalled();
+      defer.mock.calls[0]?.[0]();
+      await call;
+    });
+
+    test('the call resolves if the replica stops first, since it then sends nothing', async () => {
+      await startLed();
+      const call = cluster.replica(2).withholdVotes([1]);
+      await cluster.replica(2).close();
+      await expect(call).resolves.toBeUndefined();
+    });
+  }
 
   test('acceptLeader evicts by cookie, until the cookie changes', async () => {
     await startLed({ election: () => ({ acceptLeader: ({ cookie }) => cookie !== 'old' }) });

@@ -122,6 +122,15 @@ const idle = inFile('packages/core/src/paxos/idle-check.ts', clusterTests, [
   },
 ]);
 
+const control = inFile('packages/core/src/engine/leadership/election-control.ts', clusterTests, [
+  {
+    name: 'resolves withholdVotes before the protocol has the setting',
+    rule: 'L1',
+    find: 'this.#pendingChanges.push(resolve)',
+    replace: 'this.#context.clock.defer(resolve)',
+  },
+]);
+
 export const electionMutants: readonly Mutant[] = [
   ...paxos,
   ...succession,
@@ -129,4 +138,5 @@ export const electionMutants: readonly Mutant[] = [
   ...priorities,
   ...options,
   ...idle,
+  ...control,
 ];

@@ -20,15 +20,15 @@ const snapshotLayer: readonly Mutant[] = inFile(
     {
       name: 'defers withholdVotes during a snapshot install',
       rule: 'R8',
-      find: "case 'policy':\n      case 'clock-skew':",
-      replace: "case 'clock-skew':",
+      find: 'if (affectsVotes(input)) return this.#stepInner(input, nowMs);',
+      replace: '',
       killers: ['packages/snapshot/test/vote-while-copying.test.ts'],
     },
     {
       name: 'buffers ticks during a snapshot install',
       rule: 'R8',
-      find: "case 'tick':\n      case 'storage':",
-      replace: "case 'storage':",
+      find: "case 'tick':\n        return this.#stepInner(input, nowMs);",
+      replace: '',
     },
     {
       name: 'delivers buffered inputs before reporting the installed snapshot',

@@ -338,12 +338,13 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #turn(): void {
     const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { transferCalls } = this.#components;
+    const { election, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
+    election.onInputsDrained();
     transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
@@ -549,6 +550,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#failure === undefined) rollbackDetector.close();
     this.#endpoint?.close();
     this.#inputs = [];
+    this.#components.election.onInputsDrained();
     admission.close();
     this.#application.leadership.end();
     this.#application.close(this.#failure);

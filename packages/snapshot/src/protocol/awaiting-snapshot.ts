@@ -17,7 +17,7 @@ import type {
   ReplicaView,
   RestoredState,
 } from '@rsl/core/protocol';
-import { InputBuffer } from './input-buffer.ts';
+import { affectsVotes, InputBuffer } from './input-buffer.ts';
 
 type InstalledInput = Extract<Input, { readonly kind: 'snapshot-installed' }>;
 
@@ -70,11 +70,6 @@ export class AwaitingSnapshotProtocol implements Protocol {
       case 'snapshot-installed':
         return this.#onInstalled(input, nowMs);
       case 'message':
-      case 'storage':
-      case 'log-stall':
-      case 'policy':
-      case 'clock-skew':
-      case 'admitted':
         return this.#inner.step(input, nowMs);
       case 'propose':
         return [{ kind: 'reject', value: input.value, leader: undefined }];
@@ -85,7 +80,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
         this.#bufferedInputs.add(input);
         return [];
       default:
-        return [];
+        return affectsVotes(input) ? this.#inner.step(input, nowMs) : [];
     }
   }
 

@@ -6,6 +6,18 @@
  */
 import type { Input } from '@rsl/core/protocol';
 
+const voteInputs = new Set<Input['kind']>([
+  'admitted',
+  'clock-skew',
+  'closing',
+  'log-stall',
+  'policy',
+  'storage',
+]);
+
+/** A replica votes while it waits for a snapshot, so these inputs must never be buffered. */
+export const affectsVotes = (input: Input): boolean => voteInputs.has(input.kind);
+
 export class InputBuffer {
   readonly #inputsMax: number;
   #inputs = new Map<string, Input>();

@@ -23,7 +23,7 @@ import {
 } from '../messages.ts';
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
-import { InputBuffer } from './input-buffer.ts';
+import { affectsVotes, InputBuffer } from './input-buffer.ts';
 import { chunkBytesMaxOf, type SnapshotProtocolOptions } from './protocol-options.ts';
 import { RequestedFetch } from './requested-fetch.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
@@ -143,13 +143,6 @@ export class SnapshotLayer implements Protocol {
         if (input.message.kind === 'read-reply') return;
         return this.#stepInner(input, nowMs);
       case 'tick':
-      case 'storage':
-      case 'log-stall':
-      case 'policy':
-      case 'clock-skew':
-      case 'closing':
-      case 'admitted':
-        // The replica votes during an install, so whatever affects its votes applies at once.
         return this.#stepInner(input, nowMs);
       case 'layer-message':
         // It could change the configuration. Safe to drop: layers tolerate message loss.
@@ -159,6 +152,7 @@ export class SnapshotLayer implements Protocol {
         return this.#out.add({ kind: 'reject', value: input.value, leader });
       }
       default:
+        if (affectsVotes(input)) return this.#stepInner(input, nowMs);
         return this.#bufferedInputs.add(input);
     }
   }

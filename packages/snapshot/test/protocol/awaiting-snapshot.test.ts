@@ -93,3 +93,14 @@ test('resumes execution after the install, and then delivers buffered inputs in 
 test.runIf(CONTRACTS)('awaiting-snapshot-2 the snapshot reaches the log (S6)', () => {
   expect(() => createFixture().install(18)).toThrow('awaiting-snapshot-2');
 });
+
+test.each<Input>([
+  { kind: 'closing' },
+  { kind: 'clock-skew', skewed: [1] },
+  { kind: 'log-stall', isLogStalled: true },
+  { kind: 'storage', isDiskFull: true },
+])('passes $kind on at once, because the replica votes while it has no state', (input) => {
+  const { inner, step } = createFixture();
+  step(input);
+  expect(inner.inputs.at(-1)).toBe(input);
+});

@@ -25,6 +25,8 @@ export class ElectionControl {
   readonly #context: ElectionControlContext;
   readonly #state: ElectionState;
   readonly #groupCommit: GroupCommit;
+  /** Resolves the calls of `setPolicy` whose inputs are still queued. */
+  readonly #pendingChanges: (() => void)[] = [];
   #oldestAppend: { readonly number: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
   /** Makes the application ask its `canLead` hook again. Undefined unless it has such a hook. */
@@ -43,12 +45,17 @@ export class ElectionControl {
 
   /** Resolves once the protocol has the policy. The caller must have scheduled a turn. */
   setPolicy(policy: ElectionPolicy): Promise<void> {
-    const { clock, logger, pushInput } = this.#context;
+    const { logger, pushInput } = this.#context;
     this.#state.policy = policy;
     this.#state.timings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
     logger.info({ ...policy }, 'election settings changed');
     pushInput({ kind: 'policy', policy });
-    return new Promise((resolve) => clock.defer(resolve));
+    return new Promise((resolve) => this.#pendingChanges.push(resolve));
+  }
+
+  /** Called when no input is queued, so that no message can follow an earlier policy any more. */
+  onInputsDrained(): void {
+    while (this.#pendingChanges.length > 0) this.#pendingChanges.shift()?.();
   }
 
   /** See `EngineCalls.awaitHandover`. */
