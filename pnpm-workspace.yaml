@@ -32,6 +32,7 @@ catalog:
   oxlint-tsgolint: 7.0.2007
   p-wait-for: 5.0.2
   pino: 10.4.0
+  prom-client: 15.1.3
   publint: 0.3.25
   redis: 6.3.1
   reflect-metadata: 0.2.2

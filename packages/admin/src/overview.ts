@@ -1,0 +1,171 @@
+/**
+ * The JSON documents that describe a whole group, as one member sees it. The dashboard's browser
+ * code shares these types, so this file imports nothing. A field named `atMs` or ending in `AtMs`
+ * is a Unix time in milliseconds. A field is absent if its value is unknown.
+ */
+
+/** The state of a replica; see `ReplicaStatus.state`. */
+export type ReplicaState =
+  | 'waiting'
+  | 'non-voter'
+  | 'follower'
+  | 'candidate'
+  | 'leader'
+  | 'stopped';
+
+/** The body of `GET /status`. */
+export interface GroupOverview {
+  readonly group: string;
+  /** The member that produced this document, its state, and its wall clock. */
+  readonly self: number;
+  readonly state: ReplicaState;
+  readonly atMs: number;
+  readonly health: GroupHealth;
+  readonly leader?: number | undefined;
+  /** The number of the configuration, which grows with each membership change. */
+  readonly configuration: number;
+  /** How many voters there are, how many a decision needs, and how many `self` reaches. */
+  readonly quorum: { readonly voters: number; readonly needed: number; readonly reachable: number };
+  /** In order of ID. Before the group exists, these are the replicas that `self` waits for. */
+  readonly members: readonly MemberOverview[];
+}
+
+/** Whether the group works, as far as one member can determine. */
+export interface GroupHealth {
+  /**
+   * - `healthy`: a linearizable read has just succeeded, and nothing needs attention.
+   * - `degraded`: the group works, but a member is unreachable, is behind, or has an alarm.
+   * - `no-quorum`: this member reaches fewer voters than a decision needs.
+   * - `unavailable`: a linearizable read failed for another reason, such as an election.
+   */
+  readonly kind: 'healthy' | 'degraded' | 'no-quorum' | 'unavailable';
+  /** Full sentences for an operator. */
+  readonly message: string;
+}
+
+/** One replica of the group. */
+export interface MemberOverview {
+  readonly id: number;
+  /** A `joining` replica is not in the configuration yet. */
+  readonly role: 'voter' | 'observer' | 'joining';
+  /** The address at which its peers reach it. */
+  readonly address?: string | undefined;
+  /** Whether it is connected to `self` and has replied recently. */
+  readonly isReachable: boolean;
+  /** Why it is not reachable. */
+  readonly lastError?: string | undefined;
+  readonly applicationVersion?: number | undefined;
+  readonly executedThrough?: number | undefined;
+  /** The number of decided slots that it has not executed. */
+  readonly lagSlots?: number | undefined;
+  /** Present while it is reachable and seconds behind. It began to catch up at `fromSlot`. */
+  readonly catchUp?: { readonly fromSlot: number; readonly targetSlot: number } | undefined;
+  /** What it last said about itself. Absent if it has never replied, or runs no admin handler. */
+  readonly report?: MemberReport | undefined;
+  /** The time since `report` arrived, and whether that is too long to rely on the report. */
+  readonly reportAgeMs?: number | undefined;
+  readonly isStale: boolean;
+}
+
+/** What each member publishes about itself, once per second. */
+export interface MemberReport {
+  readonly state: ReplicaState;
+  /** The release of its program. */
+  readonly version?: string | undefined;
+  readonly startedAtMs: number;
+  /** The other members that it is connected to. */
+  readonly connectedTo: readonly number[];
+  readonly slots: SlotWindow;
+  /** The space that its log uses, and the space that is left for the log. */
+  readonly disk: { readonly usedBytes: number; readonly freeBytes: number };
+  /** When its certificate or a trusted CA expires, whichever is first. Absent without TLS. */
+  readonly certificateExpiresAtMs?: number | undefined;
+  readonly newestSnapshot?: { readonly slot: number; readonly bytes: number } | undefined;
+  readonly snapshotOperations: readonly SnapshotActivity[];
+  readonly alarms: readonly { readonly kind: string; readonly message: string }[];
+}
+
+/** The positions in one member's log. `executedThrough <= decidedThrough <= proposedThrough`. */
+export interface SlotWindow {
+  /** The oldest slot that is still in the log. */
+  readonly first: number;
+  readonly executedThrough: number;
+  readonly decidedThrough: number;
+  /** Exceeds `decidedThrough` only on the leader, by at most `inFlightMax`. */
+  readonly proposedThrough: number;
+  readonly inFlightMax: number;
+}
+
+/** A snapshot that is being saved, copied from a peer, or loaded. A save has no `bytesTotal`. */
+export interface SnapshotActivity {
+  readonly kind: 'saving' | 'copying' | 'loading';
+  readonly slot: number;
+  readonly bytes: number;
+  readonly bytesTotal?: number | undefined;
+}
+
+/** Percentiles of the durations in one second, in milliseconds. */
+export interface Percentiles {
+  readonly p50: number;
+  readonly p90: number;
+  readonly p99: number;
+}
+
+/** One member's measurements over about one second. A field without samples is absent. */
+export interface Measurements {
+  /** Executed commands. Every member executes every command, so do not add these up. */
+  readonly commandsPerSecond: number;
+  /** The mean number of commands in a slot. */
+  readonly batchCommands?: number | undefined;
+  /** On the leader: the time from proposing a slot until it is decided. */
+  readonly decideMs?: Percentiles | undefined;
+  /** The time from a log append until it is durable. */
+  readonly fsyncMs?: Percentiles | undefined;
+}
+
+/** One point of the charts. */
+export interface Sample {
+  readonly atMs: number;
+  readonly leader?: number | undefined;
+  /** By member ID. Members without a recent report are absent. */
+  readonly members: Readonly<Record<number, Measurements>>;
+}
+
+/** An entry of the timeline. */
+export interface TimelineEvent {
+  readonly atMs: number;
+  readonly kind: 'election' | 'snapshot' | 'membership' | 'alarm' | 'connection';
+  readonly severity: 'info' | 'warning';
+  /** A sentence that names the member, such as `Member 2 became the leader.` */
+  readonly message: string;
+}
+
+/** The body of `GET /api/dashboard`. Only the dashboard of the same release may rely on it. */
+export interface DashboardData {
+  readonly overview: GroupOverview;
+  /** The last five minutes, oldest first. With `?after=ATMS`, only the later samples. */
+  readonly samples: readonly Sample[];
+  /** Up to 100 events, newest first. */
+  readonly events: readonly TimelineEvent[];
+  /** The caller. `actions` lists those that its role allows and that this member supports. */
+  readonly user: { readonly name: string; readonly role: string };
+  readonly actions: readonly ActionName[];
+}
+
+/** The JSON body of `POST /api/NAME`, by name. Every response is `{ message }`. */
+export interface ActionBodies {
+  /** Without `to`, the leader picks another voter. */
+  readonly 'transfer-leadership': { readonly to?: number | undefined };
+  /** Saves on the member that receives the request. */
+  readonly 'save-snapshot': Record<never, never>;
+  /** Responds once the new member has caught up, or after a minute. */
+  readonly 'add-member': {
+    readonly id: number;
+    readonly address: string;
+    readonly role?: 'voter' | 'observer' | undefined;
+  };
+  readonly 'remove-member': { readonly id: number };
+}
+
+/** The name of an action that only an admin may request. */
+export type ActionName = keyof ActionBodies;
