@@ -78,6 +78,10 @@ export class KeyValueMachine implements StateMachine {
     return this.#executor.keyspace;
   }
 
+  get lastBatchCommands(): number {
+    return this.#executor.commandsInSlot;
+  }
+
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
     const cursor = this.#proposalCursor.reset(bytes, start, end);
     cursor.readByte(); // The RESP version.

@@ -188,6 +188,16 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     return 'already-bootstrapped';
   }
 
+  setMetadata(): void {}
+
+  async peerReports(): Promise<never[]> {
+    return [];
+  }
+
+  histograms(): never {
+    throw new Error('the fake replica has no histograms');
+  }
+
   status(): ReplicaStatus {
     const addresses = { tcp: '127.0.0.1:7001' };
     const store = '0000000000000001';
@@ -223,6 +233,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         },
       ],
       firstSlot: 1,
+      proposedThrough: this.executedThrough,
       dispatchedThrough: this.#slot,
       skippedSlots: [],
       executedThrough: this.#slot,

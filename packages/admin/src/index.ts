@@ -4,3 +4,6 @@
  * @module @rsl/admin
  */
 export type * from './overview.ts';
+export { adminHandler } from './admin-handler.ts';
+export type * from './api.ts';
+export { findForgery } from './http/forgery.ts';

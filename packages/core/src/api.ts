@@ -196,6 +196,18 @@ export interface MemberHealth {
   readonly votePayload: string | undefined;
 }
 
+/** A peer's last reply to the status requests that are sent every `statusIntervalMs`. */
+export interface PeerReport {
+  readonly id: ReplicaId;
+  /** The time since the reply arrived. A quiescent group sends no requests. */
+  readonly ageMs: number;
+  /** How long a later request has been waiting for its reply; 0 if none is. */
+  readonly unansweredMs: number;
+  readonly executedThrough: Slot;
+  /** The text that the peer passed to `setMetadata`. Only members receive it. */
+  readonly metadata: string | undefined;
+}
+
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
@@ -265,6 +277,8 @@ export interface ReplicaStatus {
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
+  /** The last slot that this leader has proposed. On other replicas, `dispatchedThrough`. */
+  readonly proposedThrough: Slot;
   /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
   readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
@@ -327,6 +341,22 @@ export interface ReplicaMetrics {
   readonly batchCommands: Distribution;
   readonly batchBytes: Distribution;
 }
+
+/** All samples of one measurement since the replica started. A reset does not clear them. */
+export interface HistogramTotals {
+  readonly count: number;
+  readonly sum: number;
+  /**
+   * The buckets that have samples, in ascending order. The counts are not cumulative. The bounds
+   * are inclusive: every power of two, and three evenly spaced integers between two powers.
+   */
+  readonly buckets: readonly (readonly [upperBound: number, count: number])[];
+}
+
+/** The measurements of `ReplicaMetrics`, with the same names and units, as bucket counts. */
+export type ReplicaHistograms = Readonly<
+  Record<Exclude<keyof ReplicaMetrics, 'counters' | 'elapsedMs'>, HistogramTotals>
+>;
 
 /**
  * One term as leader. Another replica may become leader before this one finds out, so protect any
@@ -595,10 +625,23 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * observer reports it every `statusIntervalMs`. Throws RSL_INVALID_OPTION.
    */
   setVotePayload(payload: bigint | number): void;
+  /**
+   * Sets text that the members receive with this replica's status; see `peerReports`. It is neither
+   * stored nor replicated, and needs no quorum. @rsl/admin sets it every second, so do not use both.
+   * Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
+   */
+  setMetadata(metadata: string | undefined): void;
+  /**
+   * Resolves with the last report of each other member, even one that is now down, and of each
+   * connected replica that is joining. Sends no message. Rejects with RSL_CLOSED.
+   */
+  peerReports(): Promise<readonly PeerReport[]>;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
+  /** Returns bucket counts that only grow, as monitoring systems such as Prometheus need them. */
+  histograms(): ReplicaHistograms;
   /**
    * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
    * resources: unlike a listener for `stopped`, it does not count as handling a failure.

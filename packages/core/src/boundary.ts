@@ -4,7 +4,7 @@
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
  * *layer* is a plug-in (e.g. snapshots) with a part on each side; its *channel* identifies it.
  */
-import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
+import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
@@ -119,6 +119,8 @@ export interface EngineCalls {
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /** Changes the given values, which later messages then carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
+  setMetadata(metadata: Uint8Array | undefined): Promise<void>;
+  peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
    * Resolves when a leader asks this replica to take over. The engine holds that request back until
@@ -151,6 +153,7 @@ export interface Engine {
   counters(): Record<string, number>; // Event counts since the replica started.
   /** Returns undefined if both sides share a thread, as the application then has these metrics. */
   metrics(reset: boolean): EngineMetrics | undefined;
+  histograms(): EngineHistograms | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;
 }
@@ -172,3 +175,5 @@ export type EngineMetrics = Pick<
   ReplicaMetrics,
   'appendUs' | 'decideUs' | 'logReadBytes' | 'logReadUs' | 'turnDelayUs' | 'turnUs'
 >;
+
+export type EngineHistograms = Pick<ReplicaHistograms, keyof EngineMetrics>;

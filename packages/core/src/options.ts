@@ -180,14 +180,19 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
 
 /** Returns undefined for no cookie, which an empty string also means. */
 export function resolveLeaderCookie(cookie: unknown): string | undefined {
-  if (cookie === undefined || cookie === '') return undefined;
-  if (typeof cookie !== 'string')
-    throw new InvalidOptionError('leaderCookie', `expected a string, got ${typeof cookie}`);
-  const bytes = Buffer.from(cookie);
   // Decoding replaces unpaired surrogates, so that the leader shows the same text as its followers.
-  if (bytes.length <= leaderCookieBytesMax) return bytes.toString();
-  const reason = `expected at most ${leaderCookieBytesMax} bytes of UTF-8, got ${bytes.length}`;
-  throw new InvalidOptionError('leaderCookie', reason);
+  return encodeText('leaderCookie', cookie, leaderCookieBytesMax)?.toString();
+}
+
+/** Returns `text` as UTF-8, or undefined if it is absent or empty. Throws RSL_INVALID_OPTION. */
+export function encodeText(option: string, text: unknown, bytesMax: number): Buffer | undefined {
+  if (text === undefined || text === '') return undefined;
+  if (typeof text !== 'string')
+    throw new InvalidOptionError(option, `expected a string, got ${typeof text}`);
+  const bytes = Buffer.from(text);
+  if (bytes.length <= bytesMax) return bytes;
+  const reason = `expected at most ${bytesMax} bytes of UTF-8, got ${bytes.length}`;
+  throw new InvalidOptionError(option, reason);
 }
 
 export function checkGroup(group: unknown): void {

@@ -2,6 +2,7 @@
 import type {
   CallOptions,
   CloseOptions,
+  PeerReport,
   ProposeOptions,
   ExecutedStreamOptions,
   ExecutedSlot,
@@ -9,12 +10,14 @@ import type {
   ReadLevel,
   SessionRelay,
   Replica,
+  ReplicaHistograms,
   ReplicaMetrics,
   ReplicaOptions,
   ReplicaStatus,
   Session,
   SessionOptions,
 } from './api.ts';
+import { metadataBytesMax } from './codec/status-codec.ts';
 import { type DiagnosticSource, readChannel, trace } from './diagnostics.ts';
 import {
   AbortedError,
@@ -43,6 +46,7 @@ import {
   checkInteger,
   checkPeers,
   checkReadLevel,
+  encodeText,
   noOptions,
   resolveLeaderCookie,
 } from './options.ts';
@@ -247,6 +251,17 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#votePayload.set(payload);
   }
 
+  setMetadata(metadata: string | undefined): void {
+    const bytes = encodeText('metadata', metadata, metadataBytesMax);
+    // The call fails only if the replica has stopped, and then it sends no more replies.
+    this.#context.engine.call('setMetadata', bytes).catch(() => {});
+  }
+
+  async peerReports(): Promise<readonly PeerReport[]> {
+    this.#context.application.throwIfClosed();
+    return this.#context.engine.call('peerReports');
+  }
+
   setPriority(priority: number): Promise<void> {
     return this.#election.setPriority(priority);
   }
@@ -274,6 +289,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       store,
       ...status,
       // An engine on a worker thread may report a stale value that is below `executedThrough`.
+      proposedThrough: Math.max(status.proposedThrough, executedThrough),
       dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
       timeMs,
@@ -291,6 +307,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, engine } = this.#context;
     const counters = this.#combineCounters(engine.counters());
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
+  }
+
+  histograms(): ReplicaHistograms {
+    const { application, engine } = this.#context;
+    return { ...application.metrics.totals(), ...engine.histograms() };
   }
 
   #combineCounters(ofEngine: Readonly<Record<string, number>>): Record<string, number> {

@@ -184,6 +184,8 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   readonly snapshots: Snapshots;
   /** The listener for remote clients. Undefined if this node serves none. */
   readonly clients: ClientServer | undefined;
+  /** Verifies passwords against the `users` option. Undefined without that option. */
+  readonly users: Users | undefined;
   /** The underlying replica, for everything else, such as `proposeMany` and `barrier`. */
   readonly replica: Replica<CommandOf<M>, CommandResultOf<M>>;
   /**

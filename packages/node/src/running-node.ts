@@ -45,12 +45,12 @@ export class RunningNode extends NodeEventEmitter {
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
+  readonly users: Users | undefined;
   readonly reloadTls: TlsControl['reloadTls'];
   readonly tlsStatus: TlsControl['tlsStatus'];
   /** Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
-  readonly #users: Users | undefined;
 
   constructor({ configChange, instance, logger, replica, snapshots, tls, users }: NodeParts) {
     super(replica, logger);
@@ -63,7 +63,7 @@ export class RunningNode extends NodeEventEmitter {
     this.reloadTls = tls.reloadTls;
     this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
-    this.#users = users;
+    this.users = users;
   }
 
   onRetired(): void {
@@ -71,9 +71,9 @@ export class RunningNode extends NodeEventEmitter {
   }
 
   reloadUsers(contents: string | Uint8Array): void {
-    if (this.#users === undefined)
+    if (this.users === undefined)
       throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
-    this.#users.reload(contents);
+    this.users.reload(contents);
   }
 
   async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {

@@ -6,7 +6,7 @@
 export { type CopySnapshotOptions, copySnapshot } from './store/copy-snapshot.ts';
 export { fileSnapshots } from './store/file-snapshot-store.ts';
 export { defaultSaveOptions, type SaveOptions } from './service/save-options.ts';
-export type { SnapshotMessage, SnapshotProgress } from './service/progress.ts';
+export type { SnapshotMessage, SnapshotOperation, SnapshotProgress } from './service/progress.ts';
 export type { SavedSnapshot } from './service/snapshot-saver.ts';
 export {
   defaultProtocolOptions,

@@ -14,6 +14,7 @@ import {
   type SnapshotStore,
 } from '@rsl/core/protocol';
 import { findSnapshotSlot } from './service/find-snapshot-slot.ts';
+import type { SnapshotOperation } from './service/progress.ts';
 import { SnapshotService } from './service/snapshot-service.ts';
 import {
   resolveSaveOptions,
@@ -58,6 +59,8 @@ export interface Snapshots extends Layer {
   resumeSaving(): void;
   /** The committed snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
+  /** The operations in progress, at most one of each kind. */
+  readonly operations: readonly SnapshotOperation[];
   /**
    * Opens a snapshot, for example to back it up while the replica runs. The reader works until it
    * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE, RSL_CLOSED, or
@@ -130,6 +133,10 @@ class SnapshotsImpl implements Snapshots {
 
   get list(): readonly SnapshotMeta[] {
     return this.#service?.snapshots ?? [];
+  }
+
+  get operations(): readonly SnapshotOperation[] {
+    return this.#service?.operations ?? [];
   }
 
   async saveNow(): Promise<SavedSnapshot> {

@@ -58,6 +58,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/transport-tcp',
     'commander',
     'pino',
+    'prom-client',
   ],
 };
 
@@ -150,6 +151,12 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'worker',
     ],
     simulator: [...coreBase, 'client', 'machine', 'start-replica.ts', 'testing', 'values'],
+  },
+  'packages/admin': {
+    'overview.ts': [],
+    monitor: ['api.ts', 'coalesce.ts', 'overview.ts'],
+    prometheus: ['api.ts', 'monitor'],
+    http: ['api.ts', 'coalesce.ts', 'monitor', 'overview.ts', 'prometheus'],
   },
   'packages/log-file': {
     format: [],

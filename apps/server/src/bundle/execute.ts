@@ -21,6 +21,8 @@ const work = new Work();
 
 export class BundleExecutor {
   keyspace = new Keyspace();
+  /** The commands of the current slot so far. A transaction counts as one. */
+  commandsInSlot = 0;
   readonly #budget = new BundleBudget();
   readonly #onRefusal: (refusal: Refusal) => void;
   #reply = nullReplySink;
@@ -42,6 +44,7 @@ export class BundleExecutor {
 
   /** Gives the bundles of a slot equal shares, so that none can use up the budget of another. */
   beginSlot(bundleCount: number): void {
+    this.commandsInSlot = 0;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
     this.#cheapStepsPerBundle = Math.floor(cheapSteps / Math.max(1, bundleCount));
   }
@@ -55,7 +58,7 @@ export class BundleExecutor {
     this.#budget.begin(keyspace.workMeter, cursor.end - cursor.offset, this.#cheapStepsPerBundle);
     this.#begin(reply, results);
     this.#index = index;
-    while (cursor.offset < cursor.end) this.#executeNext(cursor, false);
+    for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor, false);
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
 

@@ -23,6 +23,11 @@ export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[
       reason: 'it protects only RDMA; to protect TCP, use --tls-cert',
     },
     {
+      option: '--admin-host',
+      isIgnored: settings.adminHost.length > 0 && settings.admin === undefined,
+      reason: 'it applies only to --admin',
+    },
+    {
       option: '--allow-plaintext',
       isIgnored: settings.allowPlaintext && !acceptsPlaintext(settings),
       reason: 'in the TLS mode tls-only, every port refuses plaintext',

@@ -2,6 +2,7 @@
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { addAdminOptions } from '../admin/admin-options.ts';
 import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
 import { addCertsCommands } from '../certs/certs-command.ts';
 import { addCredentialOptions, addPasswordOptions } from '../cli-common/credential-options.ts';
@@ -147,6 +148,7 @@ function addReplicaOptions(command: Command): Command {
       parseMaxMemory,
     )
     .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');
+  addAdminOptions(command);
   addSecurityOptions(command);
   for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
     const hint = ` (default: ${defaultValue})`;
@@ -178,6 +180,7 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
     '--listen': transport === 'tcp' ? listen : undefined,
     '--client': flags.client,
     '--session-listen': flags.sessionListen,
+    '--admin': flags.admin,
   });
   return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
 }

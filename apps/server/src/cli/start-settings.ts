@@ -15,6 +15,10 @@ export interface StartSettings extends SecuritySettings {
   readonly client: HostPort;
   /** The listen address for the library's own client, @rsl/core/client. Disabled if unset. */
   readonly sessionListen?: HostPort;
+  /** The listen address for metrics, health checks and the dashboard. Disabled if unset. */
+  readonly admin?: HostPort;
+  /** More host names under which browsers may reach the admin port. */
+  readonly adminHost: readonly string[];
   /** The listen address for other replicas. */
   readonly listen: HostPort;
   /** The RDMA listen address if `transport` is `both`. `listen` is then the TCP address. */

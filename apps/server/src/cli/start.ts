@@ -1,7 +1,10 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
+import type { AdminHandler } from '@rsl/admin';
 import type { ClientListener, Factory, Logger, Replica, RslError } from '@rsl/core';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
+import { AdminServer } from '../admin/admin-server.ts';
+import { createAdminHandler } from '../admin/create-handler.ts';
 import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
@@ -49,6 +52,9 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
+  // Listen before the log is replayed, so that a liveness probe does not end a long start.
+  const adminServer = settings.admin && new AdminServer(security, logger);
+  const adminUrl = settings.admin && (await adminServer?.listen(settings.admin));
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);
   const { replica, clients: sessionServer } = node;
   const stopped = new Promise<RslError | undefined>((resolve) => {
@@ -58,13 +64,15 @@ export async function startServer(settings: StartSettings): Promise<void> {
   logNodeEvents(node, logger);
   new LimitMonitor(replica, machine, memory, logger).start();
   const members = new MembersAdmin(node.members.layer, logger);
-  const context = { settings, replica, machine, snapshots: snapshotAdmin, members, logger };
+  const admin = createAdminHandler(node, security, settings, adminServer, logger);
+  const context = { settings, replica, machine, snapshots: snapshotAdmin, members, admin, logger };
   const server = await serveRedis(context, security).catch(async (error: unknown) => {
     await node.close();
     throw error;
   });
   node.setLeaderCookie(server.address); // Every member then shows where the leader serves clients.
-  const stop = installShutdown(node, server, stopped, logger);
+  if (adminServer !== undefined) adminServer.handler = admin;
+  const stop = installShutdown(node, server, adminServer, stopped, logger);
   node.once('retired', () => {
     server.drain(drainMs);
     setTimeout(() => void stop('added back to the group', 1), retireTimeoutMs).unref();
@@ -75,6 +83,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
     clients: server.address,
     ...(sessionServer === undefined ? {} : { sessionClients: sessionServer.address }),
     replicas: formatAddress(settings.listen),
+    admin: adminUrl,
     data: settings.data,
   };
   logger.info({ event: 'ready', group: settings.group, ...endpoints }, 'ready');
@@ -94,10 +103,10 @@ function chooseMemoryLimit({ maxMemory }: StartSettings, logger: Logger): Memory
 
 /** Logs what `--allow-plaintext` or RDMA leaves unprotected. */
 function warnOfExposure(settings: StartSettings, logger: Logger): void {
-  const { client, sessionListen = client, tlsCert, transport, usersFile } = settings;
+  const { admin, client, sessionListen, tlsCert, transport, usersFile } = settings;
   const warn = (message: string): void => logger.warn({ event: 'unprotected' }, message);
   if (tlsCert !== undefined && transport !== 'tcp') warn('TLS does not cover RDMA traffic');
-  const isLocal = isLoopback(client.host) && isLoopback(sessionListen.host);
+  const isLocal = [admin, client, sessionListen].every((port) => !port || isLoopback(port.host));
   if (isLocal || !acceptsPlaintext(settings)) return;
   if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
   else warn('every client on the network is an admin; use TLS in the mode tls-only');
@@ -174,6 +183,7 @@ interface StartContext {
   readonly machine: KeyValueMachine;
   readonly snapshots: SnapshotAdmin;
   readonly members: MembersAdmin;
+  readonly admin: AdminHandler;
   readonly logger: Logger;
 }
 
@@ -198,6 +208,7 @@ type Stop = (reason: string, exitCode: number) => Promise<void>;
 function installShutdown(
   node: Pick<RslNode, 'close'>,
   server: RespServer,
+  adminServer: AdminServer | undefined,
   stopped: Promise<RslError | undefined>,
   logger: Logger,
 ): Stop {
@@ -205,6 +216,7 @@ function installShutdown(
   const stop: Stop = async (reason, exitCode) => {
     if (isStopping) return;
     isStopping = true;
+    if (adminServer !== undefined) adminServer.handler = 'stopping';
     logger.info({ event: 'stopping', reason }, 'stopping');
     setTimeout(() => {
       printFailure(`rsl-server: did not stop within ${shutdownTimeoutMs} ms`);

@@ -9,17 +9,12 @@ import {
   type HostPort,
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
+import { registerServerMetrics } from '../admin/server-metrics.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { Slab } from '../resp/slab.ts';
-import {
-  anonymous,
-  isGuest,
-  member,
-  type Principal,
-  unrestricted,
-} from '../security/access-level.ts';
+import { isGuest, plaintext, principalOf } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
@@ -37,14 +32,13 @@ export interface RespServerOptions {
   readonly machine: KeyValueMachine;
   readonly snapshots?: SnapshotAdmin;
   readonly members?: MembersAdmin;
+  readonly admin?: ServerContext['admin'];
   readonly limits: ClientLimits;
   readonly logger: Logger;
 }
 
 /** A client that overflows the kernel's queue waits for seconds. Node's default is 511. */
 const backlog = 4_096;
-
-const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
 
 export class RespServer {
   readonly #server: Server;
@@ -95,6 +89,7 @@ export class RespServer {
       machine,
       snapshots: options.snapshots,
       members: options.members,
+      admin: options.admin,
       users,
       tls,
       refusals,
@@ -105,6 +100,7 @@ export class RespServer {
       counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };
+    if (options.admin !== undefined) registerServerMetrics(options.admin.registry, this.#context);
     server.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => refusals.add('too-many-open-files', { remote }));
@@ -166,7 +162,7 @@ export class RespServer {
     socket.on('error', (error) => {
       this.#logger.debug({ error: error.message }, 'client connection failed');
     });
-    const principal = this.#identify(accepted);
+    const principal = principalOf(accepted, this.#context.users);
     this.#context.counters.accepted++;
     const connection: Connection = new Connection(
       this.#nextClientId++,
@@ -200,13 +196,6 @@ export class RespServer {
       connection.isSurplus = true;
       this.#surplus.add(socket);
     }
-  }
-
-  /** Returns who a client is before it sends a password. */
-  #identify({ identity, isEncrypted, isMember }: AcceptedConnection): Principal {
-    if (identity?.role !== undefined) return { name: identity.name, level: identity.role };
-    if (isMember) return member;
-    return isEncrypted || this.#context.users !== undefined ? anonymous : unrestricted;
   }
 
   #admit(socket: Socket): boolean {

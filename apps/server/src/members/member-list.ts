@@ -24,7 +24,7 @@ export function parseMemberList(text: string): readonly PeerAddress[] {
   return members;
 }
 
-function parseMember(part: string): PeerAddress {
+export function parseMember(part: string): PeerAddress {
   const [, id = '', peerText = '', clientText] = /^(\d{1,5})=([^/]+)(?:\/(.+))?$/.exec(part) ?? [];
   const isRdma = peerText.startsWith('rdma:');
   const peer = normalizeAddress(isRdma ? peerText.slice(5) : peerText);

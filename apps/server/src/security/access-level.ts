@@ -1,5 +1,7 @@
 /** What a client must have proved before it may run a command. */
 import type { Role } from '@rsl/core';
+import type { Users } from '@rsl/core/client';
+import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
  * Each level includes those before it. `anyone` needs no credentials. `member` is the level of a
@@ -33,3 +35,14 @@ export const anonymous: Principal = { name: 'default', level: 'anyone' };
 export const member: Principal = { name: 'member', level: 'member' };
 /** A client in plaintext, if the server has no users. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
+
+/** What is known about a connection to a server without TLS. */
+export const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
+
+/** Returns who a client is before it sends a password. */
+export function principalOf(connection: AcceptedConnection, users: Users | undefined): Principal {
+  const { identity, isEncrypted, isMember } = connection;
+  if (identity?.role !== undefined) return { name: identity.name, level: identity.role };
+  if (isMember) return member;
+  return isEncrypted || users !== undefined ? anonymous : unrestricted;
+}

@@ -13,6 +13,8 @@ const messages = {
   'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
   stalled: 'disconnected a client that made no progress for --stall-ms',
   revoked: 'disconnected a client whose user was removed or changed',
+  'admin-denied': 'denied access to the admin port',
+  'admin-bad-request': 'refused a request to the admin port',
 } as const;
 
 export type Refusal = keyof typeof messages;

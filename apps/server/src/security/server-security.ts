@@ -3,6 +3,7 @@ import type { Logger } from '@rsl/core';
 import { createUsers, type Users } from '@rsl/core/client';
 import {
   type TlsAcceptor,
+  type TlsAcceptorOptions,
   type TlsControl,
   type TlsOptions,
   tlsAcceptor,
@@ -17,7 +18,7 @@ export class ServerSecurity {
   /** Secures the Redis port. */
   readonly acceptor: TlsAcceptor | undefined;
   readonly users: Users | undefined;
-  readonly #settings: SecuritySettings;
+  readonly #settings: SecuritySettings & { readonly group: string };
   readonly #logger: Logger;
   readonly #ports: TlsControl[] = [];
   #reloading = Promise.resolve();
@@ -40,6 +41,17 @@ export class ServerSecurity {
     } catch (error) {
       throw toFlagError(error);
     }
+  }
+
+  /** Returns an acceptor that also admits clients without a certificate. Undefined without TLS. */
+  createOpenAcceptor(
+    options: Pick<TlsAcceptorOptions, 'formatRefusal' | 'handshakesMax'>,
+  ): TlsAcceptor | undefined {
+    if (this.tls === undefined) return undefined;
+    const tls = { ...this.tls, requiresClientCertificate: false };
+    const { group } = this.#settings;
+    const logger = this.#logger;
+    return this.watch(tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }));
   }
 
   /** Includes `port` in every reload, and returns it. */

@@ -1,4 +1,5 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
+import type { AdminHandler } from '@rsl/admin';
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
 import type { TlsControl } from '@rsl/transport-tcp';
@@ -105,6 +106,8 @@ export interface ServerContext {
   readonly snapshots: SnapshotAdmin | undefined;
   /** Undefined if membership changes are disabled. */
   readonly members: MembersAdmin | undefined;
+  /** Undefined if monitoring is disabled. */
+  readonly admin: AdminHandler | undefined;
   /** Undefined if there is no `--users-file`. */
   readonly users: Users | undefined;
   /** Undefined without TLS. */

@@ -1,11 +1,12 @@
-/** The commands that report server state: INFO, ROLE, RSL.STATUS and RSL.METRICS. */
+/** The commands that report server state: INFO, ROLE, RSL.STATUS, RSL.GROUP and RSL.METRICS. */
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
 import { formatReplicaAddress } from '../members/member-list.ts';
 import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { SnapshotStatus } from '../snapshots/snapshot-tracker.ts';
+import { CommandError } from '../state-commands/command.ts';
 import { serverVersion } from '../version.ts';
-import type { ConnectionCommand, ServerContext } from './command-types.ts';
+import type { AsyncCommand, ConnectionCommand, ServerContext } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
 type InfoFields = Readonly<Record<string, string | number>>;
@@ -17,7 +18,7 @@ const commonSpec = {
   group: 'server',
 } as const;
 
-export const infoCommands: readonly ConnectionCommand[] = [
+export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   {
     ...commonSpec,
     name: 'info',
@@ -64,6 +65,18 @@ export const infoCommands: readonly ConnectionCommand[] = [
         refusals: refusals.counts,
       };
       jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
+    },
+  },
+  {
+    ...commonSpec,
+    kind: 'async',
+    name: 'rsl.group',
+    arity: 1,
+    role: 'member',
+    summary: 'Returns the health of the group and the state of every member as JSON.',
+    async run({ admin }) {
+      if (admin === undefined) throw new CommandError('ERR this server does not monitor its group');
+      return jsonReply(await admin.overview());
     },
   },
   {

@@ -38,7 +38,7 @@ export class SnapshotAdmin {
   }
 
   get status(): SnapshotStatus {
-    return this.#tracker.getStatus(this.list, this.#isPaused);
+    return this.#tracker.getStatus(this.#snapshots, this.#isPaused);
   }
 
   /** Newest first. */

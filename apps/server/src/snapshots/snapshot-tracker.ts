@@ -1,17 +1,9 @@
 /** Tracks snapshot progress for INFO and RSL.STATUS, and logs what @rsl/snapshot does not log. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import type { SnapshotProgress } from '@rsl/snapshot';
+import type { SnapshotOperation, SnapshotProgress, Snapshots } from '@rsl/snapshot';
 
-type OperationKind = 'saving' | 'copying' | 'loading';
-
-/** An operation in progress. The total size is unknown while saving. */
-export interface SnapshotOperation {
-  readonly kind: OperationKind;
-  readonly slot: number;
-  readonly bytes: number;
-  readonly bytesTotal: number | undefined;
-}
+type OperationKind = SnapshotOperation['kind'];
 
 export interface SnapshotStatus {
   /** The snapshots on disk, newest first. */
@@ -34,7 +26,7 @@ export interface SnapshotStatus {
 
 export class SnapshotTracker {
   readonly #logger: Logger;
-  readonly #inProgress = new Map<OperationKind, SnapshotOperation>();
+  readonly #lastLogged = new Map<OperationKind, Pick<SnapshotOperation, 'bytes' | 'slot'>>();
   readonly #counters = { saved: 0, failed: 0, copied: 0, loaded: 0, quarantined: 0 };
   #lastSave: SnapshotStatus['lastSave'] = null;
   #lastError: string | null = null;
@@ -47,11 +39,11 @@ export class SnapshotTracker {
     return this.#lastSave?.atMs ?? 0;
   }
 
-  getStatus(snapshots: readonly SnapshotMeta[], isSavingPaused: boolean): SnapshotStatus {
+  getStatus(snapshots: Snapshots | undefined, isSavingPaused: boolean): SnapshotStatus {
     return {
-      retained: snapshots.map(({ slot, bytes, digest }) => ({ slot, bytes, digest })),
+      retained: (snapshots?.list ?? []).map(({ slot, bytes, digest }) => ({ slot, bytes, digest })),
       isSavingPaused,
-      inProgress: [...this.#inProgress.values()],
+      inProgress: snapshots?.operations ?? [],
       lastSave: this.#lastSave,
       lastError: this.#lastError,
       counters: { ...this.#counters },
@@ -61,24 +53,22 @@ export class SnapshotTracker {
   onProgress(progress: SnapshotProgress): void {
     switch (progress.kind) {
       case 'saving':
-        return this.#update('saving', progress.slot, progress.bytes);
+        return this.#logProgress('saving', progress.slot, progress.bytes);
       case 'copying':
       case 'loading': {
         const { kind, meta, bytes } = progress;
-        return this.#update(kind, meta.slot, bytes, meta.bytes);
+        return this.#logProgress(kind, meta.slot, bytes, meta.bytes);
       }
       case 'saved': {
         const { ms, location } = progress;
         this.#lastError = null;
         this.#lastSave = { atMs: Date.now(), durationMs: Math.round(ms), location };
         this.#counters.saved++;
-        this.#inProgress.delete('saving');
         return;
       }
       case 'save-failed':
         this.#lastError = progress.error.message;
         this.#counters.failed++;
-        this.#inProgress.delete('saving');
         return;
       case 'copied':
         this.#logger.info(
@@ -86,11 +76,9 @@ export class SnapshotTracker {
           'snapshot copied from a peer',
         );
         this.#counters.copied++;
-        this.#inProgress.delete('copying');
         return;
       case 'loaded':
         this.#counters.loaded++;
-        this.#inProgress.delete('loading');
         return;
       case 'quarantined':
         this.#counters.quarantined++;
@@ -105,9 +93,9 @@ export class SnapshotTracker {
     }
   }
 
-  #update(kind: OperationKind, slot: number, bytes: number, bytesTotal?: number): void {
-    const previous = this.#inProgress.get(kind);
-    this.#inProgress.set(kind, { kind, slot, bytes, bytesTotal });
+  #logProgress(kind: OperationKind, slot: number, bytes: number, bytesTotal?: number): void {
+    const previous = this.#lastLogged.get(kind);
+    this.#lastLogged.set(kind, { slot, bytes });
     const isNew = previous?.slot !== slot || bytes < previous.bytes;
     const fields = { event: `snapshot-${kind}`, slot, bytes, bytesTotal };
     if (isNew) this.#logger.info(fields, `${kind} a snapshot`);

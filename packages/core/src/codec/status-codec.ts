@@ -3,12 +3,15 @@
  * checksums. Replicas of all versions must be able to read a status, so that they can report what
  * differs. A later version may therefore only append fields, which this version ignores.
  */
+import { FrameError } from '../errors/errors.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
 import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
 import { readCookie, writeCookie } from './message-codec.ts';
+
+export const metadataBytesMax = 16 * 1024;
 
 /** Identifies a request. The reply echoes it, so that the requester can bound the delay. */
 export interface StatusRequestId {
@@ -54,6 +57,8 @@ export interface StatusReply extends Capabilities {
   readonly election: ElectionStatus | undefined;
   /** Omitted if the requester already has the latest checksums. */
   readonly checksums: ChecksumHistory | undefined;
+  /** UTF-8 from `setMetadata`. Omitted unless the requester is a member. */
+  readonly metadata?: Uint8Array | undefined;
 }
 
 export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
@@ -88,6 +93,16 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.election === undefined ? 0 : 1);
   if (reply.election !== undefined) writeElection(reply.election, out);
   out.u8(reply.isLogFull ? 1 : 0);
+  if (reply.metadata === undefined) return;
+  out.u16(reply.metadata.length);
+  out.raw(reply.metadata);
+}
+
+function readMetadata(reader: ByteReader): Uint8Array | undefined {
+  const length = reader.remaining === 0 ? 0 : reader.u16();
+  if (length > metadataBytesMax) throw new FrameError(`a peer's metadata has ${length} bytes`);
+  // The bytes are copied, because the reply outlives its frame.
+  return length === 0 ? undefined : new Uint8Array(reader.raw(length));
 }
 
 function writeElection(election: ElectionStatus, out: ByteWriter): void {
@@ -124,6 +139,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
     isLogFull: reader.u8() === 1,
+    metadata: readMetadata(reader),
   };
   reader.skip(reader.remaining);
   return reply;

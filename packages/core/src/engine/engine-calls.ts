@@ -3,8 +3,11 @@ import type { EngineCalls } from '../boundary.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
+/** Monitoring makes these calls every second, so they must not end a group's quiescence. */
+export const passiveCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
+
 export function createEngineCalls(
-  { bootstrapper, election, transferCalls }: EngineComponents,
+  { bootstrapper, election, memberMonitor, transferCalls }: EngineComponents,
   { clock, userData }: LocalEngineOptions,
 ): EngineCalls {
   return {
@@ -15,5 +18,7 @@ export function createEngineCalls(
     setElectionPolicy: (policy) => election.setPolicy(policy),
     awaitHandover: () => election.awaitHandover(),
     setUserData: async (values) => void Object.assign(userData, values),
+    setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
+    peerReports: async () => memberMonitor.peerReports(),
   };
 }

@@ -30,7 +30,7 @@ import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport
 import type { Bootstrapper } from './bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
 import { EffectPerformer } from './effect-performer.ts';
-import { createEngineCalls } from './engine-calls.ts';
+import { createEngineCalls, passiveCalls } from './engine-calls.ts';
 import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { denied, foreignConfigurationOf, routeFrame } from './inbound.ts';
@@ -206,7 +206,7 @@ export class LocalEngine implements Engine, TransportEvents {
     name: Name,
     ...args: Parameters<EngineCalls[Name]>
   ): ReturnType<EngineCalls[Name]> {
-    this.wake();
+    if (!passiveCalls.has(name)) this.wake();
     return Reflect.apply(this.#calls[name], undefined, args) as ReturnType<EngineCalls[Name]>;
   }
 
@@ -574,6 +574,10 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
   metrics(): EngineMetrics | undefined {
+    return undefined;
+  }
+
+  histograms(): undefined {
     return undefined;
   }
 

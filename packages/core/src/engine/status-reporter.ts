@@ -41,6 +41,7 @@ export class StatusReporter {
     const failure = this.#host.failure();
     const { membership } = membershipTracker;
     const members = membership.members.map((member) => this.#memberStatus(member, view));
+    const dispatchedThrough = view?.dispatchedThrough ?? this.#executedThrough;
     return {
       state: this.#host.isStopped() ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
@@ -58,7 +59,8 @@ export class StatusReporter {
         .slice(0, this.#options.limits.membersMax) // Bounds the status.
         .map((peer) => this.peerStatus(peer)),
       firstSlot: view?.firstSlot ?? firstSlot,
-      dispatchedThrough: view?.dispatchedThrough ?? this.#executedThrough,
+      proposedThrough: Math.max(dispatchedThrough, view?.proposedThrough ?? 0),
+      dispatchedThrough,
       skippedSlots: this.#options.recovered.skippedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),

@@ -142,6 +142,10 @@ export class RunningMachine implements StateMachine {
     this.#endedSessionCount = 0;
   }
 
+  get lastBatchCommands(): number {
+    return this.#commandCount;
+  }
+
   #migrate(slot: SlotContext): void {
     while (this.#stateVersion < slot.version) {
       const version = this.#stateVersion + 1;

@@ -2,12 +2,14 @@
  * An HDR-style histogram of integers, accurate to three significant figures. Buckets are allocated
  * in pages on first use, so that a process with many idle groups needs little memory.
  */
-import type { Distribution } from '../api.ts';
+import type { Distribution, HistogramTotals } from '../api.ts';
 
 /** One hour in microseconds. Larger values are clamped. */
 const valueMax = 3_600_000_000;
 /** The range from one power of two to the next is divided into at most 2^10 buckets. */
 const bucketBits = 10;
+/** The totals divide that range into only 2^2 buckets, since they are read and copied often. */
+const totalBucketBits = 2;
 /** A page holds 2^7 buckets, or 512 bytes. */
 const pageBits = 7;
 
@@ -17,13 +19,14 @@ export class Histogram {
   #sum = 0;
   #min = Infinity;
   #max = 0;
+  /** Unlike the fields above, these two survive a reset. */
+  readonly #totalCounts: number[] = [];
+  #totalSum = 0;
 
   /** Values below 1 count as 1. */
   record(value: number): void {
     const clamped = Math.min(valueMax, Math.max(1, Math.round(value)));
-    // Values below 2^11 get one bucket each. After that, bucket width doubles at each power of two.
-    const shift = Math.max(0, 31 - bucketBits - Math.clz32(clamped));
-    const bucket = (shift << bucketBits) + (clamped >>> shift);
+    const bucket = bucketOf(clamped, bucketBits);
     const page = this.#pages[bucket >>> pageBits] ?? this.#allocatePage(bucket >>> pageBits);
     const offset = bucket & (page.length - 1);
     page[offset] = (page[offset] as number) + 1;
@@ -31,6 +34,26 @@ export class Histogram {
     this.#sum += clamped;
     if (clamped < this.#min) this.#min = clamped;
     if (clamped > this.#max) this.#max = clamped;
+    this.#addToTotals(clamped);
+  }
+
+  #addToTotals(value: number): void {
+    const counts = this.#totalCounts;
+    // Subtracting 1 makes a power of two the last value of its bucket, instead of the first.
+    const bucket = bucketOf(value - 1, totalBucketBits);
+    while (counts.length <= bucket) counts.push(0);
+    counts[bucket] = (counts[bucket] as number) + 1;
+    this.#totalSum += value;
+  }
+
+  totals(): HistogramTotals {
+    const buckets: [number, number][] = [];
+    let count = 0;
+    this.#totalCounts.forEach((inBucket, bucket) => {
+      if (inBucket > 0) buckets.push([upperBoundOf(bucket, totalBucketBits) + 1, inBucket]);
+      count += inBucket;
+    });
+    return { count, sum: this.#totalSum, buckets };
   }
 
   /** All fields are zero if nothing was recorded. */
@@ -73,16 +96,23 @@ export class Histogram {
       if (page === undefined) continue;
       for (let offset = 0; offset < page.length; offset += 1) {
         remaining -= page[offset] as number;
-        if (remaining <= 0) return Math.min(this.#max, upperBoundOf((index << pageBits) + offset));
+        if (remaining <= 0)
+          return Math.min(this.#max, upperBoundOf((index << pageBits) + offset, bucketBits));
       }
     }
     return this.#max;
   }
 }
 
-function upperBoundOf(bucket: number): number {
-  const shift = Math.max(0, (bucket >>> bucketBits) - 1);
-  return (bucket - (shift << bucketBits) + 1) * 2 ** shift - 1;
+/** Values below 2^(bits + 1) get one bucket each. Then the width doubles at each power of two. */
+function bucketOf(value: number, bits: number): number {
+  const shift = Math.max(0, 31 - bits - Math.clz32(value));
+  return (shift << bits) + (value >>> shift);
+}
+
+function upperBoundOf(bucket: number, bits: number): number {
+  const shift = Math.max(0, (bucket >>> bits) - 1);
+  return (bucket - (shift << bits) + 1) * 2 ** shift - 1;
 }
 
 const empty: Distribution = { count: 0, min: 0, mean: 0, p50: 0, p90: 0, p99: 0, p999: 0, max: 0 };

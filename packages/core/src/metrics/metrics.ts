@@ -3,7 +3,7 @@
  * decisions and the start of an append come from the cached `nowMs`. A *turn* is one pass of the
  * replica's event loop, and a *tick* is one firing of the replica's periodic timer.
  */
-import type { ReplicaMetrics } from '../api.ts';
+import type { ReplicaHistograms, ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -21,16 +21,18 @@ const slotsMeasuredMax = 4_096;
 export class Metrics {
   readonly #clock: Clock;
   readonly #warnings: SlowWarnings;
-  readonly #commandUs = new Histogram();
-  readonly #decideUs = new Histogram();
-  readonly #appendUs = new Histogram();
-  readonly #logReadUs = new Histogram();
-  readonly #logReadBytes = new Histogram();
-  readonly #executeUs = new Histogram();
-  readonly #turnUs = new Histogram();
-  readonly #turnDelayUs = new Histogram();
-  readonly #batchCommands = new Histogram();
-  readonly #batchBytes = new Histogram();
+  readonly #histograms = {
+    commandUs: new Histogram(),
+    decideUs: new Histogram(),
+    appendUs: new Histogram(),
+    logReadUs: new Histogram(),
+    logReadBytes: new Histogram(),
+    executeUs: new Histogram(),
+    turnUs: new Histogram(),
+    turnDelayUs: new Histogram(),
+    batchCommands: new Histogram(),
+    batchBytes: new Histogram(),
+  };
   readonly #proposalTimes: ProposalTimes;
   readonly #tickMs: number;
   /** A cached clock reading, which `LocalEngine` updates before each input to the protocol. */
@@ -63,7 +65,7 @@ export class Metrics {
     }
     const first = this.#commandsUntilSample;
     this.#commandsUntilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
-    return new CommandSample(first, this.#clock, this.#commandUs);
+    return new CommandSample(first, this.#clock, this.#histograms.commandUs);
   }
 
   onProposed(slot: Slot): void {
@@ -72,7 +74,8 @@ export class Metrics {
 
   onDecided(slot: Slot): void {
     const proposedAtMs = this.#proposalTimes.take(slot);
-    if (proposedAtMs !== undefined) this.#decideUs.record(1_000 * (this.nowMs - proposedAtMs));
+    if (proposedAtMs !== undefined)
+      this.#histograms.decideUs.record(1_000 * (this.nowMs - proposedAtMs));
   }
 
   /** Stops measuring the slots in flight, since another leader may decide them. */
@@ -93,7 +96,7 @@ export class Metrics {
     this.#logProgressMs = nowMs;
     // An empty append writes nothing; it only waits for earlier appends.
     if (records === 0) return;
-    this.#appendUs.record(1_000 * (nowMs - startedMs));
+    this.#histograms.appendUs.record(1_000 * (nowMs - startedMs));
     this.#warnings.checkAppend(nowMs - startedMs, bytes);
   }
 
@@ -105,8 +108,10 @@ export class Metrics {
         const reading = log.read(from, through, bytesMax);
         reading.then(
           (stored) => {
-            this.#logReadUs.record(1_000 * (this.#clock.nowMs() - startedMs));
-            this.#logReadBytes.record(stored.reduce((sum, s) => sum + s.value.bytes.length, 0));
+            this.#histograms.logReadUs.record(1_000 * (this.#clock.nowMs() - startedMs));
+            this.#histograms.logReadBytes.record(
+              stored.reduce((sum, s) => sum + s.value.bytes.length, 0),
+            );
           },
           () => {}, // The caller handles the failure.
         );
@@ -122,11 +127,11 @@ export class Metrics {
 
   onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {
     const ms = this.#clock.nowMs() - startedMs;
-    this.#executeUs.record(1_000 * ms);
+    this.#histograms.executeUs.record(1_000 * ms);
     this.#warnings.checkExecute(slot, ms);
     if (commands === 0) return;
-    this.#batchCommands.record(commands);
-    this.#batchBytes.record(bytes);
+    this.#histograms.batchCommands.record(commands);
+    this.#histograms.batchBytes.record(bytes);
   }
 
   /** Called when the tick timer fires. The timer's lateness is a measure of event loop delay. */
@@ -146,40 +151,35 @@ export class Metrics {
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
     this.#tickDelayMs += nowMs - this.#lastTickMs;
-    this.#turnDelayUs.record(1_000 * this.#tickDelayMs);
+    this.#histograms.turnDelayUs.record(1_000 * this.#tickDelayMs);
     // Warn about a stalled log without waiting for the append, which may never complete.
     if (this.#pendingAppends > 0) this.#warnings.checkPendingAppend(nowMs - this.#logProgressMs);
   }
 
   onTurnEnd(): void {
     const tookMs = this.#clock.nowMs() - this.#turnStartedMs;
-    this.#turnUs.record(1_000 * tookMs);
+    this.#histograms.turnUs.record(1_000 * tookMs);
     this.#warnings.checkTurn(this.#tickDelayMs, tookMs);
   }
 
   snapshot(counters: Readonly<Record<string, number>>, reset: boolean): ReplicaMetrics {
     const nowMs = this.#clock.nowMs();
-    const histograms = {
-      commandUs: this.#commandUs,
-      decideUs: this.#decideUs,
-      appendUs: this.#appendUs,
-      logReadUs: this.#logReadUs,
-      logReadBytes: this.#logReadBytes,
-      executeUs: this.#executeUs,
-      turnUs: this.#turnUs,
-      turnDelayUs: this.#turnDelayUs,
-      batchCommands: this.#batchCommands,
-      batchBytes: this.#batchBytes,
-    };
-    const distributions = Object.fromEntries(
-      Object.entries(histograms).map(([name, histogram]) => [name, histogram.distribution()]),
-    ) as { [K in keyof typeof histograms]: ReturnType<Histogram['distribution']> };
+    const distributions = this.#readAll((histogram) => histogram.distribution());
     const elapsedMs = nowMs - this.#resetAtMs;
     if (reset) {
-      for (const histogram of Object.values(histograms)) histogram.reset();
+      for (const histogram of Object.values(this.#histograms)) histogram.reset();
       this.#resetAtMs = nowMs;
     }
     return { elapsedMs, counters, ...distributions };
+  }
+
+  totals(): ReplicaHistograms {
+    return this.#readAll((histogram) => histogram.totals());
+  }
+
+  #readAll<T>(read: (histogram: Histogram) => T): Record<keyof ReplicaHistograms, T> {
+    const entries = Object.entries(this.#histograms).map(([name, each]) => [name, read(each)]);
+    return Object.fromEntries(entries) as Record<keyof ReplicaHistograms, T>;
   }
 }
 
@@ -250,7 +250,8 @@ export class InstrumentedStateMachine
     if (!batch.live) return this.#machine.execute(batch, results);
     const startedMs = this.#clock.nowMs();
     this.#machine.execute(batch, results);
-    this.#metrics.onExecuted(batch.slot, startedMs, batch.count, batch.bytes.length);
+    const commands = this.#machine.lastBatchCommands ?? batch.count;
+    this.#metrics.onExecuted(batch.slot, startedMs, commands, batch.bytes.length);
   }
 
   get version(): number {

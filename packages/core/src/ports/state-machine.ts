@@ -78,6 +78,11 @@ export interface StateMachine {
    */
   readonly version?: number;
   /**
+   * For a machine that packs several of its own commands into one: how many the last `execute` ran.
+   * Only the metric `batchCommands` uses this. Defaults to `batch.count`.
+   */
+  readonly lastBatchCommands?: number;
+  /**
    * Returns the application version that introduced a command, or undefined if this code does not
    * know the command. Called on the replica that proposes it. The command fails with
    * RSL_VERSION_NOT_ACTIVE if it is unknown or the group runs a lower version, and with

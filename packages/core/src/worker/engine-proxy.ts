@@ -1,7 +1,13 @@
 /** The main thread's proxy for an engine (protocol, log and transport) on a worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
-import type { Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
+import type {
+  Engine,
+  EngineCalls,
+  EngineHistograms,
+  EngineMetrics,
+  EngineStatus,
+} from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
 import { logStop } from '../events.ts';
@@ -142,6 +148,10 @@ export class EngineProxy implements Engine {
       this.#options.send({ kind: 'reset-metrics' });
     }
     return isCurrent ? metrics : emptyMetrics;
+  }
+
+  histograms(): EngineHistograms | undefined {
+    return this.#readStatus().histograms;
   }
 
   handleLayerResponse(channel: number, response: LayerResponse): void {

@@ -20,7 +20,12 @@ import type { OpenContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
 import type { RslError } from '../errors/errors.ts';
 import { unreachable } from '../unreachable.ts';
-import { emptyMetrics, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
+import {
+  emptyMetrics,
+  engineMetricsOf,
+  SharedStatusWriter,
+  type StatusUpdate,
+} from './shared-status.ts';
 import { EngineEventQueue } from './engine-event-queue.ts';
 import { serializeError } from './serialized-error.ts';
 import { createForwardingLogger } from './forwarding-logger.ts';
@@ -65,6 +70,7 @@ export class EngineWorker {
   #lastStatusMs = 0;
   #lastMetricsMs = -Infinity;
   #metrics = emptyMetrics;
+  #histograms: StatusUpdate['histograms'];
   #closing: Promise<void> | undefined;
 
   constructor(options: EngineWorkerOptions) {
@@ -260,9 +266,8 @@ export class EngineWorker {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs - this.#lastMetricsMs >= metricsIntervalMs) {
       this.#lastMetricsMs = nowMs;
-      const all = metrics.snapshot({}, false);
-      const { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs } = all;
-      this.#metrics = { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs };
+      this.#metrics = engineMetricsOf(metrics.snapshot({}, false));
+      this.#histograms = engineMetricsOf(metrics.totals());
     }
     const status = engine.status();
     const counters = {
@@ -275,6 +280,7 @@ export class EngineWorker {
     const update = {
       status: { ...status, counters },
       metrics: this.#metrics,
+      histograms: this.#histograms,
       resetCount,
       failure: this.#failure,
     };

@@ -5,7 +5,7 @@
 import { deserialize, serialize } from 'node:v8';
 import { requires } from '@rsl/contracts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
-import type { EngineMetrics, EngineStatus } from '../boundary.ts';
+import type { EngineHistograms, EngineMetrics, EngineStatus } from '../boundary.ts';
 import { Histogram } from '../metrics/histogram.ts';
 import type { SerializedError } from './serialized-error.ts';
 
@@ -19,6 +19,7 @@ export interface LeaderInfo {
 export interface StatusUpdate {
   readonly status: EngineStatus;
   readonly metrics: EngineMetrics;
+  readonly histograms?: EngineHistograms | undefined;
   /** How many requests to reset the metrics the worker thread has carried out. */
   readonly resetCount: number;
   /** The error that has stopped the engine, if any. */
@@ -34,6 +35,12 @@ export const emptyMetrics = {
   turnDelayUs: empty,
   turnUs: empty,
 };
+
+/** Selects the measurements that are taken on the engine's thread. */
+export function engineMetricsOf<T>(all: Record<keyof EngineMetrics, T>): typeof all {
+  const { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs } = all;
+  return { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs };
+}
 
 /** The index of each 32-bit control word. The serialized status follows these words. */
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };

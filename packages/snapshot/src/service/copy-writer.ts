@@ -56,6 +56,7 @@ export class CopyWriter {
     return this.#catchFailure(async () => {
       const meta = await copy.writer.commit();
       this.#copy = undefined;
+      this.#reporter.end('copying');
       this.#reporter.report({ kind: 'copied', meta });
       return { kind: 'copied', meta, requestId: this.#requestId };
     });
@@ -65,6 +66,7 @@ export class CopyWriter {
   async suspend(): Promise<void> {
     const copy = this.#copy;
     this.#copy = undefined;
+    this.#reporter.end('copying');
     await copy?.writer.suspend();
   }
 

@@ -44,6 +44,15 @@ export type SnapshotProgress =
   /** No peer has served a snapshot covering `neededSlot` within `giveUpMs`. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
+/** A snapshot that is being saved, copied from a peer, or loaded. */
+export interface SnapshotOperation {
+  readonly kind: 'saving' | 'copying' | 'loading';
+  readonly slot: Slot;
+  /** The bytes so far, and the size of the snapshot, which is unknown while saving. */
+  readonly bytes: number;
+  readonly bytesTotal: number | undefined;
+}
+
 /** A message on the diagnostics channel `rsl:snapshot`. */
 export type SnapshotMessage = DiagnosticSource & SnapshotProgress;
 
@@ -56,6 +65,7 @@ export class ProgressReporter {
   readonly #listener: ((progress: SnapshotProgress) => void) | undefined;
   readonly #logger: Logger;
   readonly #source: DiagnosticSource;
+  readonly #operations = new Map<SnapshotOperation['kind'], SnapshotOperation>();
   #lastBytes = 0;
 
   constructor(
@@ -67,7 +77,22 @@ export class ProgressReporter {
     this.#logger = logger;
   }
 
+  get operations(): readonly SnapshotOperation[] {
+    return [...this.#operations.values()];
+  }
+
+  /** Must be called however an operation ends, since an abandoned one has no event. */
+  end(kind: SnapshotOperation['kind']): void {
+    this.#operations.delete(kind);
+  }
+
   report(progress: SnapshotProgress): void {
+    if (progress.kind === 'saving') {
+      this.#operations.set('saving', { ...progress, bytesTotal: undefined });
+    } else if ('bytes' in progress) {
+      const { bytes, kind, meta } = progress;
+      this.#operations.set(kind, { kind, slot: meta.slot, bytes, bytesTotal: meta.bytes });
+    }
     if (this.#listener === undefined && !diagnostics.hasSubscribers) return;
     if ('bytes' in progress && !this.#shouldReport(progress.bytes)) return;
     diagnostics.publish({ ...this.#source, ...progress } satisfies SnapshotMessage);

@@ -96,6 +96,7 @@ export class SnapshotLoader {
       const onProgress = (bytes: number): void => reporter.report({ kind: 'loading', meta, bytes });
       await state.load(meta.slot, paceChunks(streamContent(reader, onProgress), clock));
     } finally {
+      reporter.end('loading');
       await reader.close();
     }
     const { bytes, slot } = meta;

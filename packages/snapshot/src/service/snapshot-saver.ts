@@ -247,6 +247,7 @@ export class SnapshotSaver {
       const nowMs = clock.nowMs();
       this.#earlyRetryAtMs = nowMs + Math.max(earlyRetryMsMin, nowMs - startMs);
       this.#context.onDraftBytes(0);
+      this.#context.reporter.end('saving');
       this.#onFailure(slot, toError(cause), waiters);
     }
     this.#isUrgent = false;
@@ -273,6 +274,7 @@ export class SnapshotSaver {
       throttle: (bytes) => waitForThrottle(throttle, this.#isUrgent ? 0 : bytes, clock, isAborted),
     });
     await catalog.onAdded();
+    reporter.end('saving');
     return meta;
   }
 

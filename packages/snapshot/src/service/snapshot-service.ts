@@ -28,7 +28,7 @@ import { AppliedMembership } from './applied-membership.ts';
 import { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { SaveOptions } from './save-options.ts';
 import { isCorrupt, isFatal, SnapshotLoader } from './snapshot-loader.ts';
-import { ProgressReporter } from './progress.ts';
+import { ProgressReporter, type SnapshotOperation } from './progress.ts';
 import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
@@ -198,6 +198,10 @@ export class SnapshotService implements ApplicationLayer {
     const error = this.#components?.divergence.error;
     if (error !== undefined) return Promise.reject(error);
     return this.#store.open(meta);
+  }
+
+  get operations(): readonly SnapshotOperation[] {
+    return this.#components?.reporter.operations ?? [];
   }
 
   get #startedComponents(): Components {

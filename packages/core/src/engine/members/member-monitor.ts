@@ -3,7 +3,7 @@
  * timestamps by the clocks of a quorum, detects divergence, and checks versions and limits. The
  * leader's batcher reads its timestamps and limits from here. See docs/decisions/0042.
  */
-import type { Alarm } from '../../api.ts';
+import type { Alarm, PeerReport } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
@@ -82,7 +82,7 @@ export class MemberMonitor implements GroupView {
   readonly #options: MemberMonitorOptions;
   readonly #capabilities: Capabilities;
   readonly #polls = new Map<ReplicaId, Poll>();
-  readonly #statuses = new Map<ReplicaId, PeerStatus>();
+  readonly #statuses = new Map<ReplicaId, PeerStatus & { readonly receivedAtMs: number }>();
   /** The group IDs of the connected peers that belong to another group of the same name. */
   readonly #otherGroups = new Map<ReplicaId, GroupId>();
   readonly #quorumClock: QuorumClock;
@@ -91,6 +91,8 @@ export class MemberMonitor implements GroupView {
   readonly #alarms: AlarmList;
   readonly readGate: ReadGate;
   readonly divergenceRecord: DivergenceRecord;
+  /** Sent to the members with each reply; see `Replica.setMetadata`. */
+  metadata: Uint8Array | undefined;
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
@@ -215,6 +217,17 @@ export class MemberMonitor implements GroupView {
 
   lastReplyOf(id: ReplicaId): StatusReply | undefined {
     return this.#statuses.get(id)?.reply;
+  }
+
+  peerReports(): PeerReport[] {
+    const nowMs = this.#context.clock.nowMs();
+    return [...this.#statuses].map(([id, { receivedAtMs, reply }]) => ({
+      id,
+      ageMs: wholeMs(nowMs - receivedAtMs),
+      unansweredMs: wholeMs(nowMs - (this.#polls.get(id)?.unansweredSinceMs ?? nowMs)),
+      executedThrough: reply.executedThrough,
+      metadata: reply.metadata && Buffer.from(reply.metadata).toString(),
+    }));
   }
 
   get alarms(): readonly Alarm[] {
@@ -352,6 +365,7 @@ export class MemberMonitor implements GroupView {
       votePayload: userData.votePayload,
       election: this.#isMember(from) ? this.ownElection : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
+      metadata: this.#isMember(from) ? this.metadata : undefined,
     });
   }
 
@@ -362,7 +376,7 @@ export class MemberMonitor implements GroupView {
     // A delayed reply may come from an earlier run of the peer, which had other capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
-    this.#statuses.set(from, { reply, isCurrent: true });
+    this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#context.clock.nowMs() });
     if (this.#isMember(from)) this.#compatibility.update(this.#membership);
     // A peer that has only the ID of a member says what it supports, and nothing else.
     if (!this.#context.isMember(from)) return this.readGate.release();

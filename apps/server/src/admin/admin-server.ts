@@ -1,0 +1,206 @@
+/** The listener for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin. */
+import { once } from 'node:events';
+import * as http from 'node:http';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { AdminUser } from '@rsl/admin';
+import { ListenError, type Logger } from '@rsl/core';
+import {
+  type AcceptedConnection,
+  descriptorBudget,
+  formatAddress,
+  type HostPort,
+  type TlsAcceptor,
+} from '@rsl/transport-tcp';
+import { GuestPool } from '../connection/guest-pool.ts';
+import { plaintext, principalOf } from '../security/access-level.ts';
+import { RefusalLog } from '../security/refusal-log.ts';
+import type { ServerSecurity } from '../security/server-security.ts';
+import { InputPacer, PacedSocket } from './paced-socket.ts';
+
+export const adminLimits = {
+  /** Applies to each stage: in the TLS handshake, awaiting a request, and awaiting a response. */
+  connectionsMax: 128,
+  headerBytesMax: 16 * 1024,
+  /** The time for the headers of the next request. It is also how long a connection may be idle. */
+  requestTimeoutMs: 10_000,
+  /** The time for producing and sending a response. Saving a large snapshot takes minutes. */
+  responseTimeoutMs: 600_000,
+};
+
+interface Connection extends AcceptedConnection {
+  readonly stream: PacedSocket;
+  pendingResponses: number;
+  /** The input so far when the last response ended. More than this means a request has begun. */
+  answeredBytes: number | undefined;
+}
+
+type Security = Pick<ServerSecurity, 'createOpenAcceptor' | 'tls' | 'users'>;
+
+export class AdminServer {
+  /** Until the replica has replayed its log, and again during shutdown, only `/livez` succeeds. */
+  handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
+  readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
+  readonly #http: http.Server;
+  readonly #pacer = new InputPacer();
+  /** By socket, and also by the stream that wraps the socket. */
+  readonly #connections = new WeakMap<Duplex, Connection>();
+  readonly #awaitingRequest: GuestPool;
+  readonly #awaitingResponse: GuestPool;
+  readonly #security: Security;
+  readonly #tls: TlsAcceptor | undefined;
+  readonly #refusals: RefusalLog;
+  readonly #limits: typeof adminLimits;
+
+  constructor(security: Security, logger: Logger, limits = adminLimits) {
+    const { connectionsMax: guestsMax, requestTimeoutMs, responseTimeoutMs } = limits;
+    this.#security = security;
+    this.#limits = limits;
+    this.#refusals = new RefusalLog(logger);
+    this.#tls = security.createOpenAcceptor({
+      handshakesMax: limits.connectionsMax,
+      formatRefusal: (description) => formatResponse(403, `TLS: ${description}.`),
+    });
+    const expel = (socket: Socket): void => this.#expel(socket);
+    this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
+    this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
+    this.#http = http.createServer({ maxHeaderSize: limits.headerBytesMax });
+    this.#http.on('request', (request, response) => this.#onRequest(request, response));
+    this.#http.on('clientError', (error, stream) => this.#onMalformed(error, stream));
+    this.#listener.on('connection', (socket) => {
+      const remote = socket.remoteAddress;
+      descriptorBudget.track(socket, () => this.#refusals.add('too-many-open-files', { remote }));
+      if (this.#tls === undefined) this.#accept({ socket, ...plaintext });
+      else this.#tls.accept(socket, (accepted) => this.#accept(accepted));
+    });
+  }
+
+  /** Resolves with the URL of the dashboard. Rejects with RSL_LISTEN_FAILED. */
+  async listen({ host, port }: HostPort): Promise<string> {
+    const listener = this.#listener.listen(port, host);
+    await once(listener, 'listening').catch((error: Error) => {
+      throw new ListenError(formatAddress({ host, port }), error);
+    });
+    listener.on('error', (error) => this.#refusals.add('accept-failed', { error: error.message }));
+    const bound = formatAddress({ host, port: (listener.address() as AddressInfo).port });
+    return `${this.#tls === undefined ? 'http' : 'https'}://${bound}/`;
+  }
+
+  /** Stops accepting connections. The open ones end at their deadlines. */
+  close(): void {
+    this.#listener.close();
+    this.#tls?.close();
+  }
+
+  /** Gives a request without a password the role that it would have on the Redis port. */
+  readonly authenticate = ({ socket }: http.IncomingMessage): AdminUser | undefined => {
+    const { level, name } = principalOf(this.#connectionOf(socket), this.#security.users);
+    return level === 'anyone' || level === 'member' ? undefined : { name, role: level };
+  };
+
+  #connectionOf(socket: Duplex): Connection {
+    return this.#connections.get(socket) as Connection;
+  }
+
+  #accept(accepted: AcceptedConnection): void {
+    const { socket } = accepted;
+    const stream = new PacedSocket(socket, this.#pacer);
+    const connection = { ...accepted, stream, pendingResponses: 0, answeredBytes: undefined };
+    this.#connections.set(socket, connection).set(stream, connection);
+    this.#http.emit('connection', stream);
+    socket.on('end', () => this.#endIfAnswered(connection));
+    stream.on('close', () => this.#updateDeadline(connection));
+    this.#updateDeadline(connection);
+  }
+
+  /** A client that has closed only its sending side still gets its responses. */
+  #endIfAnswered({ pendingResponses, socket, stream }: Connection): void {
+    if (socket.readableEnded && pendingResponses === 0 && !stream.hasInput) stream.end();
+  }
+
+  #updateDeadline({ pendingResponses, socket, stream }: Connection): void {
+    this.#awaitingRequest.delete(socket);
+    this.#awaitingResponse.delete(socket);
+    if (stream.destroyed) return;
+    (pendingResponses === 0 ? this.#awaitingRequest : this.#awaitingResponse).add(socket);
+  }
+
+  #onRequest(request: http.IncomingMessage, response: http.ServerResponse): void {
+    const connection = this.#connectionOf(request.socket);
+    const { identity, isEncrypted, stream } = connection;
+    const [path = ''] = (request.url ?? '').split('?');
+    connection.pendingResponses++;
+    this.#updateDeadline(connection);
+    response.once('close', () => {
+      connection.pendingResponses--;
+      connection.answeredBytes = stream.bytesRead;
+      this.#updateDeadline(connection);
+      this.#endIfAnswered(connection);
+      const { statusCode: status } = response;
+      if (status >= 400 && status < 500) this.#logRefusal(connection, status, path.slice(0, 100));
+    });
+    const reply = (status: number, message: string): void => {
+      response.writeHead(status, { 'content-type': 'application/json', connection: 'close' });
+      response.end(formatBody(message));
+    };
+    const { handler } = this;
+    // The acceptor admits clients without a certificate, because health probes have none.
+    const lacksCertificate =
+      isEncrypted && identity === undefined && this.#security.tls?.requiresClientCertificate;
+    if (lacksCertificate === true && path !== '/livez' && path !== '/readyz')
+      reply(401, 'Present a client certificate; `rsl-server certs` creates one.');
+    else if (connection.pendingResponses > pipelinedMax)
+      reply(429, `More than ${pipelinedMax} requests are pipelined.`);
+    else if (typeof handler === 'function') handler(request, response);
+    else reply(path === '/livez' ? 200 : 503, `The server is ${handler}.`);
+  }
+
+  #onMalformed({ code }: NodeJS.ErrnoException, stream: Duplex): void {
+    const connection = this.#connectionOf(stream);
+    const expected = connection.isEncrypted ? 'HTTP/1.1' : 'HTTP/1.1 without TLS';
+    if (code === 'HPE_HEADER_OVERFLOW')
+      this.#refuse(connection, 431, `The headers exceed ${this.#limits.headerBytesMax} bytes.`);
+    else this.#refuse(connection, 400, `The request is not valid ${expected} (${code}).`);
+  }
+
+  #expel(socket: Socket): void {
+    const connection = this.#connectionOf(socket);
+    const { answeredBytes, pendingResponses, stream } = connection;
+    const { connectionsMax, requestTimeoutMs } = this.#limits;
+    const crowded = `more than ${connectionsMax} connections were waiting`;
+    if (pendingResponses > 0) {
+      const outcome = 'An action may still take effect.';
+      this.#refuse(connection, 503, `The response took too long, or ${crowded}. ${outcome}`);
+    } else if (stream.bytesRead !== answeredBytes) {
+      const late = `The request did not arrive within ${requestTimeoutMs} ms`;
+      this.#refuse(connection, 408, `${late}, or ${crowded}.`);
+    }
+    // The connection no longer counts towards a limit, so it must not linger.
+    stream.destroy();
+  }
+
+  #refuse(connection: Connection, status: number, message: string): void {
+    if (!connection.stream.writable) return;
+    this.#logRefusal(connection, status);
+    connection.stream.end(formatResponse(status, message));
+  }
+
+  #logRefusal({ stream }: Connection, status: number, path?: string): void {
+    const event = status === 401 || status === 403 ? 'admin-denied' : 'admin-bad-request';
+    this.#refusals.add(event, { remote: stream.remoteAddress, status, path });
+  }
+}
+
+/** Responses are sent in order, so each pipelined request holds its response in memory. */
+const pipelinedMax = 4;
+
+const formatBody = (message: string): string => `${JSON.stringify({ message })}\n`;
+
+/** Formats a whole response, for a connection on which the HTTP server has no request. */
+function formatResponse(status: number, message: string): string {
+  const body = formatBody(message);
+  return (
+    `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nconnection: close\r\n` +
+    `content-type: application/json\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`
+  );
+}

@@ -1,0 +1,40 @@
+/** Adapts the server's node to @rsl/admin. */
+import { isIP } from 'node:net';
+import { type AdminHandler, adminHandler } from '@rsl/admin';
+import { type Addresses, InvalidOptionError, type Logger, type StateMachine } from '@rsl/core';
+import type { MemberAddresses, RslNode } from '@rsl/node';
+import type { StartSettings } from '../cli/start-settings.ts';
+import { parseMember } from '../members/member-list.ts';
+import type { ServerSecurity } from '../security/server-security.ts';
+import { serverVersion } from '../version.ts';
+import type { AdminServer } from './admin-server.ts';
+
+/** Every server has a handler, even without `--admin`, so that it reports to the other members. */
+export function createAdminHandler(
+  { members, replica, snapshots }: RslNode<StateMachine>,
+  { acceptor, users }: ServerSecurity,
+  settings: Pick<StartSettings, 'admin' | 'adminHost'>,
+  server: AdminServer | undefined,
+  logger: Logger,
+): AdminHandler {
+  const add: typeof members.add = (added, addOptions) => members.add(parseAll(added), addOptions);
+  const listenHost = settings.admin?.host ?? 'localhost';
+  const hosts = [...settings.adminHost, ...(isIP(listenHost) === 0 ? [listenHost] : [])];
+  return adminHandler(
+    { replica, snapshots, members: { ...members, add }, users, tlsStatus: acceptor?.tlsStatus },
+    { authenticate: server?.authenticate, hosts, logger, version: serverVersion.rsl },
+  );
+}
+
+/** An address from the dashboard has the syntax of `--members`, not that of `startNode`. */
+function parseAll(members: MemberAddresses): MemberAddresses {
+  const parsed: Record<string, Addresses> = {};
+  try {
+    for (const [id, address] of Object.entries(members))
+      parsed[id] =
+        typeof address === 'string' ? parseMember(`${id}=${address}`).addresses : address;
+  } catch (error) {
+    throw new InvalidOptionError('address', (error as Error).message);
+  }
+  return parsed;
+}

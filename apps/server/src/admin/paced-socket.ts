@@ -1,0 +1,129 @@
+/**
+ * Limits the time that the admin port can take from replication. Node's HTTP server parses all
+ * input at once, which can be thousands of pipelined requests. These sockets instead take turns,
+ * and pass on at most one request in each turn.
+ */
+import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+
+const turnsPerSecond = 200;
+const burstTurnsMax = 50;
+const bytesPerTurnMax = 2_048;
+const endOfHeaders = '\r\n\r\n';
+/** Closing with unread input resets the connection, so the client gets time to read the response. */
+const lingerMs = 1_000;
+
+/** A token bucket that the sockets of one listener share, in round-robin order. */
+export class InputPacer {
+  readonly #waiting = new Set<() => void>();
+  #turns = burstTurnsMax;
+  #refilledAtMs = performance.now();
+  #isScheduled = false;
+
+  request(takeTurn: () => void): void {
+    this.#waiting.add(takeTurn);
+    this.#schedule();
+  }
+
+  cancel(takeTurn: () => void): void {
+    this.#waiting.delete(takeTurn);
+  }
+
+  /** Grants one turn per pass of the event loop, so that the replica runs in between. */
+  #schedule(): void {
+    if (this.#isScheduled || this.#waiting.size === 0) return;
+    this.#isScheduled = true;
+    const nowMs = performance.now();
+    const earned = ((nowMs - this.#refilledAtMs) * turnsPerSecond) / 1_000;
+    this.#refilledAtMs = nowMs;
+    this.#turns = Math.min(burstTurnsMax, this.#turns + earned) - 1;
+    if (this.#turns >= 0) setImmediate(() => this.#grant());
+    else setTimeout(() => this.#grant(), (-1_000 * this.#turns) / turnsPerSecond);
+  }
+
+  #grant(): void {
+    const [takeTurn] = this.#waiting;
+    if (takeTurn !== undefined) this.#waiting.delete(takeTurn);
+    takeTurn?.();
+    this.#isScheduled = false;
+    this.#schedule();
+  }
+}
+
+/** Stands in for `socket` in an HTTP server. */
+export class PacedSocket extends Duplex {
+  readonly remoteAddress: string | undefined;
+  readonly remotePort: number | undefined;
+  readonly encrypted: boolean;
+  /** The bytes that were passed to the HTTP server. */
+  bytesRead = 0;
+  readonly #socket: Socket;
+  readonly #pacer: InputPacer;
+  #input: Buffer = Buffer.alloc(0);
+  #wantsInput = false;
+
+  constructor(socket: Socket, pacer: InputPacer) {
+    // Without a buffer, requests cannot pile up while the HTTP server has paused this stream.
+    super({ readableHighWaterMark: 0 });
+    this.remoteAddress = socket.remoteAddress;
+    this.remotePort = socket.remotePort;
+    this.encrypted = 'encrypted' in socket;
+    this.#socket = socket;
+    this.#pacer = pacer;
+    socket.on('data', (bytes: Buffer) => {
+      socket.pause();
+      this.#input = bytes;
+      this.#requestTurn();
+    });
+    for (const event of ['error', 'close']) socket.on(event, () => this.destroy());
+  }
+
+  /** Whether input is waiting for a turn. */
+  get hasInput(): boolean {
+    return this.#input.length > 0;
+  }
+
+  override _read(): void {
+    this.#wantsInput = true;
+    this.#requestTurn();
+  }
+
+  override _write(bytes: Buffer, _: BufferEncoding, done: () => void): void {
+    this.#socket.write(bytes, () => done());
+  }
+
+  override _final(done: () => void): void {
+    this.#socket.end();
+    setTimeout(() => this.destroy(), lingerMs).unref();
+    this.#requestTurn();
+    done();
+  }
+
+  override _destroy(_: Error | null, done: () => void): void {
+    this.#pacer.cancel(this.#takeTurn);
+    this.#socket.destroy();
+    done();
+  }
+
+  #requestTurn(): void {
+    if (this.destroyed) return;
+    if (this.#input.length === 0) this.#socket.resume();
+    else if (this.#wantsInput || this.writableEnded) this.#pacer.request(this.#takeTurn);
+  }
+
+  readonly #takeTurn = (): void => {
+    const input = this.#input;
+    if (this.writableEnded) {
+      // Discard the input, since a client may read the response only after it has sent everything.
+      this.#input = Buffer.alloc(0);
+    } else {
+      const end = input.subarray(0, bytesPerTurnMax).indexOf(endOfHeaders);
+      const part = input.subarray(0, end < 0 ? bytesPerTurnMax : end + endOfHeaders.length);
+      this.#input = input.subarray(part.length);
+      this.bytesRead += part.length;
+      this.#wantsInput = false;
+      this.push(part);
+    }
+    this.#requestTurn();
+  };
+}

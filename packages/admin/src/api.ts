@@ -1,0 +1,64 @@
+/** The public interface of the admin handler. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Logger, Replica, Role } from '@rsl/core';
+import type { Members, TlsStatus, Users } from '@rsl/node';
+import type { Snapshots } from '@rsl/snapshot';
+import type { Registry } from 'prom-client';
+import type { GroupOverview } from './overview.ts';
+
+/**
+ * The node from `startNode`. If you use `startReplica` instead, pass `{ replica }` and the other
+ * parts that you have. The handler omits the data and the actions of the missing parts.
+ */
+export interface AdminTarget {
+  readonly replica: Replica<unknown, unknown>;
+  readonly snapshots?: Snapshots | undefined;
+  readonly members?: Pick<Members, 'add' | 'remove'> | undefined;
+  /** The users that may log in with HTTP Basic authentication. */
+  readonly users?: Users | undefined;
+  readonly tlsStatus?: (() => TlsStatus | undefined) | undefined;
+}
+
+/** The sender of a request. Every role may read, and only `admin` may request actions. */
+export interface AdminUser {
+  readonly name: string;
+  readonly role: Role;
+}
+
+/** Options for `adminHandler`. */
+export interface AdminOptions {
+  /**
+   * Identifies the sender of a request that has no password of one of the node's `users`, for
+   * example by a session cookie. Return undefined to refuse the request with status 401. If the
+   * function throws, the status is 500. `/livez` and `/readyz` never need credentials.
+   *
+   * By default, such a request is refused if the node has `users` or `tls`. Otherwise it may read.
+   */
+  readonly authenticate?:
+    | ((request: IncomingMessage) => AdminUser | undefined | Promise<AdminUser | undefined>)
+    | undefined;
+  /** The prefix of all paths, such as `/rsl`. Omit it if your framework strips the prefix. */
+  readonly basePath?: string;
+  /**
+   * More host names under which browsers may reach the handler without TLS, such as that of a
+   * proxy. IP addresses, `localhost`, and the names of this machine and of the members are always
+   * allowed. Other names get status 403, which prevents DNS rebinding.
+   */
+  readonly hosts?: readonly string[];
+  /** The release of your program, up to 64 characters, for the dashboard and `rsl_info`. */
+  readonly version?: string | undefined;
+  /** Receives a line for each action, and for internal errors. Defaults to `stderrLogger`. */
+  readonly logger?: Logger;
+}
+
+/** A request listener for `node:http`. It answers every request, and never throws. */
+export interface AdminHandler {
+  (request: IncomingMessage, response: ServerResponse): void;
+  /**
+   * The `rsl_*` metrics. Register your own metrics here to serve them too, or merge this registry
+   * into yours. It omits the metrics of the process, which `/metrics` adds.
+   */
+  readonly registry: Registry;
+  /** Resolves with the document that `/status` serves. Takes about a second without a quorum. */
+  overview(): Promise<GroupOverview>;
+}

@@ -1,0 +1,98 @@
+/** The operations that an admin can request with `POST /api/NAME`. */
+import { type Logger, RslError } from '@rsl/core';
+import type { MembersChangeResult } from '@rsl/node';
+import * as v from 'valibot';
+import type { AdminTarget, AdminUser } from '../api.ts';
+import type { ActionName } from '../overview.ts';
+import { HttpError } from './reply.ts';
+
+/** Validates a request's body, and returns a function that performs and describes the action. */
+type Action = (body: unknown) => () => Promise<string>;
+
+const runningMax = 8;
+const replicaId = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535));
+const newMember = {
+  id: replicaId,
+  address: v.string(),
+  role: v.optional(v.picklist(['voter', 'observer']), 'voter'),
+};
+
+/** Any other error of the library is reported as 503. */
+const statusByCode: Partial<Record<RslError['code'], number>> = {
+  RSL_INVALID_OPTION: 400,
+  RSL_ILLEGAL_CHANGE: 409,
+  RSL_TRANSFER_FAILED: 409,
+};
+
+export class Actions {
+  readonly #actions = new Map<ActionName, Action>();
+  readonly #logger: Logger;
+  #running = 0;
+
+  constructor({ members, replica, snapshots }: AdminTarget, logger: Logger) {
+    this.#logger = logger;
+    this.#define('transfer-leadership', { to: v.optional(replicaId) }, async ({ to }) => {
+      return `Member ${await replica.transferLeadership(to)} is now the leader.`;
+    });
+    if (snapshots !== undefined) {
+      this.#define('save-snapshot', {}, async () => {
+        const { meta } = await snapshots.saveNow();
+        return `Member ${replica.id} saved a snapshot of slot ${meta.slot}.`;
+      });
+    }
+    if (members === undefined) return;
+    this.#define('add-member', newMember, async ({ address, id, role }) => {
+      const result = await members.add({ [id]: address }, { role });
+      return `Member ${id} was added.${describeWait(result)}`;
+    });
+    this.#define('remove-member', { id: replicaId }, async ({ id }) => {
+      return `Member ${id} was removed.${describeWait(await members.remove(id))}`;
+    });
+  }
+
+  get names(): readonly ActionName[] {
+    return [...this.#actions.keys()];
+  }
+
+  /** Resolves with a sentence for the operator. `action` must be one of `names`. */
+  async run(action: ActionName, body: unknown, user: AdminUser): Promise<string> {
+    const perform = (this.#actions.get(action) as Action)(body);
+    if (this.#running >= runningMax)
+      throw new HttpError(429, `${runningMax} actions are already running. Retry later.`);
+    const fields = { event: 'admin-action', action, body, user: user.name };
+    this.#logger.info(fields, 'an admin requested an action');
+    this.#running++;
+    try {
+      return await perform();
+    } catch (error) {
+      if (!(error instanceof RslError)) throw error;
+      const { code, message } = error;
+      this.#logger.warn({ ...fields, code, error: message }, "an admin's action failed");
+      throw new HttpError(statusByCode[code] ?? 503, `${message} (${code})`);
+    } finally {
+      this.#running--;
+    }
+  }
+
+  #define<Fields extends v.ObjectEntries>(
+    name: ActionName,
+    fields: Fields,
+    perform: (body: v.InferOutput<v.StrictObjectSchema<Fields, undefined>>) => Promise<string>,
+  ): void {
+    const schema = v.strictObject(fields);
+    const expected = `Expected an object with the fields { ${Object.keys(fields).join(', ')} }`;
+    this.#actions.set(name, (body) => {
+      if (Array.isArray(body)) throw new HttpError(400, `${expected}, but got an array.`);
+      const result = v.safeParse(schema, body);
+      if (result.success) return () => perform(result.output);
+      const [issue] = result.issues;
+      throw new HttpError(400, `${expected}. ${v.getDotPath(issue) ?? 'body'}: ${issue.message}.`);
+    });
+  }
+}
+
+function describeWait({ waitingFor }: MembersChangeResult): string {
+  if (waitingFor.length === 0) return '';
+  const ids = waitingFor.join(', ');
+  return ` Keep any removed member running until these members have caught up: ${ids}.`;
+}

@@ -1,0 +1,46 @@
+/** Reads the JSON body of a request, within limits on its size and time. */
+import type { IncomingMessage } from 'node:http';
+import { HttpError } from './reply.ts';
+
+const bodyBytesMax = 4_096;
+const bodyTimeoutMs = 5_000;
+
+const tooLarge = (): HttpError => new HttpError(413, `The body exceeds ${bodyBytesMax} bytes.`);
+
+export function checkBodySize({ headers }: IncomingMessage): void {
+  if (Number(headers['content-length']) > bodyBytesMax) throw tooLarge();
+}
+
+/** An empty body counts as `{}`. Rejects with an HttpError. */
+export async function readJson(request: IncomingMessage & { body?: unknown }): Promise<unknown> {
+  // A browser sends this type to another origin only after a CORS preflight, which is refused.
+  if (!/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
+    throw new HttpError(415, 'Send the header Content-Type: application/json.');
+  // Middleware such as express.json() may have read the body already.
+  const body = request.readableEnded ? request.body : await readBytes(request);
+  if (typeof body !== 'string' && !Buffer.isBuffer(body)) return body;
+  try {
+    return body.length === 0 ? {} : JSON.parse(body.toString());
+  } catch {
+    throw new HttpError(400, 'The body is not valid JSON.');
+  }
+}
+
+function readBytes(request: IncomingMessage): Promise<Buffer> {
+  let timer: NodeJS.Timeout | undefined;
+  return new Promise<Buffer>((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    timer = setTimeout(() => {
+      reject(new HttpError(408, `The body did not arrive within ${bodyTimeoutMs} ms.`));
+    }, bodyTimeoutMs);
+    request.on('data', (chunk: Buffer | string) => {
+      bytes += chunk.length;
+      if (bytes <= bodyBytesMax) return void chunks.push(Buffer.from(chunk));
+      request.pause();
+      reject(tooLarge());
+    });
+    request.on('end', () => resolve(Buffer.concat(chunks)));
+    request.on('error', () => reject(new HttpError(400, 'The body is incomplete.')));
+  }).finally(() => clearTimeout(timer));
+}

@@ -1,0 +1,52 @@
+/** The responses of the handler. */
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
+
+export interface Reply {
+  /** Defaults to 200. */
+  readonly status?: number;
+  readonly contentType: string;
+  readonly body: string | Uint8Array;
+  readonly headers?: OutgoingHttpHeaders;
+}
+
+export const json = (value: unknown): Reply => ({
+  contentType: 'application/json; charset=utf-8',
+  body: `${JSON.stringify(value)}\n`,
+});
+
+/** Ends a request with an error status. The client receives the message. */
+export class HttpError extends Error {
+  readonly reply: Reply;
+
+  constructor(status: number, message: string, headers: OutgoingHttpHeaders = {}) {
+    super(message);
+    this.reply = { ...json({ message }), status, headers };
+  }
+}
+
+const commonHeaders = {
+  'cache-control': 'no-store',
+  'content-security-policy': "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'",
+  'cross-origin-resource-policy': 'same-origin',
+  'x-content-type-options': 'nosniff',
+};
+
+export function send(request: IncomingMessage, response: ServerResponse, reply: Reply): void {
+  // The application's own middleware may have answered in the meantime, such as after a timeout.
+  if (response.headersSent) return;
+  const { body, contentType, headers, status = 200 } = reply;
+  response.writeHead(status, {
+    ...commonHeaders,
+    'content-type': contentType,
+    'content-length': Buffer.byteLength(body),
+    // To reuse the connection, Node would read the rest of the body, however long it is.
+    ...(hasUnreadBody(request) && { connection: 'close' }),
+    ...headers,
+  });
+  response.end(request.method === 'HEAD' ? undefined : body);
+}
+
+const hasUnreadBody = ({ complete, headers, httpVersionMajor }: IncomingMessage): boolean =>
+  httpVersionMajor === 1 &&
+  !complete &&
+  (Number(headers['content-length']) > 0 || 'transfer-encoding' in headers);

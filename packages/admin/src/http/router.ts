@@ -1,0 +1,65 @@
+/** Finds the route of a request, and makes every check that the route requires. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { hostname } from 'node:os';
+import type { AdminOptions, AdminTarget } from '../api.ts';
+import { identify } from './authentication.ts';
+import { checkBodySize } from './body.ts';
+import { findForgery } from './forgery.ts';
+import { HttpError, json, type Reply } from './reply.ts';
+import type { Route } from './routes.ts';
+
+export class Router {
+  readonly #routes: ReadonlyMap<string, Route>;
+  readonly #target: AdminTarget;
+  readonly #options: AdminOptions;
+  readonly #basePath: string;
+
+  constructor(routes: ReadonlyMap<string, Route>, target: AdminTarget, options: AdminOptions) {
+    this.#routes = routes;
+    this.#target = target;
+    this.#options = options;
+    this.#basePath = (options.basePath ?? '').replace(/\/$/, '');
+  }
+
+  /** Rejects with an HttpError if the request is refused. */
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
+    checkBodySize(request);
+    const [path = '', query] = (request.url ?? '').split('?');
+    const base = this.#basePath;
+    const routePath = path.startsWith(base) ? path.slice(base.length) || '/' : '';
+    const route = this.#routes.get(routePath);
+    if (route === undefined) {
+      const paths = ['/', '/status', '/metrics', '/livez', '/readyz'].map((each) => base + each);
+      throw new HttpError(404, `There is no such path. Try ${paths.join(', ')}.`);
+    }
+    const methods = route.kind === 'action' ? ['POST'] : ['GET', 'HEAD'];
+    if (!methods.includes(request.method ?? ''))
+      throw new HttpError(405, `Use the method ${methods[0]}.`, { allow: methods.join(', ') });
+    if (route.kind === 'probe') return route.run();
+    const forgery = route.kind === 'scrape' ? undefined : findForgery(request, this.#hosts());
+    if (forgery !== undefined) throw new HttpError(403, forgery);
+    const redirect = routePath === '/' ? redirectToFolder(request) : undefined;
+    if (redirect !== undefined) return redirect;
+    const user = await identify(request, response, this.#target, this.#options);
+    if (route.kind === 'action' && user.role !== 'admin')
+      throw new HttpError(
+        403,
+        `This action needs the role admin, but ${user.name} is ${user.role}.`,
+      );
+    return route.run({ request, query: new URLSearchParams(query), user });
+  }
+
+  #hosts(): string[] {
+    const { members, peers } = this.#target.replica.status();
+    const addresses = [...members, ...peers].flatMap((peer) => Object.values(peer.addresses));
+    return [...(this.#options.hosts ?? []), hostname(), ...addresses];
+  }
+}
+
+/** The dashboard uses relative URLs, so its own must end in a slash. Express sets `originalUrl`. */
+function redirectToFolder(request: IncomingMessage & { originalUrl?: string }): Reply | undefined {
+  const [path = ''] = (request.originalUrl ?? request.url ?? '').split('?');
+  if (path.endsWith('/')) return undefined;
+  const location = `./${path.slice(path.lastIndexOf('/') + 1)}/`;
+  return { ...json({ message: `See ${location}` }), status: 307, headers: { location } };
+}

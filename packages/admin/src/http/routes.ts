@@ -1,0 +1,79 @@
+/** The paths that the handler serves, and who may request each. */
+import type { IncomingMessage } from 'node:http';
+import { RslError } from '@rsl/core';
+import type { Registry } from 'prom-client';
+import type { AdminTarget, AdminUser } from '../api.ts';
+import { coalesce } from '../coalesce.ts';
+import type { GroupMonitor } from '../monitor/group-monitor.ts';
+import type { DashboardData } from '../overview.ts';
+import { scrape } from '../prometheus/registry.ts';
+import type { Actions } from './actions.ts';
+import { assetPaths, loadAsset } from './assets.ts';
+import { readJson } from './body.ts';
+import { HttpError, json, type Reply } from './reply.ts';
+
+export interface Call {
+  readonly request: IncomingMessage;
+  readonly query: URLSearchParams;
+  readonly user: AdminUser;
+}
+
+/**
+ * - `probe`: open to anyone, since load balancers and the kubelet have no credentials.
+ * - `scrape`: needs a role, but works under any host name that service discovery produces.
+ * - `read`: also needs an allowed host name.
+ * - `action`: also needs the role `admin`, the method POST, and the same origin.
+ */
+export type Route =
+  | { readonly kind: 'probe'; run(): Promise<Reply> }
+  | { readonly kind: 'scrape' | 'read' | 'action'; run(call: Call): Promise<Reply> };
+
+interface Parts {
+  readonly replica: AdminTarget['replica'];
+  readonly monitor: GroupMonitor;
+  readonly registry: Registry;
+  readonly actions: Actions;
+}
+
+export function createRoutes({ actions, monitor, registry, replica }: Parts): Map<string, Route> {
+  const livez = async (): Promise<Reply> => {
+    if (replica.ended.aborted) throw new HttpError(503, 'The replica has stopped.');
+    return json({ message: 'ok' });
+  };
+  const readyz = async (): Promise<Reply> => {
+    const error = await monitor.tryRead();
+    if (error === undefined) return json({ message: 'ok' });
+    // The error's message lists the members' addresses, which a stranger must not see.
+    const code = error instanceof RslError ? error.code : error.name;
+    throw new HttpError(503, `A linearizable read failed (${code}). See /status for the cause.`);
+  };
+  const metrics = coalesce(async () => ({
+    contentType: registry.contentType,
+    body: Buffer.from(await scrape(registry)),
+  }));
+  const dashboard = async ({ query, user }: Call): Promise<Reply> => {
+    const afterMs = Number(query.get('after'));
+    if (Number.isNaN(afterMs)) throw new HttpError(400, '`after` must be a time in milliseconds.');
+    return json({
+      overview: await monitor.overview(),
+      samples: monitor.samples.filter(({ atMs }) => atMs > afterMs),
+      events: monitor.timeline.events,
+      user,
+      actions: user.role === 'admin' ? actions.names : [],
+    } satisfies DashboardData);
+  };
+  const routes = new Map<string, Route>([
+    ['/livez', { kind: 'probe', run: livez }],
+    ['/readyz', { kind: 'probe', run: readyz }],
+    ['/metrics', { kind: 'scrape', run: metrics }],
+    ['/status', { kind: 'read', run: async () => json(await monitor.overview()) }],
+    ['/api/dashboard', { kind: 'read', run: dashboard }],
+  ]);
+  for (const path of assetPaths) routes.set(path, { kind: 'read', run: () => loadAsset(path) });
+  for (const name of actions.names) {
+    const run = async ({ request, user }: Call): Promise<Reply> =>
+      json({ message: await actions.run(name, await readJson(request), user) });
+    routes.set(`/api/${name}`, { kind: 'action', run });
+  }
+  return routes;
+}

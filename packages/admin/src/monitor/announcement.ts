@@ -1,0 +1,110 @@
+/**
+ * The document that each member sends to its peers, through `Replica.setMetadata`. Peers may run
+ * other releases, so unknown fields are ignored, and a document that does not fit is dropped.
+ */
+import * as v from 'valibot';
+import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';
+
+export interface Announcement {
+  /** Increases with each announcement, so that peers notice if the sender's thread is blocked. */
+  readonly uptimeMs: number;
+  readonly report: MemberReport;
+  readonly measurements: Measurements;
+  /** The sender's latest events that its peers cannot observe themselves. */
+  readonly events: readonly AnnouncedEvent[];
+  /** From the leader, which alone can compare the members' progress at one instant. By ID. */
+  readonly lagSlots: Readonly<Record<number, number>>;
+}
+
+/** Timed by the sender's uptime, so that a wrong wall clock does not reorder the timeline. */
+export interface AnnouncedEvent extends Omit<TimelineEvent, 'atMs'> {
+  /** Counts from 1 in each run of the sender. */
+  readonly number: number;
+  readonly uptimeMs: number;
+}
+
+/** These bounds keep an announcement within the 16 KiB that `setMetadata` accepts. */
+export const announcedEventsMax = 6;
+export const announcedAlarmsMax = 6;
+const messageCharactersMax = 400;
+
+/** Returns text that takes at most two bytes per character in JSON, and is safe on a terminal. */
+export function shorten(message: string): string {
+  const text = message.replaceAll(/[^ -~]/g, '?');
+  return text.length > messageCharactersMax
+    ? `${text.slice(0, messageCharactersMax - 3)}...`
+    : text;
+}
+
+export const replicaStates = [
+  'waiting',
+  'non-voter',
+  'follower',
+  'candidate',
+  'leader',
+  'stopped',
+] as const;
+
+const amount = v.pipe(v.number(), v.finite(), v.minValue(0));
+/** A time that `Date` can represent. */
+const time = v.pipe(amount, v.maxValue(8.64e15));
+const text = v.pipe(v.string(), v.transform(shorten));
+const percentiles = v.optional(v.object({ p50: amount, p90: amount, p99: amount }));
+const list = <Item extends v.GenericSchema>(item: Item, lengthMax: number) =>
+  v.pipe(v.array(item), v.maxLength(lengthMax));
+
+const snapshotOperation = v.object({
+  kind: v.picklist(['saving', 'copying', 'loading']),
+  slot: amount,
+  bytes: amount,
+  bytesTotal: v.optional(amount),
+});
+
+const report = v.object({
+  state: v.picklist(replicaStates),
+  version: v.optional(text),
+  startedAtMs: time,
+  connectedTo: list(amount, 255),
+  slots: v.object({
+    first: amount,
+    executedThrough: amount,
+    decidedThrough: amount,
+    proposedThrough: amount,
+    inFlightMax: amount,
+  }),
+  disk: v.object({ usedBytes: amount, freeBytes: amount }),
+  certificateExpiresAtMs: v.optional(time),
+  newestSnapshot: v.optional(v.object({ slot: amount, bytes: amount })),
+  snapshotOperations: list(snapshotOperation, 3),
+  alarms: list(v.object({ kind: text, message: text }), announcedAlarmsMax),
+});
+
+const event = v.object({
+  number: amount,
+  uptimeMs: time,
+  kind: v.picklist(['snapshot', 'alarm']),
+  severity: v.picklist(['info', 'warning']),
+  message: text,
+});
+
+const announcement = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    uptimeMs: time,
+    report,
+    measurements: v.object({
+      commandsPerSecond: amount,
+      batchCommands: v.optional(amount),
+      decideMs: percentiles,
+      fsyncMs: percentiles,
+    }),
+    events: list(event, announcedEventsMax),
+    lagSlots: v.record(v.string(), amount),
+  }),
+);
+
+export function parseAnnouncement(metadata: string | undefined): Announcement | undefined {
+  const result = v.safeParse(announcement, metadata, { abortEarly: true });
+  return result.success ? result.output : undefined;
+}

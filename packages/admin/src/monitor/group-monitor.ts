@@ -1,0 +1,203 @@
+/**
+ * Keeps one member's view of the whole group. Once per second, it announces this member's state to
+ * the peers, reads their announcements, and records a sample for the charts. Announcements travel
+ * with the status replies of the replicas, so they need no quorum and no other connections.
+ */
+import type {
+  Logger,
+  MemberStatus,
+  PeerReport,
+  ReplicaHistograms,
+  ReplicaId,
+  ReplicaStatus,
+} from '@rsl/core';
+import type { AdminTarget } from '../api.ts';
+import { coalesce } from '../coalesce.ts';
+import type { GroupOverview, Measurements, MemberOverview, Sample } from '../overview.ts';
+import { type Announcement, parseAnnouncement } from './announcement.ts';
+import { judgeHealth, quorumOf } from './health.ts';
+import { measure } from './measurements.ts';
+import { lagSlotsOf, ownReportOf } from './own-report.ts';
+import { Timeline } from './timeline.ts';
+
+const sampleIntervalMs = 1_000;
+const samplesMax = 300;
+/** Longer than a default election, so that a failover does not make every member unready. */
+const readTimeoutMs = 900;
+/** A connected peer counts as unreachable once a status request has waited this long. */
+const unansweredMsMax = 2_000;
+/** An announcement is stale if the peer's replies have repeated it for this long. */
+const unchangedMsMax = 4_000;
+/** A member is catching up if it lacks a slot that was already decided this many samples ago. */
+const catchUpSamples = 3;
+
+/** The latest information on one replica, which may be this one. */
+interface ReplicaRecord extends PeerReport {
+  readonly announcement: Announcement | undefined;
+  /** When `announcement` arrived, on the monotonic clock. */
+  readonly announcedAtMs: number;
+}
+
+type ListedReplica = Pick<MemberStatus, 'connected' | 'id'> & Partial<MemberStatus>;
+
+export class GroupMonitor {
+  readonly timeline: Timeline;
+  /** Oldest first. */
+  readonly samples: Sample[] = [];
+  version: string | undefined;
+  readonly #target: AdminTarget;
+  readonly #startedAtMs = Date.now();
+  #records = new Map<ReplicaId, ReplicaRecord>();
+  #measurements: Measurements = { commandsPerSecond: 0 };
+  #lastReading: { readonly atMs: number; readonly histograms: ReplicaHistograms };
+  /** The group's highest decided slot at each of the last few samples, oldest first. */
+  #recentlyDecided: readonly number[] = [];
+  /** The result of the previous `#refresh`. */
+  #members: readonly MemberOverview[] = [];
+
+  /** Runs until the replica stops, and does not keep the process alive. */
+  constructor(target: AdminTarget, version: string | undefined, logger: Logger) {
+    const { replica } = target;
+    this.#target = target;
+    this.version = version;
+    this.timeline = new Timeline(replica);
+    this.#lastReading = { atMs: performance.now(), histograms: replica.histograms() };
+    const sample = (): void => {
+      if (replica.ended.aborted) return;
+      void this.#sample()
+        .catch((err: unknown) => logger.error({ err }, 'failed to sample the state of the group'))
+        .then(() => setTimeout(sample, sampleIntervalMs).unref());
+    };
+    sample();
+  }
+
+  /** Tries a linearizable read. Resolves with its error, or with undefined if it succeeded. */
+  readonly tryRead: () => Promise<Error | undefined> = coalesce(() =>
+    this.#target.replica.barrier('linearizable', { timeoutMs: readTimeoutMs }).then(
+      () => undefined,
+      (error: Error) => error,
+    ),
+  );
+
+  readonly overview: () => Promise<GroupOverview> = coalesce(async () => {
+    const readError = await this.tryRead();
+    const { members, status } = await this.#refresh();
+    const { configuration, group, leader, self, state } = status;
+    const [health, quorum] = [judgeHealth(status, members, readError), quorumOf(members)];
+    return { group, self, state, atMs: Date.now(), health, leader, configuration, quorum, members };
+  });
+
+  async #sample(): Promise<void> {
+    const { replica } = this.#target;
+    const before = this.#lastReading;
+    const now = { atMs: performance.now(), histograms: replica.histograms() };
+    this.#lastReading = now;
+    this.#measurements = measure(before.histograms, now.histograms, now.atMs - before.atMs);
+    const { decidedThrough, members, status } = await this.#refresh();
+    replica.setMetadata(JSON.stringify(this.#records.get(status.self)?.announcement));
+    this.#recentlyDecided = [...this.#recentlyDecided, decidedThrough].slice(-catchUpSamples);
+    const measured: Record<number, Measurements> = {};
+    for (const { id, isStale, reportAgeMs = Infinity } of members) {
+      const measurements = this.#records.get(id)?.announcement?.measurements;
+      if (measurements && !isStale && reportAgeMs < unchangedMsMax) measured[id] = measurements;
+    }
+    const atMs = Date.now();
+    // Charts need ascending times, even after the wall clock has been set back.
+    while ((this.samples.at(-1)?.atMs ?? -Infinity) >= atMs) this.samples.pop();
+    this.samples.push({ atMs, leader: status.leader, members: measured });
+    if (this.samples.length > samplesMax) this.samples.shift();
+  }
+
+  async #refresh() {
+    const { replica } = this.#target;
+    // The call fails only once the replica is closing, which its status then shows.
+    const reports = await replica.peerReports().catch(() => []);
+    const status = replica.status();
+    this.timeline.onAlarms(status.alarms);
+    const records = [this.#ownRecord(status), ...reports.map((report) => this.#peerRecord(report))];
+    this.#records = new Map(records.map((record) => [record.id, record]));
+    const memberSlots = status.members.map(({ id }) => this.#records.get(id)?.executedThrough ?? 0);
+    const decidedThrough = Math.max(status.dispatchedThrough, ...memberSlots);
+    const listed = new Map<ReplicaId, ListedReplica>();
+    for (const { id } of records) listed.set(id, { id, connected: true });
+    for (const peer of [...status.peers, ...status.members]) listed.set(peer.id, peer);
+    const members = [...listed.values()]
+      .toSorted((a, b) => a.id - b.id)
+      .map((member) => ({
+        ...this.#describe(member),
+        ...this.#progressOf(member, status, decidedThrough),
+      }));
+    this.#members = members;
+    this.timeline.onMembers(members);
+    return { decidedThrough, members, status };
+  }
+
+  #ownRecord(status: ReplicaStatus): ReplicaRecord {
+    const { executedThrough, self: id } = status;
+    const announcedAtMs = performance.now();
+    const run = { version: this.version, startedAtMs: this.#startedAtMs };
+    const announcement = {
+      uptimeMs: Math.round(announcedAtMs),
+      report: { ...ownReportOf(this.#target, status), ...run },
+      measurements: this.#measurements,
+      events: this.timeline.announced,
+      lagSlots: lagSlotsOf(status),
+    };
+    const report = { id, ageMs: 0, unansweredMs: 0, executedThrough, metadata: undefined };
+    return { ...report, announcement, announcedAtMs };
+  }
+
+  #peerRecord(report: PeerReport): ReplicaRecord {
+    const known = this.#records.get(report.id);
+    if (known !== undefined && known.metadata === report.metadata) return { ...known, ...report };
+    const announcement = parseAnnouncement(report.metadata);
+    if (announcement) this.timeline.onAnnouncement(announcement, known?.announcement, report.ageMs);
+    return { ...report, announcement, announcedAtMs: performance.now() - report.ageMs };
+  }
+
+  #isReachable({ connected, id }: ListedReplica): boolean {
+    return connected && (this.#records.get(id)?.unansweredMs ?? 0) < unansweredMsMax;
+  }
+
+  #describe(member: ListedReplica): MemberOverview {
+    const { addresses = {}, applicationVersion, connected, id, role = 'joining' } = member;
+    const record = this.#records.get(id);
+    const isReachable = this.#isReachable(member);
+    const reportAgeMs =
+      record?.announcement && Math.round(performance.now() - record.announcedAtMs);
+    const unchangedMs = (reportAgeMs ?? 0) - (record?.ageMs ?? 0);
+    return {
+      id,
+      role,
+      address: addresses.tcp ?? addresses.rdma ?? Object.values(addresses)[0],
+      isReachable,
+      lastError: connected && !isReachable ? 'connected, but not replying' : member.lastError,
+      applicationVersion,
+      report: record?.announcement?.report,
+      reportAgeMs,
+      isStale: !isReachable || unchangedMs > unchangedMsMax,
+    };
+  }
+
+  #progressOf(
+    member: ListedReplica,
+    { leader = 0 }: ReplicaStatus,
+    decidedThrough: number,
+  ): Pick<MemberOverview, 'catchUp' | 'executedThrough' | 'lagSlots'> {
+    const record = this.#records.get(member.id);
+    if (record === undefined) return {};
+    const { ageMs, executedThrough, id } = record;
+    const gap = Math.max(0, decidedThrough - executedThrough);
+    if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
+    const previous = this.#members.find((other) => other.id === id)?.catchUp;
+    // An old reply does not show that its sender is behind now.
+    const isEvidence = ageMs < sampleIntervalMs || previous !== undefined;
+    if (isEvidence && executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? 0)) {
+      const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
+      return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
+    }
+    // `gap` includes the slots that were decided since the reply, so the leader's figure is better.
+    const measured = this.#records.get(leader)?.announcement?.lagSlots[id];
+    return { executedThrough, lagSlots: Math.min(gap, measured ?? gap) };
+  }
+}

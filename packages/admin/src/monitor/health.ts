@@ -1,0 +1,58 @@
+/** Judges the health of the group, and explains the verdict to an operator. */
+import type { ReplicaStatus } from '@rsl/core';
+import type { GroupHealth, GroupOverview, MemberOverview } from '../overview.ts';
+
+export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quorum'] {
+  const voters = members.filter(({ role }) => role === 'voter');
+  const reachable = voters.filter(({ isReachable }) => isReachable).length;
+  return { voters: voters.length, needed: Math.floor(voters.length / 2) + 1, reachable };
+}
+
+/** `readError` is the error of a linearizable read that was just tried, if the read failed. */
+export function judgeHealth(
+  status: ReplicaStatus,
+  members: readonly MemberOverview[],
+  readError: Error | undefined,
+): GroupHealth {
+  const { configuration, reason, self, state } = status;
+  const { needed, reachable, voters } = quorumOf(members);
+  const problems = members.flatMap(describeProblems);
+  const verdict = (kind: GroupHealth['kind'], summary: string): GroupHealth => ({
+    kind,
+    message: [summary, ...problems].join(' '),
+  });
+  if (state === 'stopped') {
+    const cause = reason === undefined ? '' : `: ${reason.message}`;
+    return { kind: 'unavailable', message: `Member ${self} has stopped${cause}.` };
+  }
+  if (configuration === 0)
+    return verdict('unavailable', `Replica ${self} is waiting to create or join the group.`);
+  if (readError === undefined)
+    return verdict(problems.length > 0 ? 'degraded' : 'healthy', 'The group has a quorum.');
+  if (reachable < needed) {
+    const count = `Member ${self} reaches ${reachable} of ${voters} voters and needs ${needed}`;
+    return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
+  }
+  const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
+  const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? readError.message}`;
+  return verdict('unavailable', `Member ${self} cannot serve linearizable reads${cause}.`);
+}
+
+function describeProblems(member: MemberOverview, _: number, all: readonly MemberOverview[]) {
+  const { catchUp, id, isReachable, isStale, report, role } = member;
+  if (!isReachable) return [`Member ${id} is unreachable.`];
+  if (isStale) return [`Member ${id} has stopped reporting; its main thread may be blocked.`];
+  const problems = [...new Set(report?.alarms.map(({ kind }) => `has the alarm ${kind}`))];
+  if (role === 'joining') return problems.map((problem) => `Replica ${id} ${problem}.`);
+  if (catchUp !== undefined) problems.push('is catching up');
+  if (role === 'voter' && (report?.state === 'non-voter' || report?.state === 'waiting'))
+    problems.push('is not voting');
+  for (const other of all) {
+    const isCut = other.id > id && lacksLink(member, other) && lacksLink(other, member);
+    if (isCut) problems.push(`is not connected to member ${other.id}`);
+  }
+  return problems.map((problem) => `Member ${id} ${problem}.`);
+}
+
+const lacksLink = (from: MemberOverview, to: MemberOverview): boolean =>
+  from.role !== 'joining' && !from.isStale && from.report?.connectedTo.includes(to.id) === false;

@@ -1,0 +1,47 @@
+/** Builds what a member reports about itself and, if it leads, about the others' progress. */
+import type { ReplicaStatus } from '@rsl/core';
+import type { AdminTarget } from '../api.ts';
+import type { MemberReport } from '../overview.ts';
+import { announcedAlarmsMax, shorten } from './announcement.ts';
+
+export function ownReportOf(
+  target: AdminTarget,
+  status: ReplicaStatus,
+): Omit<MemberReport, 'startedAtMs' | 'version'> {
+  const { replica, snapshots } = target;
+  const { alarms, log, members, self } = status;
+  const tls = target.tlsStatus?.();
+  const expiries = [tls?.expiresAt, tls?.caExpiresAt].flatMap((date) => date?.getTime() ?? []);
+  const newest = snapshots?.list[0];
+  return {
+    state: status.state,
+    connectedTo: members
+      .filter(({ connected, id }) => connected && id !== self)
+      .map(({ id }) => id),
+    slots: {
+      first: status.firstSlot,
+      executedThrough: status.executedThrough,
+      decidedThrough: status.dispatchedThrough,
+      proposedThrough: status.proposedThrough,
+      inFlightMax: replica.limits.slotsInFlightMax,
+    },
+    // A log in memory has infinite space, which JSON cannot represent.
+    disk: { usedBytes: log.bytesUsed, freeBytes: Math.min(log.bytesFree, Number.MAX_SAFE_INTEGER) },
+    certificateExpiresAtMs: expiries.length === 0 ? undefined : Math.min(...expiries),
+    newestSnapshot: newest && { slot: newest.slot, bytes: newest.bytes },
+    snapshotOperations: snapshots?.operations ?? [],
+    alarms: alarms
+      .slice(0, announcedAlarmsMax)
+      .map(({ kind, message }) => ({ kind, message: shorten(message) })),
+  };
+}
+
+/** The decided slots that each member has not executed, by ID. Empty unless this replica leads. */
+export function lagSlotsOf({ dispatchedThrough, members }: ReplicaStatus): Record<number, number> {
+  const lagSlots: Record<number, number> = {};
+  for (const { health, id } of members) {
+    if (health?.executedThrough === undefined) continue;
+    lagSlots[id] = Math.max(0, dispatchedThrough - health.executedThrough);
+  }
+  return lagSlots;
+}

@@ -1,0 +1,216 @@
+/** The `rsl_*` metrics. A test compares this list with docs/reference/metrics.md. */
+import type { Alarm, ReplicaHistograms, ReplicaStatus } from '@rsl/core';
+import type { AdminTarget } from '../api.ts';
+import { replicaStates } from '../monitor/announcement.ts';
+import type { GroupMonitor } from '../monitor/group-monitor.ts';
+import { lagSlotsOf } from '../monitor/own-report.ts';
+
+/** The state that all metrics of one scrape are read from. */
+export interface Reading extends ReplicaStatus {
+  readonly histograms: ReplicaHistograms;
+  readonly monitor: GroupMonitor;
+  readonly target: AdminTarget;
+}
+
+/** A series is omitted while its value is undefined. */
+type Value = boolean | number | undefined;
+
+/** A counter if its name ends in `_total`, and otherwise a gauge. */
+export type ScalarDefinition = { readonly help: string } & (
+  | { readonly label?: undefined; read(reading: Reading): Value }
+  | { readonly label: string; read(reading: Reading): (readonly [string | number, Value])[] }
+);
+
+/** Inactive alarms are exported as 0, so that a rule can distinguish them from missing data. */
+const noAlarms: Readonly<Record<Alarm['kind'], number>> = {
+  diverged: 0,
+  'clock-skew': 0,
+  'clocks-disagree': 0,
+  'time-ahead': 0,
+  'layers-differ': 0,
+  'other-group': 0,
+  'not-admitted': 0,
+  'unknown-members': 0,
+  'log-full': 0,
+  'snapshot-large': 0,
+  'snapshot-space': 0,
+};
+
+const secondsOf = (date: Date | undefined): Value => date && date.getTime() / 1_000;
+const votersOf = ({ members }: Reading) => members.filter(({ role }) => role === 'voter');
+
+export const scalars: Readonly<Record<string, ScalarDefinition>> = {
+  rsl_info: {
+    help: 'Always 1. The label is the release of the program.',
+    label: 'version',
+    read: ({ monitor }) => [[monitor.version ?? 'unknown', 1]],
+  },
+  rsl_state: {
+    help: '1 for the current state of the replica, and 0 for the others.',
+    label: 'state',
+    read: ({ state }) => replicaStates.map((name) => [name, name === state]),
+  },
+  rsl_is_leader: { help: '1 if the replica leads.', read: ({ state }) => state === 'leader' },
+  rsl_has_leader: {
+    help: '1 if the replica knows a leader.',
+    read: ({ leader, state }) => leader !== undefined && state !== 'stopped',
+  },
+  rsl_leader_changes_total: {
+    help: 'Times that the replica has learned of a new leader.',
+    read: ({ monitor }) => monitor.timeline.leaderChanges,
+  },
+  rsl_voters: { help: 'Voters in the configuration.', read: (reading) => votersOf(reading).length },
+  rsl_voters_connected: {
+    help: 'Voters that the replica is connected to, including itself.',
+    read: (reading) => votersOf(reading).filter(({ connected }) => connected).length,
+  },
+  rsl_configuration: {
+    help: 'The number of the configuration, which grows with each membership change.',
+    read: ({ configuration }) => configuration,
+  },
+  rsl_application_version: {
+    help: 'The application version that the group runs.',
+    read: ({ settings }) => settings.applicationVersion,
+  },
+  rsl_peer_connected: {
+    help: '1 if the replica is connected to the member.',
+    label: 'peer',
+    read: ({ members, self }) =>
+      members.filter(({ id }) => id !== self).map(({ connected, id }) => [id, connected]),
+  },
+  rsl_peer_lag_slots: {
+    help: 'Decided slots that the member has not executed. Only the leader exports this.',
+    label: 'peer',
+    read: (reading) =>
+      Object.entries(lagSlotsOf(reading)).filter(([id]) => id !== `${reading.self}`),
+  },
+  rsl_first_slot: { help: 'The oldest slot in the log.', read: ({ firstSlot }) => firstSlot },
+  rsl_proposed_slot: {
+    help: 'The last slot that this leader has proposed. On a follower, the last decided slot.',
+    read: ({ proposedThrough }) => proposedThrough,
+  },
+  rsl_decided_slot: {
+    help: 'The last decided slot that was passed to the state machine.',
+    read: ({ dispatchedThrough }) => dispatchedThrough,
+  },
+  rsl_executed_slot: {
+    help: 'The last executed slot.',
+    read: ({ executedThrough }) => executedThrough,
+  },
+  rsl_commands_executed_total: {
+    help: 'Commands executed, without the replay at startup. Every replica executes each command.',
+    read: ({ histograms }) => histograms.batchCommands.sum,
+  },
+  rsl_pending_commands: {
+    help: 'Proposals of this replica that await a result.',
+    read: ({ pendingCommands }) => pendingCommands,
+  },
+  rsl_pending_bytes: {
+    help: 'The size of the proposals that await a result.',
+    read: ({ pendingBytes }) => pendingBytes,
+  },
+  rsl_log_used_bytes: { help: 'The space that the log uses.', read: ({ log }) => log.bytesUsed },
+  rsl_log_free_bytes: { help: 'The space left for the log.', read: ({ log }) => log.bytesFree },
+  rsl_alarms: {
+    help: 'Active alarms, which need an operator.',
+    label: 'kind',
+    read({ alarms }) {
+      const counts = { ...noAlarms };
+      for (const { kind } of alarms) counts[kind]++;
+      return Object.entries(counts);
+    },
+  },
+  rsl_snapshot_slot: {
+    help: 'The slot of the newest snapshot, or 0.',
+    read: ({ target }) => target.snapshots && (target.snapshots.list[0]?.slot ?? 0),
+  },
+  rsl_snapshot_size_bytes: {
+    help: 'The size of the newest snapshot, or 0.',
+    read: ({ target }) => target.snapshots && (target.snapshots.list[0]?.bytes ?? 0),
+  },
+  rsl_snapshots_total: {
+    help: 'Snapshot operations that have ended.',
+    label: 'result',
+    read: ({ monitor }) => Object.entries(monitor.timeline.snapshotCounts),
+  },
+  rsl_certificate_expiry_timestamp_seconds: {
+    help: "When the member's certificate, or the first of the trusted CAs, expires.",
+    label: 'certificate',
+    read({ target }) {
+      const tls = target.tlsStatus?.();
+      return Object.entries({ member: secondsOf(tls?.expiresAt), ca: secondsOf(tls?.caExpiresAt) });
+    },
+  },
+  rsl_events_total: {
+    help: "The counters in the replica's status, for debugging. Their names may change.",
+    label: 'event',
+    read: ({ counters }) => Object.entries(counters),
+  },
+};
+
+export interface HistogramDefinition {
+  readonly name: string;
+  readonly help: string;
+  /** The upper bounds in the replica's unit. They must be bounds of the replica's buckets too. */
+  readonly bounds: readonly number[];
+  /** Converts the replica's unit to the base unit. */
+  readonly divisor: number;
+}
+
+const powers = (base: number, first: number, last: number): number[] =>
+  Array.from({ length: last - first + 1 }, (_, i) => base ** (first + i));
+
+/** From 32 µs to about 17 s. */
+const seconds = { bounds: powers(2, 5, 24), divisor: 1_000_000 };
+/** From 64 bytes to 64 MiB. */
+const bytes = { bounds: powers(4, 3, 13), divisor: 1 };
+
+export const histograms: Readonly<Record<keyof ReplicaHistograms, HistogramDefinition>> = {
+  commandUs: {
+    name: 'rsl_command_duration_seconds',
+    help: 'The time from a proposal on this replica to its result, for one proposal in 64.',
+    ...seconds,
+  },
+  decideUs: {
+    name: 'rsl_decide_duration_seconds',
+    help: 'On the leader, the time from proposing a slot until it is decided.',
+    ...seconds,
+  },
+  appendUs: {
+    name: 'rsl_log_fsync_duration_seconds',
+    help: 'The time from a log append until it is durable.',
+    ...seconds,
+  },
+  logReadUs: {
+    name: 'rsl_log_read_duration_seconds',
+    help: 'The duration of a read from the log.',
+    ...seconds,
+  },
+  logReadBytes: {
+    name: 'rsl_log_read_size_bytes',
+    help: 'The size of a read from the log.',
+    ...bytes,
+  },
+  executeUs: {
+    name: 'rsl_execute_duration_seconds',
+    help: 'The time that the state machine takes to execute a slot.',
+    ...seconds,
+  },
+  turnUs: {
+    name: 'rsl_engine_turn_duration_seconds',
+    help: "The duration of a pass of the protocol's loop that handles a timer tick.",
+    ...seconds,
+  },
+  turnDelayUs: {
+    name: 'rsl_event_loop_delay_seconds',
+    help: "How late the protocol's timer ticks are handled.",
+    ...seconds,
+  },
+  batchCommands: {
+    name: 'rsl_batch_commands',
+    help: 'The number of commands in an executed slot.',
+    bounds: powers(2, 0, 16),
+    divisor: 1,
+  },
+  batchBytes: { name: 'rsl_batch_size_bytes', help: 'The size of an executed slot.', ...bytes },
+};

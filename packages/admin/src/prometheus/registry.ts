@@ -1,0 +1,102 @@
+/**
+ * Exposes a replica's metrics through prom-client. The replica counts its samples itself, so the
+ * metrics are collectors that read it during a scrape, and cost nothing per command.
+ */
+import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
+import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
+import type { AdminTarget } from '../api.ts';
+import type { GroupMonitor } from '../monitor/group-monitor.ts';
+import {
+  type HistogramDefinition,
+  histograms,
+  type Reading,
+  type ScalarDefinition,
+  scalars,
+} from './definitions.ts';
+
+interface Series {
+  readonly metricName?: string;
+  readonly labels: Labels;
+  readonly value: number;
+}
+
+type Labels = Readonly<Record<string, string | number>>;
+
+export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Registry {
+  const { replica } = target;
+  const labels = { group: replica.status().group, replica: replica.id };
+  const registry = new Registry();
+  let reading: Reading | undefined;
+  // A registry calls all collectors synchronously, so they share one consistent reading.
+  const read = (): Reading => {
+    if (reading !== undefined) return reading;
+    queueMicrotask(() => (reading = undefined));
+    return (reading = { ...replica.status(), histograms: replica.histograms(), monitor, target });
+  };
+  // prom-client's Histogram cannot be given bucket counts, but a registry needs only these methods.
+  const register = (name: string, help: string, type: string, collect: () => Series[]): void => {
+    const description = { name, help, type, aggregator: 'sum' };
+    const get = async () => ({ ...description, values: collect() });
+    registry.registerMetric({ ...description, get, reset() {} } as unknown as Metric);
+  };
+  for (const [name, definition] of Object.entries(scalars)) {
+    const type = name.endsWith('_total') ? 'counter' : 'gauge';
+    register(name, definition.help, type, () => scalarSeries(definition, read(), labels));
+  }
+  for (const key of Object.keys(histograms) as (keyof ReplicaHistograms)[]) {
+    const definition = histograms[key];
+    const collect = () => histogramSeries(definition, read().histograms[key], labels);
+    register(definition.name, definition.help, 'histogram', collect);
+  }
+  return registry;
+}
+
+function scalarSeries(definition: ScalarDefinition, reading: Reading, labels: Labels): Series[] {
+  const toSeries = (value: unknown, more?: Labels): Series[] =>
+    value === undefined ? [] : [{ labels: { ...labels, ...more }, value: Number(value) }];
+  const { label } = definition;
+  if (label === undefined) return toSeries(definition.read(reading));
+  return definition.read(reading).flatMap(([key, value]) => toSeries(value, { [label]: key }));
+}
+
+function histogramSeries(
+  { bounds, divisor, name }: HistogramDefinition,
+  { buckets, count, sum }: HistogramTotals,
+  labels: Labels,
+): Series[] {
+  const metricName = `${name}_bucket`;
+  const countThrough = (bound: number): number =>
+    buckets.reduce((total, bucket) => (bucket[0] <= bound ? total + bucket[1] : total), 0);
+  return [
+    ...bounds.map((bound) => ({
+      metricName,
+      labels: { ...labels, le: bound / divisor },
+      value: countThrough(bound),
+    })),
+    { metricName, labels: { ...labels, le: '+Inf' }, value: count },
+    { metricName: `${name}_sum`, labels, value: sum / divisor },
+    { metricName: `${name}_count`, labels, value: count },
+  ];
+}
+
+/** Created at the first scrape and then shared, because prom-client cannot stop its observers. */
+let processRegistry: Registry | undefined;
+
+function createProcessRegistry(): Registry {
+  const register = new Registry();
+  collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
+  // Counting handles takes time for each connection, and the replica measures the loop's delay.
+  for (const { name } of register.getMetricsAsArray())
+    if (/^nodejs_(active|eventloop|heap_space)/.test(name)) register.removeSingleMetric(name);
+  return register;
+}
+
+/** Returns the metrics of `registry`, and those of the process that `registry` does not have. */
+export async function scrape(registry: Registry): Promise<string> {
+  const ofProcess = (processRegistry ??= createProcessRegistry());
+  const missing = ofProcess
+    .getMetricsAsArray()
+    .filter(({ name }) => registry.getSingleMetric(name) === undefined)
+    .map(({ name }) => ofProcess.getSingleMetricAsString(name));
+  return (await Promise.all([...missing, registry.metrics()])).join('\n\n');
+}
