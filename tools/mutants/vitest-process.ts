@@ -4,6 +4,7 @@ import { createVitest, type TestModule, type Vitest } from 'vitest/node';
 import type { TrialResponse, Build, TrialRequest } from './messages.ts';
 
 const packageNames = [
+  'admin',
   'config-change',
   'core',
   'log-file',

@@ -80,6 +80,7 @@ test('omitted options take their defaults', async () => {
     stallMs: 60_000,
     logBytes: 268_435_456,
     window: 64,
+    adminHost: [],
     batchCommands: 8_192,
     batchBytes: 262_144,
     snapshotFollowersOnly: false,

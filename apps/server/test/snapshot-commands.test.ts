@@ -29,6 +29,7 @@ class FakeSnapshots {
   readonly list = [6, 5, 4, 3, 2, 1].map(metaOf);
   /** The slots of the snapshots that are open for reading. */
   readonly readers = new Set<number>();
+  operations: Snapshots['operations'] = [];
   isPaused = false;
   /** Settles the most recent save. */
   #waiter: { resolve: (saved: SavedSnapshot) => void; reject: (error: Error) => void } | undefined;
@@ -138,23 +139,24 @@ test('a failed save is reported in its reply and in INFO', async () => {
   const error = new StorageError('RSL_STORAGE_FULL', 'disk full');
   const saving = client.call('SAVE');
   await fake.saveRequested;
-  admin.onProgress({ kind: 'saving', slot: 8, bytes: 0 });
-  expect(admin.status.inProgress).toMatchObject([{ kind: 'saving', slot: 8 }]);
   admin.onProgress({ kind: 'save-failed', slot: 8, error });
   fake.failSave(error);
   expect(textOf(await saving)).toBe('RSL_STORAGE_FULL disk full');
   expect(textOf(await client.call('INFO', 'persistence'))).toContain('rdb_last_bgsave_status:err');
-  expect(admin.status).toMatchObject({ lastError: 'disk full', inProgress: [] });
+  expect(admin.status).toMatchObject({ lastError: 'disk full' });
 });
 
 test('INFO reports the progress of a copy and a load until they finish', async () => {
-  const { admin, client } = await startServer();
+  const { admin, client, fake } = await startServer();
   const meta = metaOf(9);
-  admin.onProgress({ kind: 'copying', meta, bytes: 400 });
-  admin.onProgress({ kind: 'loading', meta: metaOf(8), bytes: 100 });
+  fake.operations = [
+    { kind: 'copying', slot: 9, bytes: 400, bytesTotal: 1_000 },
+    { kind: 'loading', slot: 8, bytes: 100, bytesTotal: 1_000 },
+  ];
   const info = textOf(await client.call('INFO', 'snapshots'));
   expect(info).toContain('rsl_snapshot_copying_bytes:400\r\nrsl_snapshot_copying_bytes_total:1000');
   expect(info).toContain('rsl_snapshot_loading_slot:8\r\n');
+  fake.operations = [];
   admin.onProgress({ kind: 'copied', meta });
   admin.onProgress({ kind: 'loaded', meta: metaOf(8) });
   expect(textOf(await client.call('INFO', 'snapshots'))).not.toContain('_bytes_total');

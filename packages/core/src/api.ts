@@ -627,7 +627,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   setVotePayload(payload: bigint | number): void;
   /**
    * Sets text that the members receive with this replica's status; see `peerReports`. It is neither
-   * stored nor replicated, and needs no quorum. @rsl/admin sets it every second, so do not use both.
+   * stored nor replicated, and needs no quorum. @rsl/admin sets it too, so do not use both.
    * Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
    */
   setMetadata(metadata: string | undefined): void;

@@ -77,6 +77,21 @@ describe('the administrative API', () => {
     await service.close();
   });
 
+  test('an aborted save is no longer listed as an operation', async () => {
+    const during: unknown[] = [];
+    const onProgress = (): void => {
+      during.push(...layer.operations);
+      queueMicrotask(() => layer.pauseSaving());
+    };
+    const { standalone, layer, open } = await setUp({ everySlots: 1, onProgress });
+    const service = await open();
+    standalone.execute('a');
+    for (let i = 0; i < 20; i += 1) await nextTurn();
+    expect(during[0]).toMatchObject({ kind: 'saving', slot: 1 });
+    expect([layer.list, layer.operations]).toEqual([[], []]);
+    await service.close();
+  });
+
   test('nothing is saved automatically while saving is paused', async () => {
     const { standalone, layer, open } = await setUp({ everySlots: 1 });
     const service = await open();

@@ -93,7 +93,7 @@ test('a copying member votes across a restart, and is not sent those slots again
 });
 
 test('a member votes while its state machine loads a snapshot', async () => {
-  const { leader, other } = await startWithCopy();
+  const { leader, behind, other } = await startWithCopy();
   let finishLoad = (): void => {};
   loadGate = new Promise((resolve) => (finishLoad = resolve));
   isCopyBlocked = false;
@@ -101,8 +101,10 @@ test('a member votes while its state machine loads a snapshot', async () => {
   await group.stop(other);
   await propose(leader, 20);
   expect(isLoading).toBe(true);
+  expect(group.layer(behind).operations).toMatchObject([{ kind: 'loading' }]);
   finishLoad();
   await group.waitForConvergence();
+  for (const id of [leader.id, behind]) expect(group.layer(id).operations).toEqual([]);
 });
 
 test('withholdVotes takes effect while the state machine loads a snapshot', async () => {

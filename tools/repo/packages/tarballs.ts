@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 export const packages = [
+  'admin',
   'config-change',
   'core',
   'log-file',

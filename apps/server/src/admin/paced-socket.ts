@@ -10,7 +10,7 @@ const turnsPerSecond = 200;
 const burstTurnsMax = 50;
 const bytesPerTurnMax = 2_048;
 const endOfHeaders = '\r\n\r\n';
-/** Closing with unread input resets the connection, so the client gets time to read the response. */
+/** Closing with unread input resets the connection, which could discard the response. */
 const lingerMs = 1_000;
 
 /** A token bucket that the sockets of one listener share, in round-robin order. */

@@ -18,7 +18,15 @@ test.each<[Partial<StartSettings>, string[]]>([
   [{ allowPlaintext: true }, []],
   [{ members }, ['the session address a:2 in --members']],
   [{ members, sessionListen: { host: 'a', port: 2 } }, []],
+  [{ adminHost: ['a'] }, ['--admin-host']],
 ])('%j ignores %j', (given, expected) => {
-  const settings = { id: 1, members: [], logBytes, transport: 'tcp', ...given } as StartSettings;
+  const settings = {
+    id: 1,
+    adminHost: [],
+    members: [],
+    logBytes,
+    transport: 'tcp',
+    ...given,
+  } as StartSettings;
   expect(findIgnoredFlags(settings).map(({ option }) => option)).toEqual(expected);
 });

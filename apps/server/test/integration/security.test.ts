@@ -1,8 +1,12 @@
 /** Server processes with TLS and passwords, against real clients and the admin subcommands. */
 import { execFile } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
+import { type RequestOptions, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { connectClient } from '@rsl/core/client';
 import { textCodec } from '@rsl/server/codec';
@@ -57,6 +61,7 @@ beforeAll(async () => {
   const list: string[] = [];
   for (const id of [1, 2, 3]) list.push(`${id}=127.0.0.1:${await freePort()}`);
   const common = ['--members', list.join(), '--session-listen', '127.0.0.1:0'];
+  common.push('--admin', '127.0.0.1:0');
   servers.push(
     spawnServer('start', 1, ...common, '--bootstrap'),
     spawnServer('start', 2, ...common, '--isolation', 'thread'),
@@ -119,6 +124,47 @@ test('redis-cli, ioredis, node-redis and openssl s_client connect', async () => 
     await expect(client.del('k')).rejects.toThrow(/^NOPERM/);
     await client.close();
   }
+});
+
+async function callAdmin(id: number, path: string, options: RequestOptions = {}) {
+  const { admin } = await (servers[id - 1] as ServerProcess).waitForEvent('ready');
+  const method = path.startsWith('api/') ? 'POST' : 'GET';
+  const headers = { 'content-type': 'application/json' };
+  const all = { ca: readTls('client-app').ca, agent: false, method, headers, ...options };
+  const sent = request(`${String(admin)}${path}`, all).end();
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  return { status: response.statusCode, body: await json(response) };
+}
+
+test('the admin port grants the same roles as the Redis port, and admits probes', async () => {
+  const [root, reader] = [{ auth: `root:${password}` }, { auth: `reader:${password}` }];
+  const cases: [id: number, path: string, options: RequestOptions, status: number][] = [
+    [1, 'livez', {}, 200],
+    [1, 'metrics', {}, 401],
+    [1, 'status', root, 401], // This server also requires a certificate.
+    [1, 'status', readTls('member-2'), 401],
+    [1, 'status', readTls('client-app'), 200],
+    [2, 'api/save-snapshot', readTls('client-app'), 403],
+    [2, 'api/save-snapshot', readTls('client-admin'), 200],
+    [3, 'status', {}, 401],
+    [3, 'status', reader, 200],
+    [3, 'api/save-snapshot', reader, 403],
+    [3, 'api/save-snapshot', root, 200],
+  ];
+  await expect.poll(() => callAdmin(2, 'readyz')).toMatchObject({ status: 200 });
+  for (const [i, [id, path, options, status]] of cases.entries())
+    expect(await callAdmin(id, path, options), `case ${i}`).toMatchObject({ status });
+
+  const member = { isStale: false, report: { certificateExpiresAtMs: expect.any(Number) } };
+  await expect
+    .poll(() => callAdmin(2, 'status', readTls('client-app')))
+    .toMatchObject({ body: { members: [member, member, member] } });
+  const { admin } = await (servers[0] as ServerProcess).waitForEvent('ready');
+  const inPlaintext = await fetch(String(admin).replace('https', 'http'));
+  expect([inPlaintext.status, await inPlaintext.text()]).toEqual([
+    403,
+    expect.stringMatching(/TLS/),
+  ]);
 });
 
 test('the subcommands authenticate, and explain why they are refused', async () => {

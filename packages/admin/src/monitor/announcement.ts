@@ -26,7 +26,7 @@ export interface AnnouncedEvent extends Omit<TimelineEvent, 'atMs'> {
 /** These bounds keep an announcement within the 16 KiB that `setMetadata` accepts. */
 export const announcedEventsMax = 6;
 export const announcedAlarmsMax = 6;
-const messageCharactersMax = 400;
+const messageCharactersMax = 300;
 
 /** Returns text that takes at most two bytes per character in JSON, and is safe on a terminal. */
 export function shorten(message: string): string {

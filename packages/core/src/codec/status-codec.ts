@@ -93,6 +93,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.election === undefined ? 0 : 1);
   if (reply.election !== undefined) writeElection(reply.election, out);
   out.u8(reply.isLogFull ? 1 : 0);
+  // Empty metadata can be omitted only while it is the last field.
   if (reply.metadata === undefined) return;
   out.u16(reply.metadata.length);
   out.raw(reply.metadata);

@@ -1,0 +1,76 @@
+/** Tests how the admin port treats slow, oversized, malformed and excessive requests. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, onTestFinished, test } from 'vitest';
+import { AdminServer, adminLimits } from '../src/admin/admin-server.ts';
+import { recordingLogger } from './recording-logger.ts';
+
+const security = { tls: undefined, users: undefined, createOpenAcceptor: () => undefined };
+const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
+
+async function start(limits: Partial<typeof adminLimits> = {}) {
+  const logger = recordingLogger();
+  const server = new AdminServer(security, logger, { ...adminLimits, ...limits });
+  server.handler = (_, response) => response.end('ok');
+  const port = Number(new URL(await server.listen({ host: '127.0.0.1', port: 0 })).port);
+  onTestFinished(() => server.close());
+  const open = (input: string) => {
+    const socket = connect(port, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    socket.write(input);
+    return socket;
+  };
+  return { logger, open, port, server, exchange: (input: string) => text(open(input).end()) };
+}
+
+test.each(['starting', 'stopping'] as const)('is live but not ready while %s', async (phase) => {
+  const { exchange, server } = await start();
+  server.handler = phase;
+  expect(await exchange(get('/livez'))).toMatch(/^HTTP\/1.1 200/);
+  expect(await exchange(get('/readyz'))).toMatch(new RegExp(`^HTTP/1.1 503.*is ${phase}`, 's'));
+});
+
+test.each([
+  [400, '*1\r\n$4\r\nPING\r\n'],
+  [431, get(`/${'x'.repeat(1_000_000)}`)],
+])('answers %i to a request that cannot be parsed, and logs it', async (status, input) => {
+  const { exchange, logger } = await start();
+  expect(await exchange(input)).toMatch(new RegExp(`^HTTP/1.1 ${status}.*"message"`, 's'));
+  expect(logger.lines).toMatchObject([{ event: 'admin-bad-request', status }]);
+});
+
+test('answers 408 to a slow request', async () => {
+  const { open } = await start({ requestTimeoutMs: 50 });
+  expect(await text(open('GET / HT'))).toMatch(/^HTTP\/1.1 408/);
+});
+
+test('idle connections do not keep a new client out', async () => {
+  const { exchange, open } = await start({ connectionsMax: 2, requestTimeoutMs: 600_000 });
+  const oldest = open('');
+  await once(oldest, 'connect');
+  await once(open(''), 'connect');
+  expect(await exchange(get('/'))).toMatch(/ok$/);
+  expect(await text(oldest)).toContain('more than 2 connections');
+});
+
+test('pipelined requests yield to the event loop and to other clients', async () => {
+  const { exchange, open, server } = await start();
+  const counts = { total: 0, inPass: 0, inPassMax: 0 };
+  server.handler = (_, response) => {
+    counts.total++;
+    counts.inPassMax = Math.max(counts.inPassMax, ++counts.inPass);
+    setImmediate(() => (counts.inPass = 0));
+    response.end('ok');
+  };
+  await once(open(get('/').repeat(2_000)), 'data');
+  expect(await exchange(get('/'))).toMatch(/ok$/);
+  expect(counts.inPassMax).toBeLessThanOrEqual(2);
+  expect(counts.total).toBeLessThan(100);
+});
+
+test('a port that is in use is reported', async () => {
+  const { logger, port } = await start();
+  const listening = new AdminServer(security, logger).listen({ host: '127.0.0.1', port });
+  await expect(listening).rejects.toMatchObject({ code: 'RSL_LISTEN_FAILED' });
+});

@@ -1,0 +1,53 @@
+/** Starts a node with in-memory storage, and serves handlers for the duration of one test. */
+import { once } from 'node:events';
+import * as http from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { defineMachine, silentLogger } from '@rsl/core';
+import * as memory from '@rsl/core/testing';
+import { type NodeOptions, startNode } from '@rsl/node';
+import { onTestFinished } from 'vitest';
+
+const counter = defineMachine({
+  state: () => ({ count: 0 }),
+  commands: { increment: (state) => ++state.count },
+});
+
+export async function startSingleNode(options: Partial<NodeOptions<typeof counter>> = {}) {
+  const node = await startNode({
+    machine: counter,
+    id: 1,
+    members: { 1: 'db1.example:7001' },
+    listen: '127.0.0.1:0',
+    bootstrap: true,
+    log: memory.memoryLog(new memory.MemoryDisk()),
+    snapshots: { store: memory.memorySnapshots(new memory.MemorySnapshotDisk()) },
+    logger: silentLogger,
+    ...options,
+  });
+  onTestFinished(() => node.close());
+  if (options.bootstrap !== false) await node.commands.increment();
+  return node;
+}
+
+export async function serve(listener: http.RequestListener) {
+  const server = http.createServer(listener).listen(0, '127.0.0.1');
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const open = (method: string, path: string, headers: http.OutgoingHttpHeaders) =>
+    http.request({ host: '127.0.0.1', port, method, path, headers });
+  return {
+    server,
+    open,
+    origin: `http://127.0.0.1:${port}`,
+    get: (path: string, headers = {}) => responseTo(open('GET', path, headers).end()),
+    post: (path: string, body = '{}', headers = {}) =>
+      responseTo(open('POST', path, { 'content-type': 'application/json', ...headers }).end(body)),
+  };
+}
+
+export async function responseTo(request: http.ClientRequest) {
+  const [response] = (await once(request, 'response')) as [http.IncomingMessage];
+  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+}

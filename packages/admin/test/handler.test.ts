@@ -1,0 +1,154 @@
+/** Tests the handler's routes, access rules and refusals over HTTP. */
+import { once } from 'node:events';
+import { json } from 'node:stream/consumers';
+import { type AdminOptions, adminHandler } from '@rsl/admin';
+import { silentLogger } from '@rsl/core';
+import { hashPassword } from '@rsl/node';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { responseTo, serve, startSingleNode } from './fixture.ts';
+
+const save = '/api/save-snapshot';
+const asAdmin: AdminOptions = {
+  authenticate: () => ({ name: 'root', role: 'admin' }),
+  logger: silentLogger,
+};
+const statuses = async (...responses: Promise<{ status: number | undefined }>[]) =>
+  (await Promise.all(responses)).map(({ status }) => status);
+
+test('without options, anyone may read and nobody may act', async () => {
+  const node = await startSingleNode();
+  const { get, post } = await serve(adminHandler(node));
+  const { body } = await get('/status');
+  expect(JSON.parse(body)).toMatchObject({ state: 'leader', health: { kind: 'healthy' } });
+  expect(body).not.toContain(node.status().store);
+  expect(JSON.parse((await get('/api/dashboard')).body).actions).toEqual([]);
+  expect(await statuses(get('/livez'), get('/readyz'), post(save))).toEqual([200, 200, 403]);
+  await node.close();
+  await expect.poll(() => statuses(get('/livez'), get('/readyz'))).toEqual([503, 503]);
+  expect((await get('/status')).body).toContain('Member 1 has stopped');
+});
+
+test('a node without a group is live but not ready, and reveals no address', async () => {
+  const members = { 1: '127.0.0.1:1', 2: '127.0.0.1:2' };
+  const { get } = await serve(adminHandler(await startSingleNode({ members, bootstrap: false })));
+  const [live, ready] = await Promise.all([get('/livez'), get('/readyz')]);
+  expect([live.status, ready.status]).toEqual([200, 503]);
+  expect(ready.body).not.toContain('127.0.0.1');
+});
+
+test("the node's users and roles apply, also after a reload", async () => {
+  const hash = await hashPassword('pass:wörd');
+  const node = await startSingleNode({ users: `root admin ${hash}\napp read-write ${hash}` });
+  const { get, post } = await serve(adminHandler(node));
+  const as = (name: string, password = 'pass:wörd') => ({
+    authorization: `Basic ${Buffer.from(`${name}:${password}`).toString('base64')}`,
+  });
+  for (const path of ['/status', '/metrics', '/api/dashboard'])
+    expect(await statuses(get(path), get(path, as('app')))).toEqual([401, 200]);
+  expect((await get('/status', as('app', 'x'))).headers['www-authenticate']).toMatch(/^Basic/);
+  expect(await statuses(get('/readyz'), post(save, '', as('app')))).toEqual([200, 403]);
+  expect((await post(save, '', as('root'))).body).toContain('saved a snapshot');
+  node.reloadUsers(`app read-write ${hash}`);
+  expect((await post(save, '', as('root'))).status).toBe(401);
+});
+
+test('a node with TLS refuses anonymous readers', async () => {
+  const { replica } = await startSingleNode();
+  const unknown = { fingerprint: undefined, expiresAt: undefined, caExpiresAt: undefined };
+  const tlsStatus = () => ({ mode: 'tls-only', ...unknown }) as const;
+  const { get } = await serve(adminHandler({ replica, tlsStatus }));
+  expect(await statuses(get('/status'), get('/metrics'), get('/livez'))).toEqual([401, 401, 200]);
+});
+
+test('a hook that refuses, throws or returns nonsense grants nothing', async () => {
+  const node = await startSingleNode();
+  const hooks = [() => undefined, () => Promise.reject(new Error('x')), () => true as never];
+  const requests = hooks.map(async (authenticate) =>
+    (await serve(adminHandler(node, { ...asAdmin, authenticate }))).get('/status'),
+  );
+  expect(await statuses(...requests)).toEqual([401, 500, 500]);
+});
+
+test('cross-site requests and rebound host names perform no action', async () => {
+  const node = await startSingleNode();
+  const { get, origin, post } = await serve(adminHandler(node, { ...asAdmin, hosts: ['proxy'] }));
+  for (const headers of [
+    { origin: 'http://evil.example' },
+    { origin: 'null' },
+    { origin: 'http://127.0.0.1:1' },
+    { 'sec-fetch-site': 'same-site' },
+    { host: 'evil.example', origin: 'http://evil.example', 'sec-fetch-site': 'same-origin' },
+    { host: 'localhost.evil.example' },
+    { host: '127.0.0.1.evil.example' },
+  ])
+    expect((await post(save, '{}', headers)).status, JSON.stringify(headers)).toBe(403);
+  const asForm = post(save, '{}', { 'content-type': 'text/plain;application/json' });
+  const rebound = get('/status', { host: 'evil.example' });
+  expect(await statuses(asForm, get(save), rebound)).toEqual([415, 405, 403]);
+  expect(node.snapshots.list).toEqual([]);
+  for (const headers of [
+    { origin },
+    { host: 'proxy:80' },
+    { host: 'DB1.example' },
+    { host: '[::1]' },
+  ])
+    expect((await post(save, '{}', headers)).status, JSON.stringify(headers)).toBe(200);
+});
+
+test('a bad request gets a status and a message that explain the problem', async () => {
+  const { get, post } = await serve(adminHandler(await startSingleNode(), asAdmin));
+  const large = ' '.repeat(5_000);
+  for (const [response, status, message] of [
+    [get('/../package.json'), 404, 'no such path'],
+    [get('/api/dashboard?after=x'), 400, '`after`'],
+    [post('/status'), 405, 'GET'],
+    [post(save, '{'), 400, 'not valid JSON'],
+    [post(save, '[]'), 400, 'array'],
+    [post(save, large), 413, '4096'],
+    [post(save, large, { 'transfer-encoding': 'chunked' }), 413, '4096'],
+    [post('/api/transfer-leadership', '{"id":2}'), 400, '{ to }'],
+    [post('/api/transfer-leadership', '{"to":2}'), 409, 'RSL_TRANSFER_FAILED'],
+    [post('/api/add-member', '{"id":2,"address":"x"}'), 400, 'host:port'],
+    [post('/api/remove-member', '{"id":1}'), 409, 'RSL_ILLEGAL_CHANGE'],
+  ] as const)
+    expect(await response).toMatchObject({ status, body: expect.stringContaining(message) });
+});
+
+test('a body that never ends gets 408', async () => {
+  const { open, server } = await serve(adminHandler(await startSingleNode(), asAdmin));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const request = open('POST', save, { 'content-type': 'application/json' });
+  const response = responseTo(request);
+  request.write('{');
+  await once(server, 'request');
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(await response).toMatchObject({ status: 408, headers: { connection: 'close' } });
+});
+
+test('a burst of requests shares a few reads', async () => {
+  const node = await startSingleNode();
+  const handler = adminHandler(node);
+  const barrier = vi.spyOn(node.replica, 'barrier');
+  await Promise.all(Array.from({ length: 100 }, () => handler.overview()));
+  expect(barrier).toHaveBeenCalledTimes(2);
+});
+
+test('works under a prefix, and behind middleware that has parsed the body', async () => {
+  const handler = adminHandler(await startSingleNode(), { ...asAdmin, basePath: '/ops/rsl' });
+  const { get, post } = await serve((request, response) => {
+    if (request.method === 'GET') handler(request, response);
+    else void json(request).then((body) => handler(Object.assign(request, { body }), response));
+  });
+  const requests = [get('/ops/rsl/livez'), get('/livez'), post(`/ops/rsl${save}`)];
+  expect(await statuses(...requests)).toEqual([200, 404, 200]);
+  expect((await get('/ops/rsl')).headers.location).toBe('./rsl/');
+});
+
+test('invalid arguments are rejected', async () => {
+  const node = await startSingleNode();
+  expect(() => adminHandler(node.replica as never)).toThrow('{ replica }');
+  expect(() => adminHandler(node, { host: [] } as never)).toThrow('hosts');
+  expect(() => adminHandler(node, { hosts: ['http://a'] })).toThrow('got "http://a"');
+  expect(() => adminHandler(node, { basePath: 'rsl' })).toThrow("such as '/rsl'");
+});

@@ -1,0 +1,59 @@
+/** Tests the Prometheus metrics. `npm run e2e -- prometheus` checks them with Prometheus itself. */
+import { readFileSync } from 'node:fs';
+import { adminHandler } from '@rsl/admin';
+import { Gauge, Registry } from 'prom-client';
+import { expect, test, vi } from 'vitest';
+import { serve, startSingleNode } from './fixture.ts';
+
+const labels = 'group="default",replica="1"';
+
+test('counts each call of a bundle, and the snapshots', async () => {
+  const node = await startSingleNode();
+  const { get } = await serve(adminHandler(node));
+  await Promise.all(Array.from({ length: 500 }, () => node.commands.increment()));
+  await node.snapshots.saveNow();
+  const lines = (await get('/metrics')).body.split('\n');
+  expect(lines).toContain(`rsl_commands_executed_total{${labels}} 501`);
+  expect(lines).toContain(`rsl_snapshots_total{${labels},result="saved"} 1`);
+  expect(lines).toContain('# TYPE process_cpu_seconds_total counter');
+});
+
+test('histograms are cumulative and in seconds', async () => {
+  const node = await startSingleNode();
+  const appendUs = {
+    count: 6,
+    sum: 6e7,
+    buckets: [
+      [64, 1],
+      [80, 2],
+      [2 ** 25, 3],
+    ],
+  } as const;
+  const histograms = { ...node.replica.histograms(), appendUs };
+  vi.spyOn(node.replica, 'histograms').mockReturnValue(histograms);
+  const name = 'rsl_log_fsync_duration_seconds';
+  const lines = (await adminHandler(node).registry.getSingleMetricAsString(name)).split('\n');
+  const expected = { 0.000032: 0, 0.000064: 1, 0.000128: 3, 16.777216: 3, '+Inf': 6 };
+  for (const [bound, count] of Object.entries(expected))
+    expect(lines).toContain(`${name}_bucket{${labels},le="${bound}"} ${count}`);
+  expect(lines.slice(-2)).toEqual([`${name}_sum{${labels}} 60`, `${name}_count{${labels}} 6`]);
+});
+
+test("the registry takes an application's metrics, and merges into another", async () => {
+  const handler = adminHandler(await startSingleNode());
+  const name = 'process_start_time_seconds';
+  new Gauge({ name, help: 'Replaces a default metric.', registers: [handler.registry] }).set(7);
+  const { body } = await (await serve(handler)).get('/metrics');
+  expect(body.split('\n').filter((line) => line.startsWith(name))).toEqual([`${name} 7`]);
+  const merged = Registry.merge([new Registry(), handler.registry]);
+  expect(await merged.metrics()).toContain(`rsl_is_leader{${labels}} 1`);
+});
+
+test('the reference lists every metric with its type and description', async () => {
+  const { registry } = adminHandler(await startSingleNode());
+  const text = readFileSync(new URL('../../../docs/reference/metrics.md', import.meta.url), 'utf8');
+  const rows = [...text.matchAll(/^\| `(rsl_(?!server)\w+)\S*` \| (\w+) \| (.*) \|$/gm)];
+  expect(rows.map((row) => row.slice(1))).toEqual(
+    registry.getMetricsAsArray().map(({ help, name, type }) => [name, type, help]),
+  );
+});
