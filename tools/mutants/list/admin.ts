@@ -5,7 +5,7 @@ const inHandler = (file: string, name: string, find: string, replace: string): r
   inFile(
     `packages/admin/src/http/${file}`,
     ['packages/admin/test/handler.test.ts'],
-    [{ name, rule: 'RULE', find, replace }],
+    [{ name, rule: 'access', find, replace }],
   );
 
 export const adminMutants: readonly Mutant[] = [

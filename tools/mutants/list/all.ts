@@ -27,6 +27,7 @@ import { logWriteMutants } from './log-writes.ts';
 import { guestMutants } from './guests.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
+import { adminMutants } from './admin.ts';
 import { admissionMutants } from './admission.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { machineSimulationMutants } from './machine-simulation.ts';
@@ -106,6 +107,7 @@ export const mutants: readonly Mutant[] = [
   ...tlsMutants,
   ...guestMutants,
   ...connectionBudgetMutants,
+  ...adminMutants,
   ...admissionMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

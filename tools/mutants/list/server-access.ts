@@ -57,10 +57,10 @@ export const serverAccessMutants: readonly Mutant[] = inFile(
     {
       name: 'makes a Redis client an admin if its certificate has no role',
       rule: 'access',
-      file: `${source}/connection/resp-server.ts`,
+      file: `${source}/security/access-level.ts`,
       killers: [tlsTest],
-      find: 'isEncrypted || this.#context.users !== undefined',
-      replace: 'isEncrypted && this.#context.users !== undefined',
+      find: 'isEncrypted || users !== undefined',
+      replace: 'isEncrypted && users !== undefined',
     },
     {
       name: 'exposes the server in a TLS mode that accepts plaintext, without --allow-plaintext',
