@@ -202,8 +202,14 @@ const catchUpScheduler = inFile(
     {
       name: 'always requests missing slots from the same member',
       rule: 'L6',
-      find: 'if (this.#preferred === undefined) this.#nextSourceIndex += 1;',
+      find: 'this.#asked.add(next);',
       replace: '',
+    },
+    {
+      name: 'asks a silent source for missing slots before an active one',
+      rule: 'L6',
+      find: 'unasked.filter((id) => !this.#links.isSilent(id))',
+      replace: 'unasked',
     },
   ],
 );

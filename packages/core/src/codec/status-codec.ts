@@ -93,13 +93,12 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u8(reply.election === undefined ? 0 : 1);
   if (reply.election !== undefined) writeElection(reply.election, out);
   out.u8(reply.isLogFull ? 1 : 0);
-  // Empty metadata can be omitted only while it is the last field.
-  if (reply.metadata === undefined) return;
-  out.u16(reply.metadata.length);
-  out.raw(reply.metadata);
+  out.u16(reply.metadata?.length ?? 0);
+  if (reply.metadata !== undefined) out.raw(reply.metadata);
 }
 
 function readMetadata(reader: ByteReader): Uint8Array | undefined {
+  // The reply of an earlier version ends before this field.
   const length = reader.remaining === 0 ? 0 : reader.u16();
   if (length > metadataBytesMax) throw new FrameError(`a peer's metadata has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.

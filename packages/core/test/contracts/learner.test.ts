@@ -1,5 +1,4 @@
 /** Violates the contracts of the learner, executor, value cache, catch-up and election. */
-import { CatchUpScheduler } from '../../src/paxos/learning/catch-up-scheduler.ts';
 import { Election } from '../../src/paxos/election/election.ts';
 import { Executor } from '../../src/paxos/executor.ts';
 import { Outbox } from '../../src/paxos/outbox.ts';
@@ -7,7 +6,7 @@ import { emptyRestoredState } from '../../src/paxos/protocol.ts';
 import { Quorum } from '../../src/paxos/quorum.ts';
 import { createRoles } from '../../src/paxos/roles.ts';
 import { ValueCache } from '../../src/paxos/learning/value-cache.ts';
-import { batch, group, learnReply, settingsOf, stop } from '../paxos/fixture.ts';
+import { batch, group, settingsOf, stop } from '../paxos/fixture.ts';
 import { testViolation } from './test-violation.ts';
 import { createAcceptorFixture } from './fixture.ts';
 
@@ -48,14 +47,6 @@ testViolation('start-2 the state is not missing (S6)', () => {
 
 testViolation('cache-1 slots are consecutive', () => {
   new ValueCache(1, 100).add(2, value);
-});
-
-testViolation('catch-up-1 only known sources are asked', () => {
-  // Replica 2 replied, so it would be asked again, although it has left the list of sources.
-  const catchUp = new CatchUpScheduler(100);
-  catchUp.nextSource(1, [2], 0, 0);
-  catchUp.onReply(2, learnReply(1, ['x']));
-  catchUp.nextSource(2, [3], 0, 0);
 });
 
 const electionTimeoutMsMin = 100;

@@ -205,7 +205,6 @@ describe('a change of settings', () => {
 
 const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   kind: 'status-reply',
-  metadata: Uint8Array.of(65),
   election: undefined,
   requestId: { runId: 1, sentAtMs: 2, sentAtWallMs: 3 },
   runId: 4,

@@ -163,6 +163,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     executedThrough: u64,
     votePayload: big64,
     isLogFull: fc.boolean(),
+    metadata: fc.option(fc.uint8Array({ minLength: 1 }), { nil: undefined }),
     layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),

@@ -1,5 +1,6 @@
 /** Tests when and from which replica missing slots are requested. */
 import { expect, test } from 'vitest';
+import { instantLinks } from '../links/link-view.ts';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
 import { learnReply } from '../../../test/paxos/fixture.ts';
 
@@ -31,7 +32,31 @@ test('stays with a source that returned values', () => {
   expect(catchUp.nextSource(5, sources, 0, 200)).toBe(3);
   expect(catchUp.onReply(3, learnReply(5, ['a', 'b']))).toBe(true);
   expect(catchUp.nextSource(7, sources, 0, 210)).toBe(3);
-  expect(catchUp.nextSource(7, sources, 0, 410)).toBe(4);
+  expect(catchUp.nextSource(7, sources, 0, 410)).toBe(1);
+});
+
+test('does not return to an earlier source that has gone silent', () => {
+  // In a rolling restart, a replica catches up from the leader, which is stopped next.
+  let silent = 0;
+  const catchUp = new CatchUpScheduler(200, { ...instantLinks, isSilent: (id) => id === silent });
+  expect(catchUp.nextSource(5, [1, 3], 0, 0)).toBe(1);
+  catchUp.onReply(1, learnReply(5, ['a']));
+  silent = 1;
+  expect(catchUp.nextSource(90, [3, 1], 0, 5_000)).toBe(3);
+});
+
+test('does not return to an earlier source that is no longer listed', () => {
+  const catchUp = new CatchUpScheduler(200);
+  catchUp.nextSource(1, [2], 0, 0);
+  catchUp.onReply(2, learnReply(1, ['x']));
+  expect(catchUp.nextSource(2, [3], 0, 0)).toBe(3);
+});
+
+test('asks silent sources last, but in every round', () => {
+  // Followers send each other nothing, so a silent source may well be up (L6).
+  const catchUp = new CatchUpScheduler(200, { ...instantLinks, isSilent: (id) => id !== 4 });
+  const asked = [0, 1, 2, 3, 4, 5].map((i) => catchUp.nextSource(5, sources, 0, 200 * i));
+  expect(asked).toEqual([4, 1, 3, 4, 1, 3]);
 });
 
 test('moves on from a source that returned nothing', () => {

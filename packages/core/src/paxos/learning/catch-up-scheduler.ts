@@ -1,6 +1,6 @@
 /** Chooses which replica to ask for missing slots, with one request in flight at a time. */
 import { ensures, old } from '@rsl/contracts';
-import { instantLinks } from '../links/link-view.ts';
+import { instantLinks, type LinkView } from '../links/link-view.ts';
 import { TransferTimer } from '../links/transfer-timer.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { LearnReply } from '../messages.ts';
@@ -8,8 +8,10 @@ import type { Slot } from '../slot.ts';
 
 export class CatchUpScheduler {
   readonly #retryMs: number;
+  readonly #links: LinkView;
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
-  #nextSourceIndex = 0;
+  /** The sources that were asked in this round. A round ends with values, or after all sources. */
+  readonly #asked = new Set<ReplicaId>();
   #missingSlot: Slot | undefined;
   /** Times the wait for the 2a of the missing slot. */
   readonly #graceTimer: TransferTimer;
@@ -19,6 +21,7 @@ export class CatchUpScheduler {
 
   constructor(retryMs: number, links = instantLinks) {
     this.#retryMs = retryMs;
+    this.#links = links;
     this.#graceTimer = new TransferTimer(links, 'inbound');
     this.#replyTimer = new TransferTimer(links, 'inbound');
   }
@@ -53,9 +56,8 @@ export class CatchUpScheduler {
     const mayGet2a = pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
     if (mayGet2a && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
       return undefined;
-    const next = this.#preferred ?? sources[this.#nextSourceIndex % sources.length];
-    if (next === undefined) return undefined;
-    if (this.#preferred === undefined) this.#nextSourceIndex += 1;
+    const next = this.#choose(sources);
+    this.#asked.add(next);
     const before = old(() => this.#pending);
     this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
     this.#replyTimer.start(nowMs);
@@ -63,8 +65,15 @@ export class CatchUpScheduler {
       () => before === undefined || nowMs - before.atMs >= this.#retryMs,
       'catch-up-2 one request is in flight until it times out (L6)',
     );
-    ensures(() => sources.includes(next), 'catch-up-1 only known sources are asked');
     return next;
+  }
+
+  /** Silent sources come last, because asking one that is down costs a whole timeout. */
+  #choose(sources: readonly ReplicaId[]): ReplicaId {
+    if (sources.every((id) => this.#asked.has(id))) this.#asked.clear();
+    const unasked = sources.filter((id) => !this.#asked.has(id));
+    const active = unasked.filter((id) => !this.#links.isSilent(id));
+    return active.find((id) => id === this.#preferred) ?? active[0] ?? (unasked[0] as ReplicaId);
   }
 
   /** True if `reply` answers the pending request with values. The next request can then be sent. */
@@ -72,6 +81,7 @@ export class CatchUpScheduler {
     if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
     this.#pending = undefined;
     this.#preferred = reply.values.length > 0 ? from : undefined;
+    if (reply.values.length > 0) this.#asked.clear();
     return reply.values.length > 0;
   }
 }
