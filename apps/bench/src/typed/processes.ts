@@ -21,7 +21,8 @@ function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<
   const { isolation, store } = workload;
   const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
   // The development checks would measure themselves.
-  return startNode({ machine, id, members, dataDir, isolation, log, checks: false });
+  const checks = 'create' in machine && { checks: false };
+  return startNode({ machine, id, members, dataDir, isolation, log, ...checks });
 }
 
 /** A node with the byte-level state machine of the default benchmark. */

@@ -30,12 +30,13 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
   }
 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
-    while (this.#remainingBytes.length === 0) {
-      if (this.#isDone) return doneResult;
+    if (this.#remainingBytes.length === 0 && !this.#isDone) {
       const { done, value } = await (this.#takeFirstChunk() ?? this.#requestChunk());
       if (done === true) this.#isDone = true;
       else this.#remainingBytes = value;
     }
+    if (this.#isDone) return doneResult;
+    // An empty chunk is passed on, because the reader can pause only between two chunks.
     const value = this.#remainingBytes.subarray(0, imageChunkBytes);
     this.#remainingBytes = this.#remainingBytes.subarray(value.length);
     return { done: false, value };

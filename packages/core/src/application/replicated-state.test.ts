@@ -75,13 +75,13 @@ describe('a snapshot image', () => {
     expect(Buffer.concat([first.value ?? new Uint8Array(0), rest])).toEqual(expected);
   });
 
-  test('is yielded in bounded, non-empty pieces', async () => {
+  test('is yielded in bounded pieces, including the empty ones that allow a pause', async () => {
     const saved = [new Uint8Array(3 * imageChunkBytes + 5), new Uint8Array(0), Uint8Array.of(1)];
     const { state } = new StandaloneMachine({ ...plainMachine(), save: () => saved });
     const lengths: number[] = [];
     for await (const piece of state.save()) lengths.push(piece.length);
     expect(Math.max(...lengths)).toBe(imageChunkBytes);
-    expect(Math.min(...lengths)).toBeGreaterThan(0);
+    expect(lengths.slice(-3)).toEqual([5, 0, 1]);
   });
 
   test('preserves sessions and their retained results (P9)', async () => {

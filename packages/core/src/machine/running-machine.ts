@@ -7,7 +7,7 @@ import type { Role } from '../ports/client-transport.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
-import { saveState, StateLoader } from '../values/state-codec.ts';
+import { gradualStepWeight, saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { BundleResults } from './bundles/bundle-results.ts';
 import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
@@ -312,8 +312,10 @@ export class RunningMachine implements StateMachine {
     const { save } = this.#definition;
     const state =
       save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
-    const encode = this.#checks === undefined ? saveState : saveVerified;
-    return encode({ state, version: this.#stateVersion }, this.#classes);
+    const versioned = { state, version: this.#stateVersion };
+    return this.#checks === undefined
+      ? saveState(versioned, this.#classes, gradualStepWeight)
+      : saveVerified(versioned, this.#classes);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {

@@ -102,7 +102,8 @@ export interface StateMachine {
   execute(batch: Batch, results: BatchResults): void;
   /**
    * Returns the state as of this call, as chunks that the replica takes ownership of. Commands keep
-   * executing while the chunks are read, and must not affect the content of the chunks.
+   * executing while the chunks are read, and must not affect the content of the chunks. An empty
+   * chunk only gives the replica a chance to yield to the event loop.
    *
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
    * it captures all of its state (by copy, or copy-on-write) before its first `yield` or `await`.

@@ -131,12 +131,17 @@ function propertyProblem(
 const hiddenOrReadOnly = ' is hidden or read-only; use an ordinary property';
 
 function readProperties(object: object, contents: Contents, isState: boolean): string | undefined {
-  const { integrity, items } = contents;
-  for (const key of Object.getOwnPropertyNames(object)) {
+  const { integrity } = contents;
+  const keys = Object.getOwnPropertyNames(object);
+  // An array that grows by `push` has room for 17 items, and most objects need far fewer.
+  const items = (contents.items = new Array<unknown>(2 * keys.length));
+  for (let i = 0; i < keys.length; i += 1) {
+    const key = keys[i] as string;
     const descriptor = descriptorOf(object, key);
     const problem = propertyProblem(descriptor, integrity, isState);
     if (problem !== undefined) return propertyPath(key) + problem;
-    items.push(key, descriptor.value);
+    items[2 * i] = key;
+    items[2 * i + 1] = descriptor.value;
   }
   const symbols = Object.getOwnPropertySymbols(object);
   return symbols.length > 0

@@ -87,18 +87,25 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     }
     const [shard, oldValues] = next;
     this.#shards.delete(shard);
-    const keys: K[] = [];
-    const values: V[] = [];
+    // The arrays get their size at once. Growing them would allocate three times as much, and V8
+    // makes each allocation pay for marking the heap.
+    const keys = new Array<K>(shard.size + (oldValues?.size ?? 0));
+    const values = new Array<V>(keys.length);
+    let count = 0;
     const add = (value: V | typeof wasAbsent, key: K): void => {
       if (value === wasAbsent) return;
-      keys.push(key);
-      values.push(value);
+      keys[count] = key;
+      values[count++] = value;
     };
     shard.forEach((value, key) => oldValues?.has(key) === true || add(value, key));
     oldValues?.forEach(add);
-    this.#takenCount += keys.length;
-    const items: unknown[] = [];
-    for (const position of sortedPositions(keys)) items.push(keys[position], values[position]);
+    keys.length = count;
+    this.#takenCount += count;
+    const items = new Array<unknown>(2 * count);
+    sortedPositions(keys).forEach((position, i) => {
+      items[2 * i] = keys[position];
+      items[2 * i + 1] = values[position];
+    });
     return items;
   }
 

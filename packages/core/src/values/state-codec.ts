@@ -14,6 +14,12 @@ const format = 1;
 const lengthBytes = 4;
 /** Writing a part takes a few milliseconds. Like the weights, this is part of the format. */
 const partWeight = 64 * 1024;
+/**
+ * While V8 marks a large heap, it adds about 5 ms of that work to every 64 KiB of allocation, so
+ * writing a part can take 200 ms. A step of this weight allocates less than 64 KiB.
+ */
+export const gradualStepWeight = 2 * 1024;
+const noBytes = new Uint8Array(0);
 
 export interface VersionedState {
   readonly state: unknown;
@@ -22,11 +28,13 @@ export interface VersionedState {
 
 /**
  * Yields the state as it is at the first call of `next`. Throws RSL_UNSUPPORTED_VALUE on reaching
- * a value that cannot be restored exactly.
+ * a value that cannot be restored exactly. Within a part, yields an empty chunk after each
+ * `stepWeight` of work, so that the caller can pause. The steps do not affect the bytes.
  */
 export function* saveState(
   { state, version }: VersionedState,
   classes: ClassTable,
+  stepWeight = partWeight,
 ): Generator<Uint8Array, void, void> {
   const source = new PointInTimeSource(classes);
   const writer = new ValueWriter([format, version], source, 'state');
@@ -34,9 +42,13 @@ export function* saveState(
     writer.names = new Map();
     writer.write(state);
     for (let isDone = false; !isDone; ) {
-      isDone = writer.resume(partWeight);
+      isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
       // Commands execute at the `yield`, and can reach these items without a `SnapshotMap`.
       writer.visitUnwritten((item) => source.onRead(item));
+      if (!isDone && writer.weight < partWeight) {
+        yield noBytes;
+        continue;
+      }
       const packed = packTokens(writer.tokens);
       const part = new Uint8Array(lengthBytes + packed.length);
       put32(part, 0, packed.length);

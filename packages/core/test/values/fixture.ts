@@ -26,7 +26,8 @@ export const encode = (value: unknown): Uint8Array =>
 export const decode = (bytes: Uint8Array): unknown =>
   readValue(unpackTokens(bytes.subarray(), 0, bytes.length), 0, classes);
 
-export const startSave = (state: unknown) => saveState({ state, version: 1 }, classes);
+export const startSave = (state: unknown, stepWeight?: number) =>
+  saveState({ state, version: 1 }, classes, stepWeight);
 
 export const save = (state: unknown): Buffer => Buffer.concat([...startSave(state)]);
 

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { ImageStream } from '../../src/application/image-stream.ts';
+import { defineMachine } from '../../src/machine/define-machine.ts';
 import { mappedObjectsMax, ObjectMarks } from '../../src/values/object-marks.ts';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { Derived, describeValue, load, save, startSave } from './fixture.ts';
@@ -119,7 +121,12 @@ interface OpenSave {
  * Runs the same commands on two states. One is saved gradually. The other gives the expected
  * results, and is replaced with its own restored snapshot, which must make no difference.
  */
-function checkSteps(seed: number, steps: readonly Step[], createFirst: () => unknown): void {
+function checkSteps(
+  seed: number,
+  steps: readonly Step[],
+  createFirst: () => unknown,
+  stepWeight?: number,
+): void {
   const live = createRoot(createFirst());
   let model = createRoot(createFirst());
   const saves: OpenSave[] = [];
@@ -148,7 +155,7 @@ function checkSteps(seed: number, steps: readonly Step[], createFirst: () => unk
     else if (saves.length < 2) {
       const bytes = save(model);
       saves.push({
-        parts: startSave(live),
+        parts: startSave(live, stepWeight),
         written: [],
         bytes,
         description: describeValue(model.top),
@@ -172,6 +179,23 @@ test('a disturbed save has the bytes of an undisturbed one', () => {
     checkSteps(seed, steps, () => 0),
   );
   fc.assert(property, { numRuns: 40 });
+});
+
+test('pauses within a part do not change the bytes', () => {
+  const stepWeights = fc.integer({ min: 1, max: 200 });
+  const property = fc.property(fc.nat(), stepsOf(), stepWeights, (seed, steps, stepWeight) =>
+    checkSteps(seed, steps, () => 0, stepWeight),
+  );
+  fc.assert(property, { numRuns: 20 });
+});
+
+test('the pauses within a part reach the reader of the snapshot', async () => {
+  const state = () => ({ items: Array.from({ length: 500 }, () => ({})) });
+  const machine = defineMachine({ state, commands: { touch() {} } }).create({ checks: false });
+  let pauses = 0;
+  for await (const chunk of new ImageStream(Uint8Array.of(1), machine.save(1)))
+    if (chunk.length === 0) pauses += 1;
+  assert(pauses >= 5, `${pauses} pauses`);
 });
 
 test('a disturbed save is also exact while shards split', () => {

@@ -77,8 +77,10 @@ async function writeAll(
     if (done === true) break;
     unthrottledMs += nowMs() - startMs;
     if (isAborted()) throw saveAbortedError;
-    await writer.write(chunk);
-    onWritten(writer.bytes);
+    if (chunk.length > 0) {
+      await writer.write(chunk);
+      onWritten(writer.bytes);
+    }
     unthrottledBytes += chunk.length;
     if (unthrottledBytes < throttleIntervalBytes && unthrottledMs < throttleIntervalMs) continue;
     await throttle(unthrottledBytes);
