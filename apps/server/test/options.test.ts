@@ -284,7 +284,7 @@ test('--isolation accepts only inline and thread', async () => {
 });
 
 test('reports a missing option or command', async () => {
-  expect(await parse(...startArgs)).toBe(
+  expect(await parse(...startArgs)).toContain(
     "2 rsl-server: RSL_INVALID_OPTION: required option '--client <host:port>' not specified",
   );
   expect(await parse()).toContain('missing command; see --help');

@@ -59,5 +59,5 @@ export { OfflineState } from './application/offline-state.ts';
 export { MultiPaxos } from './paxos/multi-paxos.ts';
 export type { PaxosSettings } from './paxos/settings.ts';
 export { advanceToSnapshot } from './engine/recovery.ts';
-export { checkOptionNames, type OptionNames } from './suggest.ts';
+export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf } from './worker/worker-entry.ts';

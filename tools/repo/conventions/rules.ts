@@ -59,6 +59,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'commander',
     'pino',
     'prom-client',
+    'yaml',
   ],
 };
 

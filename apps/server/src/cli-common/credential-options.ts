@@ -1,7 +1,7 @@
 /** Gives the same TLS and password options to every subcommand that connects to a server. */
 import { InvalidOptionError } from '@rsl/core';
 import { formatAddress, type HostPort, isLoopback } from '@rsl/transport-tcp';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { readTlsFiles, type TlsFiles, usesTls } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
 import type { ServerAddress } from './admin-client.ts';
@@ -24,12 +24,11 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
   if (!command.options.some((option) => option instanceof ServerOption)) return;
-  const add = (flags: string, variable: string, description: string): Command =>
-    command.addOption(new Option(flags, description).env(variable));
-  add('--tls-ca <path>', 'RSL_TLS_CA', 'connect with TLS, and trust the CAs in this file');
-  add('--tls-cert <path>', 'RSL_TLS_CERT', 'certificate of this client');
-  add('--tls-key <path>', 'RSL_TLS_KEY', 'private key of --tls-cert');
-  add('--tls-identities <path>', 'RSL_TLS_IDENTITIES', 'subjects or fingerprints of the members');
+  command
+    .option('--tls-ca <path>', 'connect with TLS, and trust the CAs in this file')
+    .option('--tls-cert <path>', 'certificate of this client')
+    .option('--tls-key <path>', 'private key of --tls-cert')
+    .option('--tls-identities <path>', 'subjects or fingerprints of the members');
   addPasswordOptions(command)
     .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
     .hook('preAction', () => {
@@ -40,15 +39,22 @@ export function addCredentialOptions(command: Command): void {
 
 export const addPasswordOptions = (command: Command): Command =>
   command
-    .addOption(new Option('--user <name>', 'user name (default: "default")').env('RSL_USER'))
+    .option('--user <name>', 'user name (default: "default")')
     .option('--password-file <path>', 'file with the password (default: $RSL_PASSWORD)');
+
+/** A subcommand that shares its settings with a server may be given a wildcard address. */
+export function toDialAddress({ host, port }: HostPort): HostPort {
+  if (host === '0.0.0.0') return { host: '127.0.0.1', port };
+  return { host: host === '::' ? '::1' : host, port };
+}
 
 /** Reads the files that `flags` name. Throws RSL_INVALID_OPTION. */
 export function withCredentials(
-  address: HostPort,
+  listenAddress: HostPort,
   flags: CredentialFlags,
   { dialsTls = true } = {},
 ): ServerAddress {
+  const address = toDialAddress(listenAddress);
   const tls = dialsTls && usesTls(flags) ? readTlsFiles(flags) : undefined;
   const credentials = readCredentials(flags);
   if (credentials && !tls && !flags.allowPlaintext && !isLoopback(address.host)) {

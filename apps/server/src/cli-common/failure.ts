@@ -22,7 +22,8 @@ function describeError(error: unknown): string {
   const { code, message } = (isRslError(error) ? error : parseErrorReply(error)) ?? {};
   if (code !== undefined && message !== undefined) {
     const action = Object.hasOwn(errorCodes, code) ? errorCodes[code as RslErrorCode].action : '';
-    return `${code}: ${message.replace(/[.:;\s]+$/, '')}. ${includesAdvice(code) ? '' : action}`;
+    const sentence = message.endsWith('?') ? message : `${message.replace(/[.:;\s]+$/, '')}.`;
+    return `${code}: ${sentence} ${includesAdvice(code) ? '' : action}`;
   }
   if (!(error instanceof Error)) return String(error);
   const advice = refusalAdvice.find(([pattern]) => pattern.test(error.message))?.[1];

@@ -1,7 +1,7 @@
 /** Defines the `rsl-server` command line, and validates the options of `start` and `join`. */
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { addAdminOptions } from '../admin/admin-options.ts';
 import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
 import { addCertsCommands } from '../certs/certs-command.ts';
@@ -21,11 +21,13 @@ import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
 import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
+import { ConfigurableProgram } from '../settings/configurable-program.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
 import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
 import { parseNvmLogPath } from './log-store.ts';
+import { printFailure } from './logger.ts';
 import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
 
@@ -55,7 +57,7 @@ type JoinFlags = Omit<JoinSettings, SlotLists> & Pick<StartFlags, 'skipSlot' | '
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
-  const root = new Command('rsl-server')
+  const root = new ConfigurableProgram('rsl-server', (text) => printFailure(`rsl-server: ${text}`))
     .description('A replicated, Redis-compatible key-value server.')
     .version(serverVersion.rsl)
     .exitOverride()

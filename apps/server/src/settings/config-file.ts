@@ -1,0 +1,66 @@
+/** Reads the YAML or JSON file of `--config`. Errors quote no values, since one may be a secret. */
+import { InvalidOptionError } from '@rsl/core';
+import { readOptionFile } from '../cli-common/read-secret.ts';
+import type { FlagsByScope } from './scopes.ts';
+import { suggestBriefly } from './variables.ts';
+
+type Section = Readonly<Record<string, unknown>>;
+
+export interface ConfigFile {
+  readonly path: string;
+  /** The sections under `commands`, by name. The top level has the empty name. */
+  readonly sections: ReadonlyMap<string, Section>;
+}
+
+export const describeKey = (path: string, scope: string, key: string): string =>
+  `${scope === '' ? '' : `commands.${scope}.`}${key} in ${path}`;
+
+/** Checks the keys of every section, but no values. Throws RSL_INVALID_OPTION. */
+export async function readConfigFile(path: string, known: FlagsByScope): Promise<ConfigFile> {
+  const { commands, ...shared } = toSection(await parseFile(path), path);
+  const sections = new Map<string, Section>([['', shared]]);
+  for (const [scope, value] of Object.entries(toSection(commands, `commands in ${path}`))) {
+    const source = `commands.${scope} in ${path}`;
+    if (scope === '' || !known.has(scope)) {
+      const advice = suggestBriefly(scope, [...known.keys()].filter(Boolean));
+      throw new InvalidOptionError(source, `unknown command; ${advice}`);
+    }
+    sections.set(scope, toSection(value, source));
+  }
+  for (const [scope, section] of sections) {
+    const key = Object.keys(section).find((name) => !known.get(scope)?.has(name));
+    if (key === undefined) continue;
+    throw new InvalidOptionError(describeKey(path, scope, key), explainBadKey(scope, key, known));
+  }
+  return { path, sections };
+}
+
+async function parseFile(path: string): Promise<unknown> {
+  const text = readOptionFile('--config', path);
+  const { parse, YAMLError } = await import('yaml');
+  try {
+    // This schema keeps values as strings, as on a command line: `group: 007` is not the number 7.
+    return parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' });
+  } catch (error) {
+    const problem =
+      error instanceof YAMLError ? `${error.code} in line ${error.linePos?.[0].line}` : 'BAD_ALIAS';
+    const advice = 'write each key once, and quote a value that starts with [ or *';
+    throw new InvalidOptionError(path, `invalid YAML or JSON (${problem}); ${advice}`);
+  }
+}
+
+function toSection(value: unknown, source: string): Section {
+  if (value === undefined || value === null) return {};
+  if (typeof value === 'object' && !Array.isArray(value)) return value as Section;
+  throw new InvalidOptionError(source, 'expected a mapping, with lines of the form `key: value`');
+}
+
+function explainBadKey(scope: string, key: string, known: FlagsByScope): string {
+  const command = `${scope} ${key}`.trim();
+  if (known.has(command)) return `this is a command; name its section commands.${command}`;
+  const [owner] =
+    [...known].find(([name, flags]) => name.startsWith(scope) && flags.has(key)) ?? [];
+  if (owner !== undefined) return `must be set for one command, as in commands.${owner}.${key}`;
+  const keys = [...(known.get(scope) ?? []), ...(scope === '' ? ['commands'] : [])];
+  return `unknown key; ${suggestBriefly(key, keys)}`;
+}

@@ -1,0 +1,149 @@
+/** Lets every flag of every command come from an environment variable or a config file. */
+import { dirname, resolve } from 'node:path';
+import { InvalidOptionError } from '@rsl/core';
+import { Command, InvalidArgumentError, type Option, type ParseOptions } from 'commander';
+import { type ConfigFile, describeKey, readConfigFile } from './config-file.ts';
+import { fullNameOf, listFlagsByScope, runnableCommandsOf, scopesOf } from './scopes.ts';
+import { findUnusedVariables, readVariable, variableOf } from './variables.ts';
+
+/** The value of a flag that is not on the command line. */
+interface Setting {
+  readonly value: unknown;
+  /** The variable, or the key and the file, for error messages. */
+  readonly source: string;
+  /** The directory of the config file. Absent for a variable. */
+  readonly directory?: string;
+}
+
+/**
+ * A root command that fills in missing flags before an action runs. The declaration of a flag
+ * determines how: `<path>` and `<directory>` are relative to the config file, a `<list>` may be
+ * written as a list, and any other flag whose default is an array is repeatable.
+ */
+export class ConfigurableProgram extends Command {
+  readonly #warn: (message: string) => void;
+  readonly #requiredOptions = new Set<Option>();
+  readonly #sourceByFlag = new Map<string, string>();
+
+  constructor(name: string, warn: (message: string) => void) {
+    super(name);
+    this.#warn = warn;
+    this.option('--config <path>', 'YAML or JSON file with values for flags (default: $RSL_CONFIG)')
+      .configureHelp({ showGlobalOptions: true })
+      .addHelpText('afterAll', ({ command }) => formatHelp(command))
+      .hook('preAction', (_, command) => this.#fillIn(command));
+  }
+
+  override async parseAsync(argv?: readonly string[], options?: ParseOptions): Promise<this> {
+    // Commander would check for required options before the hook has filled them in.
+    for (const option of runnableCommandsOf(this).flatMap((command) => command.options)) {
+      if (option.mandatory) this.#requiredOptions.add(option.makeOptionMandatory(false));
+    }
+    try {
+      return await super.parseAsync(argv, options);
+    } catch (error) {
+      if (error instanceof InvalidOptionError || error instanceof InvalidArgumentError) {
+        error.message += this.#describeSources(error.message);
+      }
+      throw error;
+    }
+  }
+
+  async #fillIn(command: Command): Promise<void> {
+    const flagsByScope = listFlagsByScope(this);
+    for (const warning of findUnusedVariables(flagsByScope)) this.#warn(warning);
+    const { config } = this.opts<{ config?: string }>();
+    const path = config ?? readVariable('RSL_CONFIG');
+    if (path !== config) this.#sourceByFlag.set('--config', 'RSL_CONFIG');
+    const file = path === undefined ? undefined : await readConfigFile(path, flagsByScope);
+    for (const option of command.options) {
+      if (command.getOptionValueSource(option.attributeName()) === 'cli') continue;
+      const flag = option.name();
+      const scopes = scopesOf(command, flag);
+      const setting = findVariable(scopes, flag) ?? (file && findKey(scopes, flag, file));
+      if (setting !== undefined) {
+        command.setOptionValue(option.attributeName(), parseSetting(option, setting));
+        this.#sourceByFlag.set(`--${flag}`, setting.source);
+      } else if (this.#requiredOptions.has(option)) {
+        const variable = variableOf(scopes.at(-1) ?? '', flag);
+        const advice = `pass it, set ${variable}, or add it to the config file`;
+        command.error(`required option '${option.flags}' not specified; ${advice}`);
+      }
+    }
+  }
+
+  /** Later checks name flags, which the operator would not find on the command line. */
+  #describeSources(message: string): string {
+    const notes = [...new Set(message.match(/--[a-z-]+/g))]
+      .filter((flag) => this.#sourceByFlag.has(flag))
+      .map((flag) => `${flag} is set by ${this.#sourceByFlag.get(flag)}`);
+    return notes.length === 0 ? '' : ` (${notes.join('; ')})`;
+  }
+}
+
+function findVariable(scopes: readonly string[], flag: string): Setting | undefined {
+  return scopes
+    .map((scope) => variableOf(scope, flag))
+    .map((source) => ({ source, value: readVariable(source) }))
+    .find(({ value }) => value !== undefined);
+}
+
+function findKey(scopes: readonly string[], flag: string, file: ConfigFile): Setting | undefined {
+  // RSL_PASSWORD belongs to no flag, but overrides the file like any other variable.
+  const isLogin = flag === 'password-file' && scopes.includes('');
+  if (isLogin && readVariable('RSL_PASSWORD') !== undefined) return undefined;
+  return scopes
+    .map((scope) => ({
+      value: file.sections.get(scope)?.[flag],
+      source: describeKey(file.path, scope, flag),
+      directory: dirname(file.path),
+    }))
+    .find(({ value }) => value !== undefined);
+}
+
+function parseSetting(option: Option, { directory, source, value }: Setting): unknown {
+  try {
+    return toArguments(option, value).reduce<unknown>((previous, text) => {
+      if (option.isBoolean()) return parseBoolean(text);
+      const parsed = option.parseArg === undefined ? text : option.parseArg(text, previous);
+      const isPath = /(path|directory)>$/.test(option.flags) && typeof parsed === 'string';
+      return isPath && directory !== undefined ? resolve(directory, parsed) : parsed;
+    }, option.defaultValue);
+  } catch (error) {
+    if (error instanceof InvalidArgumentError) throw new InvalidOptionError(source, error.message);
+    throw error;
+  }
+}
+
+/** Returns the argument of each occurrence that the flag would have on a command line. */
+function toArguments(option: Option, value: unknown): readonly string[] {
+  const isList = option.flags.endsWith('<list>');
+  const takesMany = isList || Array.isArray(option.defaultValue);
+  const items: readonly unknown[] = takesMany && Array.isArray(value) ? value : [value];
+  if (!items.every((item): item is string => typeof item === 'string' && item !== '')) {
+    throw new InvalidArgumentError(`Expected one value${takesMany ? ' or a list of values' : ''}.`);
+  }
+  if (!takesMany) return items;
+  const parts = items.flatMap((item) => item.split(',')).map((part) => part.trim());
+  return isList ? [parts.join(',')] : parts;
+}
+
+function parseBoolean(text: string): boolean {
+  if (/^(true|false)$/i.test(text)) return text.toLowerCase() === 'true';
+  throw new InvalidArgumentError('Expected true or false.');
+}
+
+function formatHelp(command: Command): string {
+  const name = fullNameOf(command) || 'status';
+  const unshared = command.options
+    .filter((option) => !scopesOf(command, option.name()).includes(''))
+    .map((option) => option.long);
+  return [
+    '',
+    'A flag --foo-bar can also be set by the variable RSL_FOO_BAR, or else by the key',
+    'foo-bar in the --config file. A flag without an argument takes true or false.',
+    `To set it only for \`${name}\`, use ${variableOf(name, 'foo-bar')}, or`,
+    `commands.${name}.foo-bar in the file.`,
+    ...(unshared.length === 0 ? [] : [`Only that form can set ${unshared.join(', ')}.`]),
+  ].join('\n');
+}

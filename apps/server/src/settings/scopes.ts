@@ -1,0 +1,48 @@
+/**
+ * Decides which commands a variable or a key of the config file applies to. The *scope* of such a
+ * setting is one command (`members add`), a family of commands (`members`), or all commands (``).
+ */
+import type { Command } from 'commander';
+
+/** Flags that can be set only for one command. An entry is `FLAG` or `COMMAND --FLAG`. */
+const unsharedFlags = new Set([
+  // These override a safety check or grant access, so no command may inherit them.
+  ...['force', 'yes', 'replace', 'moved', 'skip-slot', 'unskip-slot', 'role', 'host'],
+  // These describe a single run.
+  ...['to', 'from', 'through', 'slot'],
+  // These mean something else in the other commands.
+  ...['recover --id', 'recover --group', 'inspect log --group', 'users add --password-file'],
+]);
+
+/** The names of the flags that each scope accepts. */
+export type FlagsByScope = ReadonlyMap<string, ReadonlySet<string>>;
+
+export const fullNameOf = (command: Command): string =>
+  command.parent === null ? '' : `${fullNameOf(command.parent)} ${command.name()}`.trim();
+
+/** Returns the commands that have no subcommands. */
+export const runnableCommandsOf = (command: Command): readonly Command[] =>
+  command.commands.length === 0 ? [command] : command.commands.flatMap(runnableCommandsOf);
+
+/** Returns the scopes from which `command` takes `flag`, in order of precedence. */
+export function scopesOf(command: Command, flag: string): readonly string[] {
+  const name = fullNameOf(command);
+  if (unsharedFlags.has(flag) || unsharedFlags.has(`${name} --${flag}`)) return [name];
+  // `doctor` checks the settings with which the server would run.
+  const checked = (name === 'doctor' ? (command.parent?.commands ?? []) : [])
+    .filter((other) => ['start', 'join'].includes(other.name()))
+    .filter((other) => other.options.some((option) => option.name() === flag));
+  return [...new Set([command, ...checked, command.parent ?? command].map(fullNameOf)).add('')];
+}
+
+export function listFlagsByScope(root: Command): FlagsByScope {
+  const flagsByScope = new Map<string, Set<string>>();
+  for (const command of runnableCommandsOf(root)) {
+    for (const flag of command.options.map((option) => option.name())) {
+      for (const scope of scopesOf(command, flag)) {
+        flagsByScope.set(scope, (flagsByScope.get(scope) ?? new Set<string>()).add(flag));
+      }
+    }
+  }
+  return flagsByScope;
+}
