@@ -18,6 +18,9 @@ catalogs:
     '@peculiar/x509':
       specifier: 3.1.0
       version: 3.1.0
+    '@types/cli-progress':
+      specifier: 3.11.6
+      version: 3.11.6
     '@types/node':
       specifier: 20.19.43
       version: 20.19.43
@@ -27,6 +30,9 @@ catalogs:
     birpc:
       specifier: 4.2.0
       version: 4.2.0
+    cli-progress:
+      specifier: 3.12.0
+      version: 3.12.0
     commander:
       specifier: 14.0.3
       version: 14.0.3
@@ -66,6 +72,9 @@ catalogs:
     pino:
       specifier: 10.4.0
       version: 10.4.0
+    pretty-bytes:
+      specifier: 7.2.0
+      version: 7.2.0
     prom-client:
       specifier: 15.1.3
       version: 15.1.3
@@ -249,12 +258,18 @@ importers:
       '@rsl/transport-tcp':
         specifier: workspace:^
         version: link:../../packages/transport-tcp
+      cli-progress:
+        specifier: 'catalog:'
+        version: 3.12.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
       pino:
         specifier: 'catalog:'
         version: 10.4.0
+      pretty-bytes:
+        specifier: 'catalog:'
+        version: 7.2.0
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -271,6 +286,9 @@ importers:
       '@rsl/contracts':
         specifier: workspace:*
         version: link:../../packages/contracts
+      '@types/cli-progress':
+        specifier: 'catalog:'
+        version: 3.11.6
       get-port:
         specifier: 'catalog:'
         version: 7.2.0
@@ -1703,6 +1721,9 @@ packages:
   '@types/chai@5.2.3':
     resolution: {integrity: sha512-Mw558oeA9fFbv65/y4mHtXDs9bPnFMZAL/jxdPFUpOHHIXX91mcgEHbS5Lahr+pwZFR8A7GQleRWeI6cGFC2UA==}
 
+  '@types/cli-progress@3.11.6':
+    resolution: {integrity: sha512-cE3+jb9WRlu+uOSAugewNpITJDt1VF8dHOopPO4IABFc3SXYL5WE/+PTz/FCdZRRfIujiWW3n3aMbv1eIGVRWA==}
+
   '@types/deep-eql@4.0.2':
     resolution: {integrity: sha512-c9h9dVVMigMPc4bwTvC5dxqtqJZwQPePsWjPlpSOnojbor6pGqdk541lfA7AqFQr5pB1BRdq0juY9db81BwyFw==}
 
@@ -1997,6 +2018,10 @@ packages:
     resolution: {integrity: sha512-9KDcoEVwyUXrjcJNvHD0NFc/hiwe/WPVYIleQh2O1N2Zro5gWJZ/K+3DGn8w8P/F6FxOgzyC5bxDyHIgCSPhGg==}
     engines: {node: '>=8.0.0', npm: '>=5.0.0'}
     hasBin: true
+
+  cli-progress@3.12.0:
+    resolution: {integrity: sha512-tRkV3HJ1ASwm19THiiLIXLO7Im7wlTuKnvkYaTkyoAPefqjNg7W7DHKUlGRxy9vxDvbyCYQkQozvptuMkGCg8A==}
+    engines: {node: '>=4'}
 
   cli-table3@0.6.5:
     resolution: {integrity: sha512-+W/5efTR7y5HRD7gACw9yQjqMVvEMLBHmboM/kPWam+H+Hmyrgjh6YncVKK122YZkXrLudzTuAukUw9FnMf7IQ==}
@@ -2607,6 +2632,10 @@ packages:
     resolution: {integrity: sha512-tdN8qQGvNjw4CHbY+XXk0JgCXn9QiF21a55rBe5LJAU+kDyC4WQn4+awm2Xfk2lQMk5fKup9XgzTZtGkjBdP9Q==}
     engines: {node: '>=10.13.0'}
     hasBin: true
+
+  pretty-bytes@7.2.0:
+    resolution: {integrity: sha512-T2kroepGB5DRVbkN/nOpW03+VRWqdtJhZNuCW3wYk3chdPjgi4GcTBOaxWfHq1MIM0ypidxsSWbQaAiRpxnXmg==}
+    engines: {node: '>=20'}
 
   process-warning@5.1.1:
     resolution: {integrity: sha512-oCkNVj4OKnKEcocVBcDfiIugN1/cE6rgfT3nCtzeqZPA8+rIxMaQ0xXzIkGP8Gj2qUaP1UR7uhJ1VD8lUCpzCg==}
@@ -3929,6 +3958,10 @@ snapshots:
       '@types/deep-eql': 4.0.2
       assertion-error: 2.0.1
 
+  '@types/cli-progress@3.11.6':
+    dependencies:
+      '@types/node': 20.19.43
+
   '@types/deep-eql@4.0.2': {}
 
   '@types/estree@1.0.10': {}
@@ -4154,6 +4187,10 @@ snapshots:
       parse5: 5.1.1
       parse5-htmlparser2-tree-adapter: 6.0.1
       yargs: 16.2.2
+
+  cli-progress@3.12.0:
+    dependencies:
+      string-width: 4.2.3
 
   cli-table3@0.6.5:
     dependencies:
@@ -4753,6 +4790,8 @@ snapshots:
       source-map-js: 1.2.4
 
   prettier@2.8.8: {}
+
+  pretty-bytes@7.2.0: {}
 
   process-warning@5.1.1: {}
 

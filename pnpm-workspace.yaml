@@ -16,9 +16,11 @@ catalog:
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
   '@peculiar/x509': 3.1.0
+  '@types/cli-progress': 3.11.6
   '@types/node': 20.19.43
   '@vitest/coverage-v8': 4.1.12
   birpc: 4.2.0
+  cli-progress: 3.12.0
   commander: 14.0.3
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
@@ -32,6 +34,7 @@ catalog:
   oxlint-tsgolint: 7.0.2007
   p-wait-for: 5.0.2
   pino: 10.4.0
+  pretty-bytes: 7.2.0
   prom-client: 15.1.3
   publint: 0.3.25
   redis: 6.3.1

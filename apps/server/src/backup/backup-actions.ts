@@ -5,13 +5,14 @@ import { InvalidOptionError } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
 import { findExistingFile, replay, restoreBackup } from '@rsl/snapshot/offline';
 import { printJson, stderrLogger } from '../cli-common/output.ts';
+import { showLogProgress, showOfflineProgress, withProgress } from '../cli-common/progress.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { recover } from '../recover/recover.ts';
 import { snapshotActions } from '../snapshots/snapshot-actions.ts';
 import type { BackupActions } from './backup-command.ts';
 
 export const backupActions: BackupActions = {
-  recover,
+  recover: (options) => withProgress(() => recover(options)),
 
   async backup({ client, to }) {
     await snapshotActions.saveSnapshot(client);
@@ -24,23 +25,30 @@ export const backupActions: BackupActions = {
     }
     const to = join(data, 'snapshots');
     const target = { to, group, ...(slot === undefined ? {} : { slot }) };
-    const { bytes, initialState, location } = await restoreBackup({ backup, ...target });
+    const { bytes, initialState, location } = await withProgress(() =>
+      restoreBackup({ backup, ...target, onProgress: showOfflineProgress }),
+    );
     printJson({ ...initialState, bytes, location });
   },
 
   async replay({ data, skipSlot: skip, through, to }) {
-    const log = await openDecidedLog(join(data, 'log'));
+    const log = await withProgress(() =>
+      openDecidedLog(join(data, 'log'), { onProgress: showLogProgress }),
+    );
     const snapshots = join(data, 'snapshots');
     const stateMachine = new KeyValueMachine(0);
-    const { baseSnapshot, saved, slot, timeMs } = await replay({
-      log,
-      stateMachine,
-      skip,
-      logger: stderrLogger,
-      ...(existsSync(snapshots) ? { snapshots } : {}),
-      ...(through === undefined ? {} : { through }),
-      ...(to === undefined ? {} : { to }),
-    });
+    const { baseSnapshot, saved, slot, timeMs } = await withProgress(() =>
+      replay({
+        log,
+        stateMachine,
+        skip,
+        logger: stderrLogger,
+        onProgress: showOfflineProgress,
+        ...(existsSync(snapshots) ? { snapshots } : {}),
+        ...(through === undefined ? {} : { through }),
+        ...(to === undefined ? {} : { to }),
+      }),
+    );
     const { size: keys } = stateMachine.keyspace;
     const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
     const time = new Date(timeMs).toISOString();

@@ -1,5 +1,6 @@
 /** A minimal RESP client for the subcommands that manage a running server. */
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '@rsl/core';
 import {
   dialTls,
@@ -20,6 +21,7 @@ export interface ServerAddress extends HostPort {
 }
 
 const replyTimeoutMs = 5_000;
+const pollIntervalMs = 250;
 /** A limit that exceeds the size of any valid reply to an admin command. */
 const replyBytesMax = 16 * 1024 * 1024;
 
@@ -41,7 +43,10 @@ export class AdminClient {
     this.#socket = socket;
     this.#socket.setNoDelay(true);
     this.#socket.on('data', (chunk) => this.#onData(chunk));
-    this.#socket.on('error', (error) => this.#fail(error.message));
+    this.#socket.on('error', (error: NodeJS.ErrnoException) => {
+      // A host name with several addresses fails with an error that has no message.
+      this.#fail(error.message || String(error.code));
+    });
     this.#socket.on('close', () => this.#fail('connection closed'));
     this.#socket.on('timeout', () => this.#fail(`no reply within ${replyTimeoutMs} ms`));
   }
@@ -134,24 +139,57 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   }
 }
 
+/** `timeoutMs` limits the whole exchange, including requests that have no timeout of their own. */
 export async function withAdminClient<T>(
   address: ServerAddress,
   use: (client: AdminClient) => Promise<T>,
+  { timeoutMs }: { readonly timeoutMs?: number } = {},
 ): Promise<T> {
-  const adminClient = new AdminClient(address, await openSocket(address));
+  const startMs = performance.now();
+  const socket = await openSocket(address, timeoutMs);
+  const adminClient = new AdminClient(address, socket);
+  const expire = (): void => void socket.destroy(new Error(`no reply within ${timeoutMs} ms`));
+  const timer =
+    timeoutMs && setTimeout(expire, Math.max(1, startMs + timeoutMs - performance.now()));
   try {
     const { credentials } = address;
     if (credentials) await adminClient.request('AUTH', credentials.username, credentials.password);
     return await use(adminClient);
   } finally {
+    clearTimeout(timer);
     adminClient.close();
   }
 }
 
-async function openSocket({ group, host, port, tls }: ServerAddress): Promise<Socket> {
+/** Calls `poll` on a second connection while `run` occupies the first. Ignores errors of `poll`. */
+export async function withPolling<T>(
+  address: ServerAddress,
+  poll: (client: AdminClient) => Promise<void>,
+  run: () => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController();
+  const polling = withAdminClient(address, async (client) => {
+    while (true) {
+      await sleep(pollIntervalMs, undefined, { signal: controller.signal });
+      await poll(client);
+    }
+  }).catch(() => undefined);
+  try {
+    return await run();
+  } finally {
+    controller.abort();
+    await polling;
+  }
+}
+
+async function openSocket(
+  { group, host, port, tls }: ServerAddress,
+  handshakeTimeoutMs = replyTimeoutMs,
+): Promise<Socket> {
   if (tls === undefined)
     return withHostLookup((lookup) => connect({ host, port, lookup, timeout: replyTimeoutMs }));
-  return dialTls({ host, port }, { tls, group, logger: silentLogger }).catch((error: unknown) => {
+  const options = { tls, group, logger: silentLogger, handshakeTimeoutMs };
+  return dialTls({ host, port }, options).catch((error: unknown) => {
     throw toFlagError(error);
   });
 }

@@ -17,6 +17,8 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
   readonly allowPlaintext?: boolean;
 }
 
+type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
+
 /**
  * Adds the options to `command` and its subcommands wherever `clientOption` is used. Their actions
  * then receive a `ServerAddress` as `client`, which `withAdminClient` knows how to connect to.
@@ -32,8 +34,9 @@ export function addCredentialOptions(command: Command): void {
   addPasswordOptions(command)
     .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
     .hook('preAction', () => {
-      const flags = command.opts<CredentialFlags & { client: HostPort }>();
-      command.setOptionValue('client', withCredentials(flags.client, flags));
+      const { client, ...flags } = command.opts<CredentialFlags & ClientFlag>();
+      const complete = (address: HostPort): ServerAddress => withCredentials(address, flags);
+      command.setOptionValue('client', 'host' in client ? complete(client) : client.map(complete));
     });
 }
 

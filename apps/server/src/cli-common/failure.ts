@@ -15,7 +15,7 @@ export function formatFailure(error: unknown): string {
   return `rsl-server: ${describeError(error).replace(/\s+/g, ' ').trim()}`;
 }
 
-function describeError(error: unknown): string {
+export function describeError(error: unknown): string {
   if (error instanceof CommanderError) {
     return `RSL_INVALID_OPTION: ${cleanUsageError(error.message)}`;
   }

@@ -1,9 +1,15 @@
 /** Output of the subcommands that run and exit: results go to stdout, diagnostics to stderr. */
 import { type Logger, silentLogger } from '@rsl/core';
+import { eraseProgress } from './progress.ts';
 
-export const printLine = (line: string): void => void process.stdout.write(`${line}\n`);
+function print(stream: NodeJS.WriteStream, line: string): void {
+  eraseProgress();
+  stream.write(`${line}\n`);
+}
+
+export const printLine = (line: string): void => print(process.stdout, line);
 export const printJson = (value: unknown): void => printLine(JSON.stringify(value));
-export const printToStderr = (line: string): void => void process.stderr.write(`${line}\n`);
+export const printToStderr = (line: string): void => print(process.stderr, line);
 
 /** Prints warnings about files and discards all other messages. */
 export const stderrLogger: Logger = {

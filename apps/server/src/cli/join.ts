@@ -40,5 +40,5 @@ async function fetchMembers(
   return members.filter((peer) => peer.id !== id);
 }
 
-export const fetchStatus = (address: ServerAddress): Promise<ReplicaStatus> =>
+const fetchStatus = (address: ServerAddress): Promise<ReplicaStatus> =>
   withAdminClient(address, (server) => server.requestJson<ReplicaStatus>('RSL.STATUS'));

@@ -24,6 +24,7 @@ import { addSecurityOptions, checkSecuritySettings } from '../security/security-
 import { ConfigurableProgram } from '../settings/configurable-program.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
+import { addStatusCommand, type StatusActions } from '../status/status-command.ts';
 import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
 import { parseNvmLogPath } from './log-store.ts';
@@ -36,10 +37,10 @@ export interface CliActions
     InspectActions,
     LeaderActions,
     MembersActions,
-    SnapshotActions {
+    SnapshotActions,
+    StatusActions {
   start(settings: StartSettings): Promise<void>;
   join(settings: JoinSettings): Promise<void>;
-  status(client: HostPort): Promise<void>;
   resetTime(client: HostPort): Promise<void>;
 }
 
@@ -77,11 +78,8 @@ export function createProgram(actions: CliActions): Command {
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
     actions.join({ ...resolveSettings({ ...flags, bootstrap: false }), member }),
   );
-  root
-    .command('status')
-    .description('Prints the status of a running server and its replica as JSON.')
-    .addOption(clientOption())
-    .action(({ client }: { client: HostPort }) => actions.status(client));
+  addStatusCommand(root, actions);
+  addDoctorCommand(root, [start, join]);
   root
     .command('reset-time')
     .description('Sets replicated time back after a majority of clocks was ahead; see README.md.')
@@ -96,6 +94,22 @@ export function createProgram(actions: CliActions): Command {
   addUsersCommands(root);
   addCredentialOptions(root);
   return root;
+}
+
+/** `doctor` takes every option of the `checked` commands, but requires none. */
+function addDoctorCommand(root: Command, checked: readonly Command[]): void {
+  const doctor = root
+    .command('doctor')
+    .description('Checks this machine and the settings of `start`. Exits with 1 if a check fails.')
+    .option('--json', 'print JSON instead of a table', false)
+    .action(async (flags: StartFlags & { readonly json: boolean }) => {
+      const { runDoctor } = await import('../doctor/doctor.ts');
+      await runDoctor(flags, () => resolveSettings(flags));
+    });
+  for (const option of checked.flatMap(({ options }) => options)) {
+    if (doctor.options.some(({ long }) => long === option.long)) continue;
+    doctor.addOption(Object.assign(new Option(option.flags), option, { mandatory: false }));
+  }
 }
 
 /** Adds the options that `start` and `join` share. */

@@ -10,6 +10,7 @@ import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { spaceOutFullCollections } from '../memory/heap-growth.ts';
+import { raiseHeapLimit } from '../memory/heap-limit.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
 import {
@@ -40,6 +41,7 @@ const retireTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
 export async function startServer(settings: StartSettings): Promise<void> {
+  raiseHeapLimit(settings.maxMemory);
   const { id, logLevel: level, logFormat: format } = settings;
   const logger = createLogger({ id, level, format });
   captureProcessOutput(logger);

@@ -1,4 +1,5 @@
 /** `inspect log`: prints the records of a log, followed by a summary. */
+import { fstatSync } from 'node:fs';
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import {
@@ -7,6 +8,7 @@ import {
   inspectLog,
   type LogReport,
 } from '@rsl/log-file/inspect';
+import { showLogProgress, withProgress } from '../cli-common/progress.ts';
 import { formatLogReport } from './format-log.ts';
 import { formatRecord, recordToJson } from './format-record.ts';
 import type { InspectLogOptions } from './inspect-command.ts';
@@ -18,7 +20,9 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
   const { directory, group, json } = options;
   const visit = (writeGroup: InspectedWriteGroup): Promise<void> =>
     printRecords(writeGroup, options, output);
-  const fullReport = await inspectLog(directory, { visit });
+  // A bar would garble records that reach the terminal, directly or through a pipe.
+  const onProgress = process.stdout.isTTY || fstatSync(1).isFIFO() ? undefined : showLogProgress;
+  const fullReport = await withProgress(() => inspectLog(directory, { visit, onProgress }));
   const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
   else for (const line of formatLogReport(report)) await output.writeLine(line);

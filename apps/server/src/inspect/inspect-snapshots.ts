@@ -6,6 +6,7 @@ import {
   inspectSnapshots,
   type SnapshotsReport,
 } from '@rsl/snapshot/inspect';
+import { showOfflineProgress, withProgress } from '../cli-common/progress.ts';
 import { formatDamage, formatInUseWarning, formatMembership } from './format-common.ts';
 import type { InspectSnapshotsOptions } from './inspect-command.ts';
 import type { TextWriter } from './text-writer.ts';
@@ -14,7 +15,9 @@ export async function printSnapshots(
   { directory, json, verify }: InspectSnapshotsOptions,
   output: TextWriter,
 ): Promise<SnapshotsReport> {
-  const report = await inspectSnapshots(directory, { verify });
+  const onProgress = (done: number, total: number): void =>
+    showOfflineProgress({ kind: 'verifying', done, total });
+  const report = await withProgress(() => inspectSnapshots(directory, { verify, onProgress }));
   if (json) await output.writeLine(JSON.stringify({ kind: 'snapshots', ...report }));
   else for (const line of formatReport(report)) await output.writeLine(line);
   return report;

@@ -1,16 +1,14 @@
 /** Implements the `init` and `members` subcommands, which call a server at its `client` address. */
-import { setTimeout } from 'node:timers/promises';
+import type { GroupOverview } from '@rsl/admin';
 import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
-import type { HostPort } from '@rsl/transport-tcp';
-import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
+import { type AdminClient, withAdminClient, withPolling } from '../cli-common/admin-client.ts';
 import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
+import { canShowProgress, showProgress, withProgress } from '../cli-common/progress.ts';
 import { formatReplicaAddress } from './member-list.ts';
 import type { MembersReport } from './members-admin.ts';
 import type { MembersActions } from './members-command.ts';
 import { formatMembersTable } from './members-table.ts';
-
-const progressPollMs = 250;
 
 const forceWarning =
   '--force: the change is applied even if too few of the new members are running and up to date. ' +
@@ -22,9 +20,12 @@ export const membersActions: MembersActions = {
       const suffix = addresses['client'] === undefined ? '' : `/${addresses['client']}`;
       return `${id}=${formatReplicaAddress(addresses)}${suffix}`;
     });
-    const reply = await withAdminClient(client, (server) =>
-      server.requestWithoutTimeout('RSL.MEMBERS', 'INIT', list.join(','), 'TIMEOUT', timeoutMs),
-    );
+    const reply = await withProgress(() => {
+      showProgress({ label: 'waiting for all members' });
+      return withAdminClient(client, (server) =>
+        server.requestWithoutTimeout('RSL.MEMBERS', 'INIT', list.join(','), 'TIMEOUT', timeoutMs),
+      );
+    });
     printLine(reply.toString());
   },
 
@@ -38,10 +39,8 @@ export const membersActions: MembersActions = {
   async changeMembers({ client, force, name, timeoutMs, args }) {
     if (force) printToStderr(forceWarning);
     const options = [...(force ? ['FORCE'] : []), 'TIMEOUT', timeoutMs];
-    const controller = new AbortController();
-    const progress = reportProgress(client, controller.signal);
-    try {
-      const reply = await withAdminClient(client, async (server) => {
+    const change = (): Promise<Buffer> =>
+      withAdminClient(client, async (server) => {
         // Check the connection first: a failure at this point means that no change was requested.
         await fetchState(server);
         return server
@@ -50,12 +49,10 @@ export const membersActions: MembersActions = {
             throw server.isDisconnected ? toUnfinishedError(error) : error;
           });
       });
-      printLine(reply.toString());
-      warnIfCatchingUp(reply.toString());
-    } finally {
-      controller.abort();
-      await progress;
-    }
+    const poll = canShowProgress() ? showCatchUp : createLagPrinter();
+    const reply = await withProgress(() => withPolling(client, poll, change));
+    printLine(reply.toString());
+    warnIfCatchingUp(reply.toString());
   },
 };
 
@@ -66,19 +63,41 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   return new ChangeUnfinishedError(message, { cause: error });
 }
 
-/** Polls on a second connection, because the change request occupies the first. Ignores errors. */
-async function reportProgress(address: HostPort, signal: AbortSignal): Promise<void> {
+/** Shows the member that is furthest behind. */
+async function showCatchUp(server: AdminClient): Promise<void> {
+  const { changeWaitingFor = [], members = [], waitingFor = [] } = (await fetchState(server)) ?? {};
+  const added = members
+    .filter(({ id }) => waitingFor.includes(id))
+    .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
+  const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
+  const [slowest] = [...changeWaitingFor, ...added].toSorted((a, b) => lagOf(b) - lagOf(a));
+  if (slowest === undefined) return showProgress({ label: 'changing the members' });
+  const { behindSlots, id } = slowest;
+  if (behindSlots === undefined)
+    return showProgress({ label: `waiting for ${formatLag(slowest)}` });
+  // A member executes no slots while it copies or loads a snapshot.
+  const overview = await server.requestJson<GroupOverview>('RSL.GROUP');
+  const operations = overview.members.find((member) => member.id === id)?.report
+    ?.snapshotOperations;
+  const transfer = operations?.find(({ kind }) => kind !== 'saving');
+  if (transfer !== undefined) {
+    const label = `member ${id}: ${transfer.kind} a snapshot`;
+    return showProgress({ label, done: transfer.bytes, total: transfer.bytesTotal });
+  }
+  const total = Math.max(behindSlots, ...members.map(({ through }) => through));
+  const done = total - behindSlots;
+  showProgress({ label: `member ${id}: catching up`, done, total, unit: 'slots' });
+}
+
+/** Without a terminal, the log of a script should still show what delayed a change. */
+function createLagPrinter(): (server: AdminClient) => Promise<void> {
   let lastLine = '';
-  const poll = async (server: AdminClient): Promise<void> => {
-    while (true) {
-      await setTimeout(progressPollMs, undefined, { signal });
-      const lagging = (await fetchState(server))?.changeWaitingFor ?? [];
-      const line = lagging.map(formatLag).join('; ');
-      if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
-      lastLine = line;
-    }
+  return async (server) => {
+    const lagging = (await fetchState(server))?.changeWaitingFor ?? [];
+    const line = lagging.map(formatLag).join('; ');
+    if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
+    lastLine = line;
   };
-  await withAdminClient(address, poll).catch(() => undefined);
 }
 
 const formatLag = ({ behindSlots, id }: LaggingMember): string =>

@@ -1,4 +1,5 @@
 /** Formats the table that `rsl-server members list` prints. */
+import { formatTable } from '../cli-common/format.ts';
 import { formatReplicaAddress } from './member-list.ts';
 import type { MembersReport } from './members-admin.ts';
 
@@ -18,18 +19,10 @@ export function formatMembersTable(state: MembersReport): string {
       store,
     ],
   );
-  const widths = headings.map((heading, i) =>
-    Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)),
-  );
-  const formatRow = (row: readonly string[]): string => {
-    const cells = row.map((cell, i) => cell.padEnd(widths[i] ?? 0));
-    return cells.join('  ').trimEnd();
-  };
   const laggingIds = changeWaitingFor.map(({ id }) => id);
   return [
     `configuration ${number}, from slot ${firstSlot}`,
-    formatRow(headings),
-    ...rows.map(formatRow),
+    ...formatTable([headings, ...rows]),
     ...(cookie === undefined ? [] : [`cookie: ${JSON.stringify(cookie)}`]),
     ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
     ...(laggingIds.length === 0 ? [] : [`change is waiting for: ${laggingIds.join(', ')}`]),

@@ -49,10 +49,13 @@ export function planMemory(limits: ProcessLimits, requestedBytes?: number): Memo
 export const heapBytesFor = (bytesMax: number): number =>
   Math.ceil(((capacityPerLimit * bytesMax + reservedHeapBytes) * 8) / 7);
 
+/** The command line comes last, because it overrides NODE_OPTIONS. */
+export const readNodeFlags = (): string =>
+  [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+
 export function readProcessLimits(): ProcessLimits {
-  // V8 reports only the sum of both generations. The command line overrides NODE_OPTIONS.
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, flags);
+  // V8 reports only the sum of both generations.
+  const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, readNodeFlags());
   // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
   const containerBytes = process.constrainedMemory() || Infinity;
   return { heapBytes, systemBytes: Math.min(containerBytes, totalmem()) };

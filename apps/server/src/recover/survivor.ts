@@ -7,6 +7,7 @@ import { type SurvivorLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { type ReplayResult, replay } from '@rsl/snapshot/offline';
 import { stderrLogger } from '../cli-common/output.ts';
+import { showLogProgress, showOfflineProgress } from '../cli-common/progress.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import type { RecoverOptions } from './recover-command.ts';
 
@@ -23,9 +24,18 @@ export async function loadSurvivor({ data, skipSlot: skip }: RecoverOptions): Pr
   const snapshots = existsSync(directory) ? directory : undefined;
   const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
   const newestSnapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
-  const log = await openSurvivorLog(join(data, 'log'), { snapshot: newestSnapshot });
+  const log = await openSurvivorLog(join(data, 'log'), {
+    snapshot: newestSnapshot,
+    onProgress: showLogProgress,
+  });
   const stateMachine = new KeyValueMachine(0); // No queries run, so their reply limit is 0.
-  const options = { log, stateMachine, skip, logger: stderrLogger };
+  const options = {
+    log,
+    stateMachine,
+    skip,
+    logger: stderrLogger,
+    onProgress: showOfflineProgress,
+  };
   const memberships = [log.membership, newestSnapshot?.membership].filter(
     (candidate) => candidate !== undefined,
   );

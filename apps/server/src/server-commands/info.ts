@@ -1,5 +1,6 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS, RSL.GROUP and RSL.METRICS. */
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
+import { descriptorBudget } from '@rsl/transport-tcp';
 import { formatReplicaAddress } from '../members/member-list.ts';
 import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -55,6 +56,8 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
       const keys = machine.keyspace.size;
       const serverStatus = {
         address,
+        clockMs: Date.now(),
+        openFiles: { limit: descriptorBudget.limit, reserve: descriptorBudget.reserve },
         applicationVersion: machine.version,
         keys,
         usedMemory: machine.keyspace.usedBytes,

@@ -12,6 +12,7 @@ const unsharedFlags = new Set([
   ...['to', 'from', 'through', 'slot'],
   // These mean something else in the other commands.
   ...['recover --id', 'recover --group', 'inspect log --group', 'users add --password-file'],
+  'status --timeout',
 ]);
 
 /** The names of the flags that each scope accepts. */

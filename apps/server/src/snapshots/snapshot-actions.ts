@@ -1,9 +1,16 @@
 /** Implements `rsl-server snapshot` by calling a running server. Results are printed as JSON. */
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { copySnapshot, type SavedSnapshot } from '@rsl/snapshot';
-import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
+import {
+  type AdminClient,
+  type ServerAddress,
+  withAdminClient,
+  withPolling,
+} from '../cli-common/admin-client.ts';
 import { printJson, printToStderr } from '../cli-common/output.ts';
+import { canShowProgress, showProgress, withProgress } from '../cli-common/progress.ts';
 import type { SnapshotActions } from './snapshot-command.ts';
+import type { SnapshotStatus } from './snapshot-tracker.ts';
 
 const chunkBytes = 256 * 1024;
 /** If the server deletes a snapshot during the copy, the next attempt copies the newest one. */
@@ -11,16 +18,12 @@ const copyAttemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {
   async saveSnapshot(client) {
-    const reply = await withAdminClient(client, (server) =>
-      server.requestWithoutTimeout('RSL.SNAPSHOT', 'SAVE'),
-    );
+    const reply = await requestWithProgress(client, 'SAVE');
     const { meta, location } = JSON.parse(reply.toString()) as SavedSnapshot;
     printJson({ ...summarize(meta), location });
   },
   async fetchSnapshot(client) {
-    const reply = await withAdminClient(client, (server) =>
-      server.requestWithoutTimeout('RSL.SNAPSHOT', 'FETCH'),
-    );
+    const reply = await requestWithProgress(client, 'FETCH');
     const fetched = JSON.parse(reply.toString()) as SavedSnapshot | { readonly meta: null };
     if (fetched.meta === null) printToStderr('no connected member has a newer snapshot');
     else printJson({ ...summarize(fetched.meta), location: fetched.location });
@@ -35,7 +38,7 @@ export const snapshotActions: SnapshotActions = {
     await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'RESUME'));
   },
   async copySnapshot({ client, to }) {
-    await withAdminClient(client, (server) => copyNewest(server, to));
+    await withProgress(() => withAdminClient(client, (server) => copyNewest(server, to)));
   },
 };
 
@@ -48,7 +51,8 @@ async function copyNewest(server: AdminClient, directory: string): Promise<void>
     }
     const read = (offset: number): Promise<Buffer> =>
       server.request('RSL.SNAPSHOT', 'READ', meta.digest, offset, chunkBytes);
-    const onBytes = createProgressReporter(meta.bytes);
+    const onBytes = (done: number): void =>
+      showProgress({ label: 'copying the snapshot', done, total: meta.bytes });
     try {
       const location = await copySnapshot({ directory, group, meta, read, onBytes });
       return printJson({ ...summarize(meta), location });
@@ -61,15 +65,23 @@ async function copyNewest(server: AdminClient, directory: string): Promise<void>
 const fetchSnapshots = (server: AdminClient): Promise<readonly SnapshotMeta[]> =>
   server.requestJson('RSL.SNAPSHOT', 'LIST');
 
-/** Prints a line to stderr at every 10% of progress. */
-function createProgressReporter(totalBytes: number): (copiedBytes: number) => void {
-  let reportedPercent = 0;
-  return (copiedBytes) => {
-    const percent = Math.floor((10 * copiedBytes) / totalBytes) * 10;
-    if (percent <= reportedPercent) return;
-    reportedPercent = percent;
-    printToStderr(`${copiedBytes} of ${totalBytes} bytes`);
+function requestWithProgress(client: ServerAddress, subcommand: 'SAVE' | 'FETCH'): Promise<Buffer> {
+  const request = (): Promise<Buffer> =>
+    withAdminClient(client, (server) => server.requestWithoutTimeout('RSL.SNAPSHOT', subcommand));
+  if (!canShowProgress()) return request();
+  const kind = subcommand === 'SAVE' ? 'saving' : 'copying';
+  const label = `${kind} a snapshot`;
+  const poll = async (server: AdminClient): Promise<void> => {
+    const status = await server.requestJson<{ server: { snapshots: SnapshotStatus } }>(
+      'RSL.STATUS',
+    );
+    const operation = status.server.snapshots.inProgress.find((other) => other.kind === kind);
+    if (operation) showProgress({ label, done: operation.bytes, total: operation.bytesTotal });
   };
+  return withProgress(() => {
+    showProgress({ label });
+    return withPolling(client, poll, request);
+  });
 }
 
 /** An error reply carries its code at the start of the message. */

@@ -94,7 +94,12 @@ test('shuts down cleanly with commands in flight, and retains its data', async (
   expect(await thirdClient.call('GET', 'a')).toBe('kept');
   thirdClient.close();
 
-  const status = new ServerProcess('status', '--client', `127.0.0.1:${await third.clientPort()}`);
+  const status = new ServerProcess(
+    'status',
+    '--json',
+    '--client',
+    `127.0.0.1:${await third.clientPort()}`,
+  );
   expect(await status.waitForStderr()).toBe('');
   expect(JSON.parse(status.output)).toMatchObject({
     self: 1,

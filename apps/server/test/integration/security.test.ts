@@ -186,9 +186,9 @@ test('the subcommands authenticate, and explain why they are refused', async () 
       /^0 .*"digest"/,
       /^0 .*"leader"/,
       /^1 rsl-server: NOPERM .*needs the role admin/,
-      /^1 rsl-server: ERR TLS: a TLS certificate is required/,
-      /^1 rsl-server: ERR TLS: the port accepts only TLS/,
-      /^1 rsl-server: WRONGPASS /,
+      /^1 rsl-server: \S+ ERR TLS: a TLS certificate is required/,
+      /^1 rsl-server: \S+ ERR TLS: the port accepts only TLS/,
+      /^1 rsl-server: \S+ WRONGPASS /,
     ].map((pattern) => expect.stringMatching(pattern)),
   );
   await servers[0]?.waitForEvent('missing-role');

@@ -27,11 +27,13 @@ const reorderBytesMax = 256 * 1024 * 1024;
 export interface DecidedLogOptions {
   /** The group to read. Required if the log holds several groups (else `RSL_INVALID_OPTION`). */
   readonly group?: string;
+  /** Called as the segment files are read, until the log is open. */
+  readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
 }
 
 type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
 
-const optionNames: OptionNames<DecidedLogOptions> = { group: true };
+const optionNames: OptionNames<DecidedLogOptions> = { group: true, onProgress: true };
 
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
@@ -43,8 +45,7 @@ export async function openDecidedLog(
   options: DecidedLogOptions = {},
 ): Promise<DecidedLog> {
   checkOptionNames(options, optionNames);
-  const { group } = options;
-  const { knownThrough, locations, store } = await scanValues(directory, group);
+  const { knownThrough, locations, store } = await scanValues(directory, options);
   return new FileDecidedLog(directory, store, locations, knownThrough);
 }
 
@@ -58,11 +59,12 @@ export interface ValueScanResult {
 
 export async function scanValues(
   directory: string,
-  group: string | undefined,
+  { group, onProgress }: DecidedLogOptions,
   visit: (record: InspectedRecord['record']) => void = () => {},
 ): Promise<ValueScanResult> {
   const locations = new SlotLocations();
   const { damage, identity, stores } = await inspectLog(directory, {
+    onProgress,
     visit: (writeGroup) => {
       forEachSlotValue(writeGroup, group, ({ kind, slot }, offset) =>
         locations.add(slot, writeGroup.file, offset, kind === 'decided'),

@@ -28,7 +28,7 @@ import { recordReadError } from './walk-segment.ts';
 /** A listing can miss a segment file that is being renamed, so a listing with a gap is retried. */
 const listAttemptsMax = 5;
 
-const optionNames: OptionNames<InspectLogOptions> = { visit: true };
+const optionNames: OptionNames<InspectLogOptions> = { visit: true, onProgress: true };
 
 /**
  * Reports which replica and group a log belongs to, its segment files, each replica's stored state,
@@ -42,7 +42,7 @@ export async function inspectLog(
   options: InspectLogOptions = {},
 ): Promise<LogReport> {
   checkOptionNames(options, optionNames);
-  const { visit } = options;
+  const { onProgress, visit } = options;
   const damage = new DamageList();
   return translateErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
@@ -58,7 +58,10 @@ export async function inspectLog(
       damage.add(segmentFile(directory, 1), 0, 'the log has no segments');
     }
     const listSegments = () => listLog(directory).segments;
-    const scan = await scanSegments({ directory, listSegments, identity, visit }, damage);
+    const scan = await scanSegments(
+      { directory, listSegments, identity, visit, onProgress },
+      damage,
+    );
     const isWhole = listing.hasIdentity && !scan.segments.some(({ wasRemoved }) => wasRemoved);
     const tailDamage = isWhole ? findTailDamage(directory, marker?.position, scan) : [];
     return {

@@ -156,4 +156,6 @@ export interface InspectLogOptions {
    * first write group only repeats earlier metadata, so it is skipped except in the oldest segment.
    */
   readonly visit?: (group: InspectedWriteGroup) => void | Promise<void>;
+  /** Called as the segment files are read. A log with corrupt values is read twice. */
+  readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
 }

@@ -19,6 +19,7 @@ export interface SegmentScanOptions {
   readonly listSegments: () => readonly number[];
   readonly identity: StoreIdentity | undefined;
   readonly visit: InspectLogOptions['visit'];
+  readonly onProgress: InspectLogOptions['onProgress'];
 }
 
 export interface SegmentScanResult {
@@ -160,10 +161,12 @@ class ScanPass {
     const damageCount = this.#damage.count;
     const nextFile = files[i + 1];
     const nextHeader = nextFile?.sequence === sequence + 1 ? nextFile.segment?.header : undefined;
+    const [bytesBefore, bytesTotal] = [totalBytesOf(files.slice(0, i)), totalBytesOf(files)];
     let groups = 0;
     const collect = this.#createVisitor(segment, i === 0);
     const visit: WriteGroupVisitor = (memory, at, header, lost) => {
       groups += 1;
+      this.#options.onProgress?.(bytesBefore + header.offset, bytesTotal);
       return collect(memory, at, header, lost);
     };
     this.#collector.beginSegment(segment);
@@ -187,6 +190,9 @@ class ScanPass {
     };
   }
 }
+
+const totalBytesOf = (files: readonly SegmentFile[]): number =>
+  files.reduce((sum, { bytes }) => sum + bytes, 0);
 
 const hasCurrentStoreId = ({ store }: SegmentHeader, current: StoreId | undefined): boolean =>
   current === undefined || store === current;

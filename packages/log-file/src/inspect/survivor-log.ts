@@ -27,7 +27,11 @@ export interface SurvivorLogOptions extends DecidedLogOptions {
   readonly snapshot?: Pick<SnapshotMeta, 'membership' | 'slot'> | undefined;
 }
 
-const optionNames: OptionNames<SurvivorLogOptions> = { group: true, snapshot: true };
+const optionNames: OptionNames<SurvivorLogOptions> = {
+  group: true,
+  snapshot: true,
+  onProgress: true,
+};
 
 /**
  * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
@@ -39,9 +43,9 @@ export async function openSurvivorLog(
   options: SurvivorLogOptions = {},
 ): Promise<SurvivorLog> {
   checkOptionNames(options, optionNames);
-  const { group, snapshot } = options;
+  const { snapshot } = options;
   const votes = new TailVotes();
-  const scan = await scanValues(directory, group, (record) => votes.apply(record));
+  const scan = await scanValues(directory, options, (record) => votes.apply(record));
   const { identity, knownThrough: logKnownThrough, locations, store } = scan;
   if (identity?.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);

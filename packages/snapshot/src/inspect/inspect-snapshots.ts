@@ -23,7 +23,7 @@ import type {
 } from './report.ts';
 import { countValidBytes, verifyContent } from './verify.ts';
 
-const optionNames: OptionNames<InspectSnapshotsOptions> = { verify: true };
+const optionNames: OptionNames<InspectSnapshotsOptions> = { verify: true, onProgress: true };
 
 /**
  * Lists a directory's snapshots, partial downloads from peers (`copies`) and unfinished saves
@@ -38,7 +38,6 @@ export async function inspectSnapshots(
   options: InspectSnapshotsOptions = {},
 ): Promise<SnapshotsReport> {
   checkOptionNames(options, optionNames);
-  const { verify = false } = options;
   return withDirectoryErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const names = [...(await nodeFileSystem.list(directory))].sort();
@@ -46,14 +45,14 @@ export async function inspectSnapshots(
       const problem = `${directory} contains no snapshots; specify a snapshot directory`;
       throw new InvalidOptionError('directory', problem);
     }
-    const inspector = new Inspector(directory, verify);
+    const inspector = new Inspector(directory, options);
     const newestFirst = names.filter(isCommittedFileName).reverse();
     const snapshots = await inspector.inspectAll(newestFirst, inspector.inspectSnapshot);
     inspector.checkSameGroup(snapshots);
     const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.inspectCopy);
     const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.statDraft);
     const { count: damageCount, list: damage } = inspector.damageList;
-    const [quarantined] = await new Inspector(directory, verify).inspectAll(
+    const [quarantined] = await new Inspector(directory, options).inspectAll(
       names.filter(isQuarantined),
       inspector.inspectQuarantined,
     );
@@ -87,10 +86,12 @@ class Inspector {
   readonly damageList = new DamageList();
   readonly #directory: string;
   readonly #verify: boolean;
+  readonly #onProgress: InspectSnapshotsOptions['onProgress'];
 
-  constructor(directory: string, verify: boolean) {
+  constructor(directory: string, { onProgress, verify = false }: InspectSnapshotsOptions) {
     this.#directory = directory;
     this.#verify = verify;
+    this.#onProgress = onProgress;
   }
 
   /** Skips files that were deleted after the directory was listed. */
@@ -139,7 +140,11 @@ class Inspector {
     }
     const { meta } = info;
     if (!this.#verify) return { ...summary, meta, verified: undefined };
-    return { ...summary, meta, verified: await verifyContent(file, handle, info, damage) };
+    return {
+      ...summary,
+      meta,
+      verified: await verifyContent(file, handle, info, damage, this.#onProgress),
+    };
   }
 
   readonly inspectCopy = async (file: string, handle: OpenFile): Promise<InspectedCopy> => {

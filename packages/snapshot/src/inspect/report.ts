@@ -55,4 +55,6 @@ export interface SnapshotsReport {
 export interface InspectSnapshotsOptions {
   /** Reads and checks all content. By default, only headers and footers are checked. */
   readonly verify?: boolean;
+  /** With `verify`, called after each chunk. The counts start again for each snapshot. */
+  readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
 }

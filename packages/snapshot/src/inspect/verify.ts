@@ -12,6 +12,7 @@ export async function verifyContent(
   file: OpenFile,
   { meta, offsets }: SnapshotFileInfo,
   damage: DamageList,
+  onProgress?: (bytes: number, bytesTotal: number) => void,
 ): Promise<boolean> {
   const hash = createHash('sha256');
   let isIntact = true;
@@ -21,6 +22,7 @@ export async function verifyContent(
       damage.add(fileName, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
       isIntact = false;
     } else hash.update(content);
+    onProgress?.(Math.min(meta.bytes, (number + 1) * offsets.chunkBytes), meta.bytes);
   }
   if (!isIntact) return false;
   if (hash.digest('hex') === meta.digest) return true;

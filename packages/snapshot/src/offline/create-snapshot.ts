@@ -94,7 +94,7 @@ export async function createSnapshot<S>(
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
 ): Promise<RestoredBackup> {
-  checkOptionNames(options, { ...commonNames, backup: true, transform: true });
+  checkOptionNames(options, { ...commonNames, backup: true, transform: true, onProgress: true });
   const edited = editedStateOf<S>(options, 'transform');
   if (edited === undefined) {
     const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;

@@ -24,6 +24,7 @@ export {
   type StateBytes,
 } from './create-snapshot.ts';
 export { findExistingFile } from './find-existing-file.ts';
+export type { OfflineProgress } from './offline-progress.ts';
 export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';
 export type { RestoreTarget, RestoredBackup } from './write-initial-state.ts';
 export { type RestoreBackupOptions, restoreBackup } from './restore-backup.ts';

@@ -1,6 +1,5 @@
 /** Opens a single snapshot file for reading, without opening the directory as a snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
-import type { SnapshotReader } from '@rsl/core/protocol';
 import { withStorageErrors } from '../errors.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { isReadable, readMetadata } from '../store/read-metadata.ts';
@@ -9,7 +8,7 @@ import { FileSnapshotReader } from '../store/snapshot-reader.ts';
 /** Rejects with RSL_INVALID_OPTION if the file is not a valid snapshot. */
 export async function openSnapshotFile(
   file: string,
-): Promise<{ readonly group: string; readonly reader: SnapshotReader }> {
+): Promise<{ readonly group: string; readonly reader: FileSnapshotReader }> {
   const handle = await withStorageErrors(file, () => nodeFileSystem.open(file, 'read'));
   const info = await withStorageErrors(file, () => readMetadata(handle));
   if (isReadable(info)) {

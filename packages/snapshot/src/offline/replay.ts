@@ -22,6 +22,7 @@ import {
   type RestoreTarget,
   type RestoredBackup,
 } from './write-initial-state.ts';
+import { type OfflineProgress, reporterOf } from './offline-progress.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
@@ -41,6 +42,8 @@ export interface ReplayOptions {
   readonly to?: string;
   /** Receives a warning for each snapshot that is skipped. */
   readonly logger?: Logger;
+  /** Called for each slot and each chunk, also by `writeInitialState`. It must not throw. */
+  readonly onProgress?: (progress: OfflineProgress) => void;
 }
 
 /** The result of `replay`. */
@@ -69,6 +72,7 @@ const optionNames: OptionNames<ReplayOptions> = {
   skip: true,
   to: true,
   logger: true,
+  onProgress: true,
 };
 
 /**
@@ -93,10 +97,17 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   if (next < log.firstSlot && next <= through) {
     throw new LogTruncatedError(next, log.firstSlot, through < log.firstSlot ? undefined : advice);
   }
-  if (next <= through) await log.read(next, through, (slot, value) => offline.execute(slot, value));
+  const onExecuted = reporterOf(options, 'executing', through - next + 1);
+  if (next <= through) {
+    await log.read(next, through, async (slot, value) => {
+      await offline.execute(slot, value);
+      onExecuted(slot - next + 1);
+    });
+  }
   const { executedThrough: slot, timeMs } = offline.state;
-  const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, log);
-  const state = { from: log.group, slot, image: () => offline.state.save() };
+  const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, options);
+  const onWritten = reporterOf(options, 'writing');
+  const state = { from: log.group, slot, image: () => offline.state.save(), onWritten };
   return {
     slot,
     timeMs,
@@ -149,8 +160,9 @@ async function loadNewestSnapshot(
   { state }: OfflineState,
   files: readonly SnapshotFile[],
   through: Slot,
-  { logger }: ReplayOptions,
+  options: ReplayOptions,
 ): Promise<SnapshotMeta | undefined> {
+  const { logger } = options;
   for (const { file, meta } of files) {
     if (meta.slot > through || meta.slot <= state.executedThrough) continue;
     checkLayoutIsKnown(meta);
@@ -160,8 +172,11 @@ async function loadNewestSnapshot(
     }
     const { reader } = await openSnapshotFile(file);
     try {
-      await reader.verify();
-      await state.load(meta.slot, streamContent(reader));
+      await reader.verify(reporterOf(options, 'verifying', meta.bytes));
+      await state.load(
+        meta.slot,
+        streamContent(reader, reporterOf(options, 'loading', meta.bytes)),
+      );
       return meta;
     } catch (cause) {
       const error = toError(cause) as Error & { readonly code?: string };
@@ -178,12 +193,19 @@ async function saveState(
   { state }: OfflineState,
   directory: string,
   baseSnapshot: SnapshotMeta | undefined,
-  log: DecidedLog,
+  options: ReplayOptions,
 ): Promise<ReplayResult['saved']> {
+  const { log } = options;
   const slot = state.executedThrough;
   const membership = membershipAfter(slot, baseSnapshot, log);
   const descriptor = { slot, membership, layout: imageLayout };
-  return writeSnapshot({ directory, group: log.name, descriptor, image: () => state.save() });
+  return writeSnapshot({
+    directory,
+    group: log.name,
+    descriptor,
+    image: () => state.save(),
+    onWritten: reporterOf(options, 'writing'),
+  });
 }
 
 /** A snapshot of `slot` stores the membership that applies to `slot + 1`. */

@@ -1,26 +1,25 @@
 /** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
-import {
-  checkOptionNames,
-  type ImageChanges,
-  type OptionNames,
-  type SnapshotReader,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
+import type { FileSnapshotReader } from '../store/snapshot-reader.ts';
 import { streamContent } from '../stream-content.ts';
 import {
   writeInitialState,
   type RestoreTarget,
   type RestoredBackup,
 } from './write-initial-state.ts';
+import { type OfflineProgress, reporterOf } from './offline-progress.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 
 /** Options for `restoreBackup`. */
 export interface RestoreBackupOptions extends RestoreTarget {
   /** A snapshot file, or a snapshot directory from which the newest snapshot is used. */
   readonly backup: string;
+  /** Called for each chunk that is verified or written. It must not throw. */
+  readonly onProgress?: (progress: OfflineProgress) => void;
 }
 
 const optionNames: OptionNames<RestoreBackupOptions> = {
@@ -28,6 +27,7 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
   to: true,
   group: true,
   slot: true,
+  onProgress: true,
 };
 
 /**
@@ -51,9 +51,10 @@ export async function restoreWithBody(
 ): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
-    await verifyBackup(reader);
+    await verifyBackup(reader, options);
     const { membership, slot } = reader.meta;
-    const state = { from: membership.group, slot, body, image: () => streamContent(reader) };
+    const image = () => streamContent(reader, reporterOf(options, 'writing', reader.meta.bytes));
+    const state = { from: membership.group, slot, body, image };
     return await writeInitialState(options, state);
   } finally {
     await reader.close();
@@ -72,11 +73,14 @@ async function findBackupFile(backup: string): Promise<string> {
   throw new InvalidOptionError('backup', `${backup} contains no complete snapshot`);
 }
 
-async function verifyBackup(reader: SnapshotReader): Promise<void> {
+async function verifyBackup(
+  reader: FileSnapshotReader,
+  options: RestoreBackupOptions,
+): Promise<void> {
   const { layout, slot } = reader.meta;
   if (layout !== imageLayout) {
     const problem = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
     throw new InvalidOptionError('backup', `${problem}; restore it with the version that wrote it`);
   }
-  await reader.verify();
+  await reader.verify(reporterOf(options, 'verifying', reader.meta.bytes));
 }

@@ -55,12 +55,13 @@ export interface SourceState {
   readonly image: () => AsyncIterable<Uint8Array>;
   /** Replaces the state machine's part of the image. */
   readonly body?: ImageChanges['body'];
+  readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 
 /** The snapshot's membership holds only the old group's ID, so that the new group can record it. */
 export async function writeInitialState(
   target: RestoreTarget,
-  { body, from = noGroup, image, slot: sourceSlot }: SourceState,
+  { body, from = noGroup, image, onWritten, slot: sourceSlot }: SourceState,
 ): Promise<RestoredBackup> {
   const { group, slot = sourceSlot, to } = target;
   // The state holds slot numbers, such as in session IDs, which the new group must not repeat.
@@ -70,6 +71,7 @@ export async function writeInitialState(
     directory: to,
     group,
     descriptor,
+    onWritten,
     image: () => toInitialStateImage(image(), { slot, body }),
   });
   const source = from === noGroup ? {} : { from };

@@ -15,6 +15,7 @@ export interface WriteSnapshotOptions {
   readonly descriptor: SnapshotDescriptor;
   /** Returns the snapshot's content (its *image*): the serialized state, in chunks. */
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;
+  readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 
 export async function writeSnapshot({
@@ -22,6 +23,7 @@ export async function writeSnapshot({
   directory,
   group,
   image,
+  onWritten = () => {},
 }: WriteSnapshotOptions): Promise<{ readonly meta: SnapshotMeta; readonly location: string }> {
   await assertEmpty(directory);
   const options = resolveStoreOptions(directory, {});
@@ -30,7 +32,7 @@ export async function writeSnapshot({
   try {
     const meta = await saveImage(store, descriptor, image(), {
       isAborted: () => false,
-      onWritten: () => {},
+      onWritten,
       throttle: () => new Promise((resolve) => setImmediate(resolve)),
     });
     return { meta, location: store.locationOf(meta) };

@@ -46,8 +46,8 @@ export class FileSnapshotReader implements SnapshotReader {
     return this.#serialize(() => this.#read(offset, bytesMax));
   }
 
-  verify(): Promise<void> {
-    return this.#serialize(() => this.#verify());
+  verify(onBytes?: (bytes: number) => void): Promise<void> {
+    return this.#serialize(() => this.#verify(onBytes));
   }
 
   close(): Promise<void> {
@@ -71,11 +71,12 @@ export class FileSnapshotReader implements SnapshotReader {
     return content;
   }
 
-  async #verify(): Promise<void> {
+  async #verify(onBytes?: (bytes: number) => void): Promise<void> {
     const hash = createHash('sha256');
     const { bytes, digest } = this.meta;
     for (let number = 0; number * this.#offsets.chunkBytes < bytes; number += 1) {
       hash.update(await this.#getChunk(number));
+      onBytes?.(Math.min(bytes, (number + 1) * this.#offsets.chunkBytes));
     }
     if (hash.digest('hex') === digest) return;
     throw new SnapshotCorruptError(this.#path, 0, 'the content does not match the digest');

@@ -26,6 +26,8 @@ export interface TlsAcceptorOptions {
   readonly tls: TlsOptions;
   /** The group that client certificates must be valid in. */
   readonly group: string;
+  /** If set, an error is logged unless peers would accept `tls.cert` as that of this member. */
+  readonly id?: number | undefined;
   /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
   /** Maximum connections that are in their handshake or being refused. Defaults to 1024. */
@@ -67,13 +69,14 @@ const acceptorRanges = {
 
 /** Creates an acceptor for the clients of one group. Throws RSL_INVALID_OPTION. */
 export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
-  const otherNames = ['tls', 'group', 'logger', 'formatRefusal', 'acceptsMembers'];
+  const otherNames = ['tls', 'group', 'id', 'logger', 'formatRefusal', 'acceptsMembers'];
   const limits = parseNumericOptions(acceptorRanges, options, otherNames);
   const { formatRefusal = (text) => `${text}\r\n`, group } = options;
   const logger = guardLogger(options.logger ?? stderrLogger);
   const acceptsMembers = options.acceptsMembers === true;
   const security = new SecurityOptions({ tls: options.tls }, 'member');
   const tls = security.openTls({ clock: systemClock, logger });
+  if (options.id !== undefined) tls.checkOwnIdentity(group, options.id);
   const time = new PauseTolerantClock(systemClock);
   const handshakes = new TlsHandshakes(tls, { ...limits, time, count: () => {} });
   const refused = new Set<Socket>();

@@ -33,7 +33,7 @@ export class ServerProcesses {
     const ports = await findFreePorts(3);
     const [peers, sessions] = [await findFreeAddresses(3), await findFreeAddresses(3)];
     const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessions[i]}`).join(',');
-    const startArgs = ['--initial-old-space-size=512', serverProgramPath(), 'start'];
+    const startArgs = [serverProgramPath(), 'start'];
     await Promise.all(
       ports.map((port, i) => {
         const args = [...startArgs, '--id', String(i + 1), '--members', members];

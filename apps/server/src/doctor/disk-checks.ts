@@ -1,0 +1,122 @@
+/** Checks the latency and the free space of the volumes under `--data`, which need not exist yet. */
+import { randomBytes, randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { resolveLimits } from '@rsl/core';
+import { inspectSnapshots } from '@rsl/snapshot/inspect';
+import { formatBytes } from '../cli-common/format.ts';
+import { type DoctorSettings, type Finding, rate, skipped, warn } from './finding.ts';
+
+const blockBytes = 4_096;
+const samplesMax = 200;
+const measureMsMax = 1_000;
+const goodFsyncMsMax = 10;
+/** The numbers by which Linux identifies tmpfs and ramfs. */
+const memoryFileSystems = new Set([0x01021994, 0x858458f6]);
+
+const noData = skipped('no data directory is given', 'pass --data');
+
+export async function checkFsync(settings: DoctorSettings): Promise<readonly Finding[]> {
+  const { data, electionTimeoutMs, log } = settings;
+  if (data === undefined) return [noData];
+  for (const name of ['log', 'snapshots']) {
+    fs.accessSync(nearestExisting(join(data, name)), fs.constants.W_OK);
+  }
+  if (log !== undefined) {
+    return [skipped('the log is on persistent memory', 'omit --log to measure the disk')];
+  }
+  const directory = volumeOf(data, 'log');
+  const durationsMs = (await measureFsync(directory)).toSorted((a, b) => a - b);
+  const samples = durationsMs.length;
+  const [p50Ms = 0, p99Ms = 0] = [0.5, 0.99].map((p) => durationsMs[Math.ceil(p * samples) - 1]);
+  const latency = rate(
+    { fails: p99Ms >= electionTimeoutMs, warns: p99Ms > goodFsyncMsMax },
+    {
+      message: `p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms in ${directory}`,
+      advice: `every write waits for this; use a local SSD with a p99 below ${goodFsyncMsMax} ms`,
+      values: { p50Ms, p99Ms, samples },
+    },
+  );
+  if (!memoryFileSystems.has(fs.statfsSync(directory).type)) return [latency];
+  return [
+    latency,
+    warn(`${directory} is in memory, so a reboot erases it`, 'put --data on a disk'),
+  ];
+}
+
+/** Overwrites a preallocated file block by block, as the log does. */
+async function measureFsync(directory: string): Promise<readonly number[]> {
+  // The file keeps its name until the end, because some file systems do not sync a deleted file.
+  const file = join(directory, `.rsl-doctor-${randomUUID()}`);
+  const descriptor = fs.openSync(file, 'wx', 0o600);
+  const onSignal = (signal: NodeJS.Signals): void => {
+    fs.rmSync(file, { force: true });
+    process.kill(process.pid, signal);
+  };
+  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
+  try {
+    fs.writeFileSync(descriptor, Buffer.alloc(samplesMax * blockBytes));
+    fs.fsyncSync(descriptor);
+    const block = randomBytes(blockBytes);
+    const durationsMs: number[] = [];
+    const endMs = performance.now() + measureMsMax;
+    do {
+      const startMs = performance.now();
+      fs.writeSync(descriptor, block, 0, blockBytes, durationsMs.length * blockBytes);
+      fs.fdatasyncSync(descriptor);
+      durationsMs.push(performance.now() - startMs);
+      await setImmediate();
+    } while (durationsMs.length < samplesMax && performance.now() < endMs);
+    return durationsMs;
+  } finally {
+    fs.closeSync(descriptor);
+    fs.rmSync(file, { force: true });
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+  }
+}
+
+export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly Finding[]> {
+  const { batchBytes: batchBytesMax, data, log, window: slotsInFlightMax } = settings;
+  if (data === undefined) return [noData];
+  const { logReserveBytes } = resolveLimits({ batchBytesMax, slotsInFlightMax });
+  const snapshotBytes = await newestSnapshotBytes(join(data, 'snapshots'));
+  const snapshotVolume = volumeOf(data, 'snapshots');
+  const logVolume = log === undefined ? volumeOf(data, 'log') : undefined;
+  return [...new Set([logVolume ?? snapshotVolume, snapshotVolume])].map((directory) => {
+    const { bavail, blocks, bsize } = fs.statfsSync(directory);
+    if (blocks === 0) return skipped(`${directory} reports no size`, 'check its space by hand');
+    const freeBytes = bavail * bsize;
+    const saveBytes = directory === snapshotVolume ? snapshotBytes : 0;
+    const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
+    const neededBytes = 2 * logReserveBytes + saveBytes;
+    const advisedBytes = neededBytes + saveBytes + logGrowthBytes;
+    return rate(
+      { fails: freeBytes < neededBytes, warns: freeBytes < advisedBytes },
+      {
+        message: `${formatBytes(freeBytes)} free in ${directory}`,
+        advice: `keep ${formatBytes(advisedBytes)} free for the log and the next two snapshots`,
+        values: { freeBytes, neededBytes, advisedBytes },
+      },
+    );
+  });
+}
+
+async function newestSnapshotBytes(directory: string): Promise<number> {
+  try {
+    return (await inspectSnapshots(directory)).snapshots[0]?.fileBytes ?? 0;
+  } catch (error) {
+    // The directory is missing, or is the root of a new volume.
+    if ((error as NodeJS.ErrnoException).code === 'RSL_INVALID_OPTION') return 0;
+    throw error;
+  }
+}
+
+/** Returns a directory on the volume of `data/name`, outside that subdirectory if possible. */
+function volumeOf(data: string, name: string): string {
+  const [outer, inner] = [nearestExisting(data), nearestExisting(join(data, name))];
+  return fs.statSync(outer).dev === fs.statSync(inner).dev ? outer : inner;
+}
+
+const nearestExisting = (path: string): string =>
+  fs.existsSync(path) ? resolve(path) : nearestExisting(dirname(resolve(path)));

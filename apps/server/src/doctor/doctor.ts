@@ -1,0 +1,89 @@
+/** `rsl-server doctor`: checks whether this machine and its settings are fit to run a member. */
+import { silentLogger } from '@rsl/core';
+import { findIgnoredFlags } from '../cli/ignored-flags.ts';
+import { createTransportFactory } from '../cli/replica-transport.ts';
+import type { StartSettings } from '../cli/start-settings.ts';
+import { formatTable } from '../cli-common/format.ts';
+import { printLine } from '../cli-common/output.ts';
+import { showProgress, withProgress } from '../cli-common/progress.ts';
+import { ServerSecurity } from '../security/server-security.ts';
+import { toFlagError } from '../security/tls-files.ts';
+import { checkFreeSpace, checkFsync } from './disk-checks.ts';
+import {
+  type DoctorSettings,
+  type Finding,
+  fail,
+  messageOf,
+  ok,
+  skipped,
+  warn,
+} from './finding.ts';
+import { checkCertificates, checkClock, checkDescriptors } from './host-checks.ts';
+import { checkPorts, checkReachability } from './network-checks.ts';
+import { findRunningServers } from './running-servers.ts';
+
+export type CheckResult = Finding & { readonly check: string };
+
+/** Validates the settings as `start` does. It may be called only if no required flag is missing. */
+type Resolve = () => StartSettings;
+
+export async function runDoctor(settings: DoctorSettings, resolve: Resolve): Promise<void> {
+  const checks = await withProgress(() => runChecks(settings, resolve));
+  const count = (result: string): number => checks.filter((c) => c.result === result).length;
+  const result = ['fail', 'warn'].find((candidate) => count(candidate) > 0) ?? 'ok';
+  process.exitCode = result === 'fail' ? 1 : 0;
+  if (settings.json) return printLine(JSON.stringify({ result, checks }, null, 2));
+  const rows = checks.flatMap((line) => [
+    [line.result, line.check, line.message],
+    ...(line.advice === undefined ? [] : [['', '', `→ ${line.advice}`]]),
+  ]);
+  const totals = ['ok', 'warn', 'fail', 'skipped'].map((name) => `${count(name)} ${name}`);
+  printLine([...formatTable(rows), '', totals.join(', ')].join('\n'));
+}
+
+/** Runs one check at a time, so that none distorts the measurements of another. */
+async function runChecks(settings: DoctorSettings, resolve: Resolve): Promise<CheckResult[]> {
+  showProgress({ label: 'looking for running servers' });
+  const servers = await findRunningServers(settings);
+  const dataAdvice = "check --data and its volume, and run this command as the server's user";
+  // The third item is the advice if the check throws.
+  const checks: [string, () => readonly Finding[] | Promise<readonly Finding[]>, string?][] = [
+    ['settings', () => checkSettings(settings, resolve)],
+    ['fsync', () => checkFsync(settings), dataAdvice],
+    ['free-space', () => checkFreeSpace(settings), dataAdvice],
+    ['descriptors', () => [checkDescriptors(settings, servers)]],
+    ['certificates', () => checkCertificates(settings), 'see `rsl-server certs --help`'],
+    ['clock', () => checkClock(servers)],
+    ['ports', () => checkPorts(settings, servers)],
+    ['reachability', () => checkReachability(settings, servers)],
+  ];
+  const results: CheckResult[] = [];
+  for (const [check, run, advice = 'correct this before you start the server'] of checks) {
+    showProgress({ label: `checking ${check}` });
+    try {
+      for (const finding of await run()) results.push({ check, ...finding });
+    } catch (error) {
+      results.push({ check, ...fail(messageOf(toFlagError(error)), advice) });
+    }
+  }
+  return results;
+}
+
+function checkSettings(given: DoctorSettings, resolve: Resolve): readonly Finding[] {
+  const { client, data, id, listen, members } = given;
+  const missing = Object.entries({ id, client, data, members: members ?? listen })
+    .filter(([, value]) => value === undefined)
+    .map(([name]) => `--${name}`);
+  if (missing.length > 0) {
+    return [skipped(`\`start\` also needs ${missing.join(', ')}`, 'pass its flags or --config')];
+  }
+  const settings = resolve();
+  // These read and validate the files that the settings name, but open no port.
+  const security = new ServerSecurity(settings, silentLogger);
+  security.acceptor?.close();
+  createTransportFactory(settings, security);
+  const warnings = findIgnoredFlags(settings).map(({ option, reason }) =>
+    warn(`${option} is ignored: ${reason}`, 'remove it'),
+  );
+  return warnings.length > 0 ? warnings : [ok(`member ${id} of group ${settings.group}`)];
+}

@@ -1,0 +1,47 @@
+/** The input and the results of the checks of `rsl-server doctor`. */
+import type { HostPort } from '@rsl/transport-tcp';
+import type { StartSettings } from '../cli/start-settings.ts';
+import type { PasswordFlags } from '../cli-common/credential-options.ts';
+
+type Optional = 'id' | 'client' | 'data' | 'listen' | 'members';
+
+/** The flags of `start` and `join`, none of which is required. */
+export interface DoctorSettings
+  extends Omit<StartSettings, Optional | 'skipSlots' | 'unskipSlots'>,
+    Partial<Pick<StartSettings, Optional>>,
+    PasswordFlags {
+  readonly member?: HostPort;
+  readonly admin?: HostPort;
+  readonly json: boolean;
+}
+
+export interface Finding {
+  readonly result: 'ok' | 'warn' | 'fail' | 'skipped';
+  /** What was measured or observed. */
+  readonly message: string;
+  /** What the operator should do. Absent if the result is `ok`. */
+  readonly advice?: string;
+  /** The numbers in `message`, for programs. */
+  readonly values?: Readonly<Record<string, number>>;
+}
+
+const createWith =
+  (result: Finding['result']) =>
+  (message: string, advice: string): Finding => ({ result, message, advice });
+
+export const ok = (message: string): Finding => ({ result: 'ok', message });
+export const warn = createWith('warn');
+export const fail = createWith('fail');
+export const skipped = createWith('skipped');
+
+/** Rates a measurement. */
+export function rate(
+  { fails, warns }: { readonly fails: boolean; readonly warns: boolean },
+  { advice, ...rest }: Required<Omit<Finding, 'result'>>,
+): Finding {
+  if (!fails && !warns) return { result: 'ok', ...rest };
+  return { result: fails ? 'fail' : 'warn', ...rest, advice };
+}
+
+export const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);

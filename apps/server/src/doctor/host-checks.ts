@@ -1,0 +1,97 @@
+/** Checks the clock, the limit on open files, and the certificates of a member. */
+import { spawnSync } from 'node:child_process';
+import { defaultTimings, silentLogger } from '@rsl/core';
+import { descriptorBudget, tlsAcceptor } from '@rsl/transport-tcp';
+import { formatTimeLeft } from '../cli-common/format.ts';
+import { readTlsFiles, usesTls } from '../security/tls-files.ts';
+import { type DoctorSettings, type Finding, fail, ok, rate, skipped, warn } from './finding.ts';
+import { networkTimeoutMs, type RunningServer, type RunningServers } from './running-servers.ts';
+
+const goodSkewMsMax = 100;
+const clockAdvice = 'run NTP on every member';
+/** Below this limit, the server cannot reserve enough descriptors for its files and peers. */
+const openFilesMin = 256;
+const expiryWarningMs = 30 * 86_400_000;
+
+export function checkClock({ local, others }: RunningServers): readonly Finding[] {
+  const findings = [
+    ...others.map(compareClock),
+    ...(local?.status.alarms ?? [])
+      .filter(({ kind }) => /^(clock|time)/.test(kind))
+      .map(({ message }) => fail(message, clockAdvice)),
+    ...checkNtp(),
+  ];
+  if (others.length > 0) return findings;
+  const advice = 'to compare clocks, pass the client address of a running member as --member';
+  return [...findings, skipped('no other member reported its time', advice)];
+}
+
+function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Finding {
+  const skewMsMin = Math.abs(offsetMs) - uncertaintyMs;
+  const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${offsetMs < 0 ? 'behind' : 'ahead of'}`;
+  return rate(
+    { fails: skewMsMin > defaultTimings.clockSkewMsMax, warns: skewMsMin > goodSkewMsMax },
+    {
+      message: `member ${status.self} is ${skew} this machine`,
+      advice: clockAdvice,
+      values: { member: status.self, offsetMs, uncertaintyMs },
+    },
+  );
+}
+
+/** Returns nothing on a machine without systemd. */
+function checkNtp(): readonly Finding[] {
+  const args = ['show', '--property=NTPSynchronized', '--value'];
+  const { status, stdout } = spawnSync('timedatectl', args, { timeout: networkTimeoutMs });
+  if (status !== 0) return [];
+  if (String(stdout).trim() === 'yes') return [ok('this machine is synchronized by NTP')];
+  return [warn('this machine is not synchronized by NTP', clockAdvice)];
+}
+
+/** Prefers the limit of a running server, because a service rarely has that of a shell. */
+export function checkDescriptors(settings: DoctorSettings, { local }: RunningServers): Finding {
+  const { limit, reserve } = local?.status.server.openFiles ?? descriptorBudget;
+  const owner = local === undefined ? 'this process' : 'the running server';
+  if (limit === null || limit === Infinity) return ok(`${owner} has no limit on open files`);
+  const connections = settings.maxConnections * (settings.sessionListen === undefined ? 1 : 2);
+  const advisedLimit = Math.max(openFilesMin, 2 * connections);
+  return rate(
+    { fails: limit < openFilesMin, warns: limit - reserve < connections },
+    {
+      message: `${owner} may open ${limit} files, enough for ${limit - reserve} clients`,
+      advice: `raise the limit to ${advisedLimit} (ulimit -n, or LimitNOFILE in systemd)`,
+      values: { limit, reserve, connections },
+    },
+  );
+}
+
+/** Throws if the server would refuse to start with these files. */
+export function checkCertificates(settings: DoctorSettings): readonly Finding[] {
+  if (!usesTls(settings)) return [skipped('TLS is off', 'to turn it on, run `rsl-server certs`')];
+  const { group, id } = settings;
+  const findings: Finding[] = [];
+  const error = (_: object, message: string): void =>
+    void findings.push(fail(message, 'check --id, --group, --tls-cert and --tls-ca'));
+  const logger = { ...silentLogger, error };
+  const acceptor = tlsAcceptor({ tls: readTlsFiles(settings), group, id, logger });
+  const { caExpiresAt, expiresAt } = acceptor.tlsStatus() ?? {};
+  acceptor.close();
+  if (id === undefined) findings.push(skipped('issuer and identity are unchecked', 'pass --id'));
+  if (expiresAt) findings.push(rateExpiry('the certificate', expiresAt, 'renew'));
+  if (caExpiresAt) findings.push(rateExpiry('the CA', caExpiresAt, 'rotate-ca'));
+  return findings;
+}
+
+/** Never fails: the TLS layer has thrown or logged if an expiry makes the certificate unusable. */
+function rateExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
+  const leftMs = expiresAt.getTime() - Date.now();
+  const day = expiresAt.toISOString().slice(0, 10);
+  return rate(
+    { fails: false, warns: leftMs < expiryWarningMs },
+    {
+      message: `${name} is valid until ${day} (${formatTimeLeft(leftMs)})`,
+      advice: `replace it; see \`rsl-server certs ${subcommand}\``,
+      values: { expiresAtMs: expiresAt.getTime() },
+    },
+  );
+}

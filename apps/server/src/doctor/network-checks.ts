@@ -1,0 +1,135 @@
+/** Checks that a member can listen on its addresses, and can reach the other members. */
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { type PeerAddress, silentLogger } from '@rsl/core';
+import {
+  dialTls,
+  formatAddress,
+  type HostPort,
+  parseAddress,
+  withHostLookup,
+} from '@rsl/transport-tcp';
+import { toDialAddress } from '../cli-common/credential-options.ts';
+import { formatReplicaAddress } from '../members/member-list.ts';
+import { readTlsFiles, toFlagError, usesTls } from '../security/tls-files.ts';
+import {
+  type DoctorSettings,
+  type Finding,
+  fail,
+  messageOf,
+  ok,
+  skipped,
+  warn,
+} from './finding.ts';
+import { networkTimeoutMs, type RunningServers } from './running-servers.ts';
+
+const unprivilegedPortMin = 1_024;
+const peerAdvice = 'check that the member runs, and check its address, firewall and certificate';
+
+export async function checkPorts(
+  settings: DoctorSettings,
+  servers: RunningServers,
+): Promise<readonly Finding[]> {
+  const { admin, client, id, members, sessionListen, transport } = settings;
+  const refusal = servers.localError?.message ?? '';
+  if (/^(NOAUTH|NOPERM|WRONGPASS) /.test(refusal)) {
+    return [warn(`the server at --client replied ${refusal}`, 'pass --user and --password-file')];
+  }
+  const ownAddress = members?.find((member) => member.id === id)?.addresses['tcp'];
+  const listen = settings.listen ?? parseAddress(ownAddress ?? '');
+  const checks = Object.entries({
+    '--client': client,
+    '--listen': transport === 'rdma' ? undefined : listen,
+    '--session-listen': sessionListen,
+    '--admin': admin,
+  }).flatMap(([flag, address]) => (address ? [checkPort(flag, address, servers)] : []));
+  if (checks.length > 0) return Promise.all(checks);
+  return [skipped('no listen address is given', 'pass --client and --listen')];
+}
+
+async function checkPort(
+  flag: string,
+  address: HostPort,
+  { local, localError }: RunningServers,
+): Promise<Finding> {
+  const name = `${flag} ${formatAddress(address)}`;
+  const isInUse = await connectOnce(toDialAddress(address)).then(
+    () => true,
+    () => false,
+  );
+  if (local !== undefined) {
+    if (isInUse || address.port === 0) return ok(`${name}: the server is running`);
+    return warn(`${name}: the running server does not listen here`, 'restart it with this setting');
+  }
+  if (isInUse) {
+    const reason = flag === '--client' ? ` (${localError?.message})` : '';
+    const advice = 'free the port; if this member uses it, check --client, --id, --group and TLS';
+    return fail(`${name} is in use${reason}`, advice);
+  }
+  // Taking the port itself, even briefly, could fail a server that is just starting.
+  const port = address.port < unprivilegedPortMin ? address.port : 0;
+  const server = createServer().listen({ host: address.host, port });
+  try {
+    await once(server, 'listening');
+    return ok(`${name} is free`);
+  } catch (error) {
+    return fail(`${name}: ${messageOf(error)}`, 'use an address that this machine may listen on');
+  } finally {
+    server.close();
+  }
+}
+
+export async function checkReachability(
+  settings: DoctorSettings,
+  servers: RunningServers,
+): Promise<readonly Finding[]> {
+  const { local, memberError, peers } = servers;
+  const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
+  // A server that has joined no longer needs the member through which it joined.
+  const report = local === undefined ? fail : warn;
+  if (memberError) findings.push(report(memberError.message, 'check --member and --group'));
+  if (findings.length > 0) return findings;
+  if (local ?? settings.members) return [ok('there are no other members')];
+  return [skipped('no other member is known', 'pass --members or --member')];
+}
+
+async function checkPeer(
+  { addresses, id }: PeerAddress,
+  settings: DoctorSettings,
+  { local }: RunningServers,
+): Promise<Finding> {
+  const name = `member ${id} at ${formatReplicaAddress(addresses)}`;
+  const seen = local?.status.members.find((member) => member.id === id);
+  if (seen?.connected) return ok(`${name} is connected to the running server`);
+  if (seen) return fail(`${name}: ${seen.lastError ?? 'not connected'}`, peerAdvice);
+  const address = parseAddress(addresses['tcp'] ?? '');
+  if (address === undefined) return skipped(`${name} uses RDMA`, 'rerun while the server runs');
+  const startMs = performance.now();
+  try {
+    if (usesTls(settings) && settings.tlsMode !== 'dial-plaintext') {
+      const options = { tls: readTlsFiles(settings), group: settings.group, logger: silentLogger };
+      (await dialTls(address, { ...options, handshakeTimeoutMs: networkTimeoutMs })).destroy();
+    } else await connectOnce(address);
+    const connectMs = Math.ceil(performance.now() - startMs);
+    return { ...ok(`${name} accepted a connection in ${connectMs} ms`), values: { connectMs } };
+  } catch (error) {
+    const reason = messageOf(toFlagError(error));
+    if (!reason.includes('ECONNREFUSED')) return fail(`${name}: ${reason}`, peerAdvice);
+    // This is normal before the first start of a group.
+    return warn(`${name}: the host answers, but the port is closed`, 'start that member');
+  }
+}
+
+async function connectOnce({ host, port }: HostPort): Promise<void> {
+  const socket = withHostLookup((lookup) => connect({ host, port, lookup }));
+  const signal = AbortSignal.timeout(networkTimeoutMs);
+  try {
+    await once(socket, 'connect', { signal });
+  } catch (cause) {
+    if (signal.aborted) throw new Error(`no answer within ${networkTimeoutMs} ms`, { cause });
+    // A host name with several addresses fails with an error that has no message.
+    throw cause instanceof AggregateError ? cause.errors[0] : cause;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,84 @@
+/** Finds the running servers of the group, and reads their status and clocks. */
+import type { PeerAddress, ReplicaStatus } from '@rsl/core';
+import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
+import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
+import { withCredentials } from '../cli-common/credential-options.ts';
+import type { DoctorSettings } from './finding.ts';
+
+export const networkTimeoutMs = 3_000;
+
+interface ServerStatus extends ReplicaStatus {
+  readonly server: {
+    readonly clockMs: number;
+    /** `limit` is null if there is none. */
+    readonly openFiles: { readonly limit: number | null; readonly reserve: number };
+  };
+}
+
+export interface RunningServer {
+  readonly status: ServerStatus;
+  /** How far its clock is ahead of this machine's, give or take `uncertaintyMs`. */
+  readonly offsetMs: number;
+  readonly uncertaintyMs: number;
+}
+
+export interface RunningServers {
+  /** The server at `--client`, or why it is not the server that the settings describe. */
+  readonly local: RunningServer | undefined;
+  readonly localError: Error | undefined;
+  /** Why the server at `--member` could not be asked. */
+  readonly memberError: Error | undefined;
+  /** The other members, and those of them that answered. */
+  readonly peers: readonly PeerAddress[];
+  readonly others: readonly RunningServer[];
+}
+
+export async function findRunningServers(settings: DoctorSettings): Promise<RunningServers> {
+  const { client, id } = settings;
+  const [local, member] = await Promise.all([
+    ask(client, settings, id),
+    ask(settings.member, settings),
+  ]);
+  const known = (local.server ?? member.server)?.status;
+  const members = known?.members.length ? known.members : (settings.members ?? []);
+  const peers = members.filter((peer) => peer.id !== (id ?? local.server?.status.self));
+  // Only the leader publishes its client port. The others most likely use the same as this member.
+  const asked = peers.map(async (peer) => {
+    if (peer.id === member.server?.status.self) return member;
+    const host = parseAddress(peer.addresses['tcp'] ?? peer.addresses['rdma'] ?? '')?.host;
+    const published = peer.id === known?.leader ? known.leaderCookie : undefined;
+    const port = (parseAddress(published ?? '') ?? client)?.port;
+    return ask(host && port ? { host, port } : undefined, settings, peer.id);
+  });
+  const others = [...new Set([member, ...(await Promise.all(asked))])].flatMap(
+    ({ server }) => server ?? [],
+  );
+  return { local: local.server, localError: local.error, memberError: member.error, peers, others };
+}
+
+async function ask(
+  address: HostPort | undefined,
+  settings: DoctorSettings,
+  id?: number,
+): Promise<{ readonly server?: RunningServer; readonly error?: Error }> {
+  if (address === undefined) return {};
+  try {
+    const dialsTls = settings.tlsMode !== 'dial-plaintext';
+    const target = withCredentials(address, settings, { dialsTls });
+    const server = await withAdminClient(target, readStatus, { timeoutMs: networkTimeoutMs });
+    const { group, self } = server.status;
+    if (group === settings.group && self === (id ?? self)) return { server };
+    return { error: new Error(`${formatAddress(address)} is member ${self} of group ${group}`) };
+  } catch (error) {
+    return { error: error as Error };
+  }
+}
+
+async function readStatus(client: AdminClient): Promise<RunningServer> {
+  // The first round trip includes the time to connect, so only the second is measured.
+  await client.request('RSL.STATUS');
+  const sentAtMs = Date.now();
+  const status = await client.requestJson<ServerStatus>('RSL.STATUS');
+  const uncertaintyMs = Math.ceil((Date.now() - sentAtMs + 1) / 2);
+  return { status, offsetMs: status.server.clockMs - sentAtMs - uncertaintyMs, uncertaintyMs };
+}

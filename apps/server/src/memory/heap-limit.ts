@@ -1,0 +1,24 @@
+/**
+ * Raises V8's heap limit to what `--max-memory` needs. V8 reads that limit only at startup, so the
+ * process executes Node again. It keeps its ID, which supervisors and signals rely on.
+ */
+import { heapBytesFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
+
+const MiB = 1024 * 1024;
+
+/** Node has this function since version 22.15. */
+type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
+
+/** Returns only if the limit stays as it is. Call it before anything is opened or logged. */
+export function raiseHeapLimit(maxMemory: number | undefined): void {
+  const { execve } = process as { execve?: Execve };
+  if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
+  // The operator's own limit has priority. An IPC channel to a supervisor would be closed.
+  if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags()) || process.connected) return;
+  const limits = readProcessLimits();
+  const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);
+  if (planMemory({ ...limits, heapBytes }).safeBytesMax <= planMemory(limits).safeBytesMax) return;
+  const { argv, env, execArgv, execPath } = process;
+  const flag = `--max-old-space-size=${Math.ceil(heapBytes / MiB)}`;
+  execve(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], env);
+}

@@ -1,0 +1,80 @@
+/** Asks several servers about their group, and compares the answers. */
+import type { GroupOverview } from '@rsl/admin';
+import { InvalidOptionError, type ReplicaStatus } from '@rsl/core';
+import { formatAddress } from '@rsl/transport-tcp';
+import {
+  type AdminClient,
+  type ServerAddress,
+  withAdminClient,
+} from '../cli-common/admin-client.ts';
+import { describeError } from '../cli-common/failure.ts';
+
+export interface Answer {
+  readonly endpoint: string;
+  readonly status: ReplicaStatus;
+  readonly overview: GroupOverview;
+}
+
+export type EndpointResult = Answer | { readonly endpoint: string; readonly error: string };
+
+export interface GroupReport {
+  /** The first answer from a server for which the group works, or else the first answer. */
+  readonly shown: Answer | undefined;
+  readonly endpoints: readonly EndpointResult[];
+  readonly disagreements: readonly string[];
+  readonly exitCode: 0 | 1 | 3;
+}
+
+/** Rejects only with RSL_INVALID_OPTION. */
+export async function askEndpoint(
+  address: ServerAddress,
+  timeoutMs: number,
+): Promise<EndpointResult> {
+  const endpoint = formatAddress(address);
+  const ask = async (server: AdminClient): Promise<Answer> => {
+    const request = async (name: string): Promise<unknown> =>
+      JSON.parse(String(await server.requestWithoutTimeout(name)));
+    const overview = (await request('RSL.GROUP')) as GroupOverview;
+    return { endpoint, overview, status: (await request('RSL.STATUS')) as ReplicaStatus };
+  };
+  return withAdminClient(address, ask, { timeoutMs }).catch((error: unknown) => {
+    if (error instanceof InvalidOptionError) throw error;
+    return { endpoint, error: describeError(error).replace(`Error: ${endpoint}: `, '').trim() };
+  });
+}
+
+export function compareAnswers(endpoints: readonly EndpointResult[]): GroupReport {
+  const answers = endpoints.filter((result) => 'overview' in result);
+  const shown = answers.find(isAvailable) ?? answers[0];
+  if (shown === undefined) return { shown, endpoints, disagreements: [], exitCode: 1 };
+  const disagreements = answers.flatMap((answer) => findDisagreements(answer, shown));
+  const report = { shown, endpoints, disagreements };
+  if (!isAvailable(shown) || !answers.every((answer) => isSameGroup(answer, shown))) {
+    return { ...report, exitCode: 1 };
+  }
+  const healthy = answers.filter(({ overview }) => overview.health.kind === 'healthy');
+  const isHealthy = healthy.length === endpoints.length && disagreements.length === 0;
+  return { ...report, exitCode: isHealthy ? 0 : 3 };
+}
+
+const isAvailable = ({ overview }: Answer): boolean =>
+  ['healthy', 'degraded'].includes(overview.health.kind);
+
+/** Many groups are named `default`, but no two groups share the random ID of a member's log. */
+function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
+  if (a.group !== b.group) return false;
+  if (a.members.length === 0 || b.members.length === 0) return true;
+  return a.members.some(({ store }) => b.members.some((member) => member.store === store));
+}
+
+function findDisagreements(answer: Answer, shown: Answer): readonly string[] {
+  const both = `${shown.endpoint} and ${answer.endpoint}`;
+  const valuesOf = (field: 'group' | 'leader' | 'configuration'): string =>
+    `${shown.overview[field] ?? 'none'} and ${answer.overview[field] ?? 'none'}`;
+  if (!isSameGroup(answer, shown)) {
+    return [`${both} are in different groups, named ${valuesOf('group')}; check --client`];
+  }
+  return (['leader', 'configuration'] as const)
+    .filter((field) => answer.overview[field] !== shown.overview[field])
+    .map((field) => `${both} disagree about the ${field}: ${valuesOf(field)}`);
+}

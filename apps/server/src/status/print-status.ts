@@ -1,0 +1,20 @@
+/** Implements `rsl-server status`. */
+import { printLine, printToStderr } from '../cli-common/output.ts';
+import { askEndpoint, compareAnswers } from './group-report.ts';
+import type { StatusOptions } from './status-command.ts';
+import { formatStatus } from './status-table.ts';
+
+export async function printStatus({ client, json, timeout }: StatusOptions): Promise<void> {
+  const asked = client.map((address) => askEndpoint(address, 1_000 * timeout));
+  const report = compareAnswers(await Promise.all(asked));
+  const { disagreements, endpoints, exitCode, shown } = report;
+  process.exitCode = exitCode;
+  if (json) {
+    const document = { ...shown?.status, overview: shown?.overview, endpoints, disagreements };
+    printLine(JSON.stringify(document, null, 2));
+  } else if (shown !== undefined) printLine(formatStatus(shown.overview, report));
+  if (shown !== undefined) return;
+  for (const result of endpoints) {
+    if ('error' in result) printToStderr(`rsl-server: ${result.endpoint}: ${result.error}`);
+  }
+}

@@ -1,0 +1,72 @@
+/** `status`, `doctor` and the progress bars, with real servers and a real terminal. */
+import { spawnSync } from 'node:child_process';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ServerGroup } from '../server-group.ts';
+import { ServerProcess } from '../server-process.ts';
+
+let group: ServerGroup;
+
+beforeAll(async () => {
+  group = await ServerGroup.create([1, 2, 3]);
+  await group.bootstrap(1, 2);
+  const client = await group.connect(1);
+  await client.call('SET', 'a', 'b');
+  client.close();
+});
+
+afterAll(() => group.destroy());
+
+/** Returns what the command writes to a pseudo-terminal. */
+async function runOnTerminal(...args: readonly string[]): Promise<string> {
+  const script = 'SHELL=$BASH TERM=xterm exec script -qec "$(printf "%q " "$@")" /dev/null';
+  const command = new ServerProcess(['bash', '-c', script, 'bash'], ...args);
+  await command.exitCode;
+  return command.output;
+}
+
+test('one config file serves `status` and `doctor` beside a running server', async () => {
+  const [data, path] = [group.dataDirectory(1), join(group.folder, 'rsl.json')];
+  const member = await group.clientAddress(2);
+  writeFileSync(path, JSON.stringify({ id: 1, data, members: group.formatMembers(1, 2), member }));
+  const files = readdirSync(data);
+  const { output } = await group.runCli(1, 'doctor', '--config', path);
+  for (const check of ['settings', 'clock', 'ports', 'reachability']) {
+    expect(output).toMatch(new RegExp(`^ok +${check} `, 'm'));
+  }
+  expect(output).toMatch(/fsync +p50 /);
+  expect(readdirSync(data)).toEqual(files);
+  const status = await group.runCli(1, 'status', '--config', path);
+  expect(status).toMatchObject({ stderr: '', output: expect.stringMatching(/^2 +voter /m) });
+});
+
+test('long operations draw a bar on a terminal, and nowhere else', async ({ skip }) => {
+  if (spawnSync('script', ['--version']).status !== 0) skip('needs `script` from util-linux');
+  const [backup, data] = [join(group.folder, 'backup'), join(group.folder, 'restored')];
+  const client = ['--client', await group.clientAddress(1)];
+  expect(await runOnTerminal('backup', '--to', backup, ...client)).toMatch(
+    /saving a snapshot.*copying the snapshot +█+ 100%.*\[2K\{"slot"/s,
+  );
+  const [restored, verified, replayed, piped] = await Promise.all([
+    runOnTerminal('restore', backup, '--data', data),
+    runOnTerminal('inspect', 'snapshots', backup, '--verify'),
+    runOnTerminal('replay', '--data', group.dataDirectory(1)),
+    group.runCli(1, 'snapshot', 'copy', '--to', join(group.folder, 'piped')),
+  ]);
+  expect(restored).toMatch(/verifying the snapshot.*writing the snapshot.*"digest"/s);
+  expect(verified).toMatch(/verifying the snapshot +█+ 100%.*damage: none/s);
+  expect(replayed).toMatch(/reading the log.*loading the snapshot.*"keys":1/s);
+  expect(piped).toMatchObject({ exitCode: 0, stderr: '' });
+});
+
+test('`status` reports an endpoint that hangs and one that is dead', async () => {
+  group.server(2).signal('SIGSTOP');
+  const dead = group.formatMembers(3).replace('3=', '');
+  const result = await group.runCli(2, 'status', '--json', '--timeout', '1', '--client', dead);
+  expect(result.exitCode).toBe(1);
+  expect(JSON.parse(result.output).endpoints).toMatchObject([
+    { endpoint: dead, error: expect.stringContaining('ECONNREFUSED') },
+    { error: expect.stringContaining('no reply within 1000 ms') },
+  ]);
+});

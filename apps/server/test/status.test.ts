@@ -1,0 +1,75 @@
+/** How `rsl-server status` compares the answers of several servers, and formats them. */
+import type { GroupOverview, MemberReport } from '@rsl/admin';
+import type { ReplicaStatus } from '@rsl/core';
+import { expect, test } from 'vitest';
+import { type Answer, compareAnswers } from '../src/status/group-report.ts';
+import { formatStatus } from '../src/status/status-table.ts';
+
+function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a'): Answer {
+  const overview: GroupOverview = {
+    group: 'shop',
+    self,
+    state: 'follower',
+    atMs: 0,
+    health: { kind: 'healthy', message: 'Fine.' },
+    leader: 1,
+    configuration: 1,
+    quorum: { voters: 3, needed: 2, reachable: 2 },
+    members: [],
+    ...changes,
+  };
+  const status = { group: overview.group, members: [{ store }] } as unknown as ReplicaStatus;
+  return { endpoint: `h:${self}`, overview, status };
+}
+
+const dead = { endpoint: 'h:9', error: 'refused' };
+const cutOff = answerOf(3, { health: { kind: 'no-quorum', message: '' }, leader: undefined });
+
+test.for([
+  ['healthy servers', [answerOf(1), answerOf(2)], 0, /^$/],
+  ['a degraded group', [answerOf(1, { health: { kind: 'degraded', message: '' } })], 3, /^$/],
+  ['one dead endpoint', [dead, answerOf(1)], 3, /^$/],
+  ['a server that is cut off', [cutOff, answerOf(1)], 3, /h:1 and h:3 .* leader: 1 and none/],
+  ['two configurations', [answerOf(1), answerOf(2, { configuration: 2 })], 3, /configuration/],
+  ['no answer', [dead], 1, /^$/],
+  ['no quorum', [cutOff], 1, /^$/],
+  ['two groups', [answerOf(1), answerOf(2, { group: 'x' })], 1, /named shop and x/],
+  ['two groups of the same name', [answerOf(1), answerOf(2, {}, 'b')], 1, /different groups/],
+] as const)('gives the exit code and the disagreements for %s', ([, results, code, pattern]) => {
+  const { disagreements, exitCode } = compareAnswers(results);
+  expect(exitCode).toBe(code);
+  expect(disagreements.join()).toMatch(pattern);
+});
+
+test('shows alarms and progress, but does not present a stale report as current', () => {
+  const report: MemberReport = {
+    state: 'follower',
+    version: '1.2.3',
+    startedAtMs: 0,
+    connectedTo: [],
+    slots: { first: 1, executedThrough: 4, decidedThrough: 4, proposedThrough: 4, inFlightMax: 1 },
+    disk: { usedBytes: 2 ** 20, freeBytes: 2 ** 30 },
+    certificateExpiresAtMs: 3 * 86_400_000,
+    snapshotOperations: [{ kind: 'copying', slot: 8, bytes: 1_024, bytesTotal: 2_048 }],
+    alarms: [{ kind: 'log-full', message: 'no\u001Broom' }],
+  };
+  const common = { role: 'voter', address: 'h:1', executedThrough: 4, lagSlots: 5, report } as const;
+  const catchUp = { fromSlot: 0, targetSlot: 9 };
+  const answer = answerOf(1, {
+    members: [
+      { ...common, id: 1, isReachable: true, isStale: false, catchUp },
+      { ...common, id: 2, isReachable: false, isStale: true, lastError: 'timed out' },
+    ],
+  });
+  const lines = formatStatus(answer.overview, compareAnswers([answer])).split('\n');
+  expect(lines.slice(4)).toEqual([
+    'id  role   state        address  executed  lag  peers  version  log    free   certificate',
+    '1   voter  follower     h:1      4         5    0/1    1.2.3    1 MiB  1 GiB  3 days',
+    '2   voter  unreachable  h:1      4         5    -      1.2.3    -      -      3 days',
+    '',
+    'member 1: alarm log-full: no room',
+    'member 1: copying the snapshot of slot 8, 1 KiB of 2 KiB',
+    'member 1: catching up, at slot 4 of 9',
+    'member 2: timed out',
+  ]);
+});
