@@ -81,7 +81,7 @@ test('only the paths in the file are relative to the file', async () => {
   });
 });
 
-test('a subcommand reaches a wildcard address over loopback, and prefers RSL_PASSWORD', async () => {
+test('a command reaches a wildcard address over loopback, and prefers RSL_PASSWORD', async () => {
   const file = 'client: 0.0.0.0:6401\npassword-file: missing';
   expect(await parse('members list', file, { RSL_PASSWORD: 'x' })).toMatchObject({
     client: { host: '127.0.0.1', port: 6401, credentials: { password: 'x' } },

@@ -53,7 +53,13 @@ test('shows alarms and progress, but does not present a stale report as current'
     snapshotOperations: [{ kind: 'copying', slot: 8, bytes: 1_024, bytesTotal: 2_048 }],
     alarms: [{ kind: 'log-full', message: 'no\u001Broom' }],
   };
-  const common = { role: 'voter', address: 'h:1', executedThrough: 4, lagSlots: 5, report } as const;
+  const common = {
+    role: 'voter',
+    address: 'h:1',
+    executedThrough: 4,
+    lagSlots: 5,
+    report,
+  } as const;
   const catchUp = { fromSlot: 0, targetSlot: 9 };
   const answer = answerOf(1, {
     members: [

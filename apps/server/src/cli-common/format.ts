@@ -1,4 +1,4 @@
-/** Formats tables, sizes and dates for people to read. */
+/** Formats tables, sizes and durations as human-readable text. */
 import prettyBytes from 'pretty-bytes';
 
 const dayMs = 86_400_000;

@@ -1,4 +1,4 @@
-/** Checks the latency and the free space of the volumes under `--data`, which need not exist yet. */
+/** Checks the latency and free space of the volumes under `--data`, which need not exist yet. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

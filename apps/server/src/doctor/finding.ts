@@ -11,7 +11,6 @@ export interface DoctorSettings
     Partial<Pick<StartSettings, Optional>>,
     PasswordFlags {
   readonly member?: HostPort;
-  readonly admin?: HostPort;
   readonly json: boolean;
 }
 

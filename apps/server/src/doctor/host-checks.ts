@@ -28,7 +28,8 @@ export function checkClock({ local, others }: RunningServers): readonly Finding[
 
 function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Finding {
   const skewMsMin = Math.abs(offsetMs) - uncertaintyMs;
-  const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${offsetMs < 0 ? 'behind' : 'ahead of'}`;
+  const direction = offsetMs < 0 ? 'behind' : 'ahead of';
+  const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${direction}`;
   return rate(
     { fails: skewMsMin > defaultTimings.clockSkewMsMax, warns: skewMsMin > goodSkewMsMax },
     {

@@ -77,14 +77,14 @@ async function showCatchUp(server: AdminClient): Promise<void> {
     return showProgress({ label: `waiting for ${formatLag(slowest)}` });
   // A member executes no slots while it copies or loads a snapshot.
   const overview = await server.requestJson<GroupOverview>('RSL.GROUP');
-  const operations = overview.members.find((member) => member.id === id)?.report
-    ?.snapshotOperations;
-  const transfer = operations?.find(({ kind }) => kind !== 'saving');
+  const { catchUp, report } = overview.members.find((member) => member.id === id) ?? {};
+  const transfer = report?.snapshotOperations.find(({ kind }) => kind !== 'saving');
   if (transfer !== undefined) {
     const label = `member ${id}: ${transfer.kind} a snapshot`;
     return showProgress({ label, done: transfer.bytes, total: transfer.bytesTotal });
   }
-  const total = Math.max(behindSlots, ...members.map(({ through }) => through));
+  const fromSlot = catchUp?.fromSlot ?? 0;
+  const total = Math.max(behindSlots, ...members.map(({ through }) => through - fromSlot));
   const done = total - behindSlots;
   showProgress({ label: `member ${id}: catching up`, done, total, unit: 'slots' });
 }

@@ -7,11 +7,24 @@ import type { Command } from 'commander';
 /** Flags that can be set only for one command. An entry is `FLAG` or `COMMAND --FLAG`. */
 const unsharedFlags = new Set([
   // These override a safety check or grant access, so no command may inherit them.
-  ...['force', 'yes', 'replace', 'moved', 'skip-slot', 'unskip-slot', 'role', 'host'],
+  'force',
+  'yes',
+  'replace',
+  'moved',
+  'skip-slot',
+  'unskip-slot',
+  'role',
+  'host',
   // These describe a single run.
-  ...['to', 'from', 'through', 'slot'],
+  'to',
+  'from',
+  'through',
+  'slot',
   // These mean something else in the other commands.
-  ...['recover --id', 'recover --group', 'inspect log --group', 'users add --password-file'],
+  'recover --id',
+  'recover --group',
+  'inspect log --group',
+  'users add --password-file',
   'status --timeout',
 ]);
 

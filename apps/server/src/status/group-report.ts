@@ -39,7 +39,8 @@ export async function askEndpoint(
   };
   return withAdminClient(address, ask, { timeoutMs }).catch((error: unknown) => {
     if (error instanceof InvalidOptionError) throw error;
-    return { endpoint, error: describeError(error).replace(`Error: ${endpoint}: `, '').trim() };
+    const reason = describeError(error).replace(/^Error: /, '');
+    return { endpoint, error: reason.replace(`${endpoint}: `, '').trim() };
   });
 }
 

@@ -4,7 +4,16 @@ import { formatBytes, formatTable, formatTimeLeft } from '../cli-common/format.t
 import type { EndpointResult, GroupReport } from './group-report.ts';
 
 const headings = [
-  ...['id', 'role', 'state', 'address', 'executed', 'lag', 'peers', 'version', 'log', 'free'],
+  'id',
+  'role',
+  'state',
+  'address',
+  'executed',
+  'lag',
+  'peers',
+  'version',
+  'log',
+  'free',
   'certificate',
 ];
 
@@ -12,12 +21,14 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
   const { configuration, group, health, leader, members, quorum, self } = overview;
   const { disagreements, endpoints } = report;
   const endpointRows = [['endpoint', 'id', 'health'], ...endpoints.map(toEndpointRow)];
+  const summary =
+    `leader ${leader ?? 'none'}, configuration ${configuration}, ` +
+    `${quorum.reachable} of ${quorum.voters} voters reachable (${quorum.needed} needed)`;
   const paragraphs = [
     [
       `group ${group}, as member ${self} sees it: ${health.kind}`,
       health.message,
-      `leader ${leader ?? 'none'}, configuration ${configuration}, ` +
-        `${quorum.reachable} of ${quorum.voters} voters reachable (${quorum.needed} needed)`,
+      ...(quorum.voters === 0 ? [] : [summary]),
     ],
     formatTable([headings, ...members.map((member) => toMemberRow(member, overview))]),
     members.flatMap((member) => [...notesOf(member)].map((note) => `member ${member.id}: ${note}`)),

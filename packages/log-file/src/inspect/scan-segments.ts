@@ -19,7 +19,7 @@ export interface SegmentScanOptions {
   readonly listSegments: () => readonly number[];
   readonly identity: StoreIdentity | undefined;
   readonly visit: InspectLogOptions['visit'];
-  readonly onProgress: InspectLogOptions['onProgress'];
+  readonly onProgress?: InspectLogOptions['onProgress'];
 }
 
 export interface SegmentScanResult {

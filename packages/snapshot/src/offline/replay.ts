@@ -99,8 +99,8 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   }
   const onExecuted = reporterOf(options, 'executing', through - next + 1);
   if (next <= through) {
-    await log.read(next, through, async (slot, value) => {
-      await offline.execute(slot, value);
+    await log.read(next, through, (slot, value) => {
+      offline.execute(slot, value);
       onExecuted(slot - next + 1);
     });
   }
