@@ -13,6 +13,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   'slow-links': ['slow-links.ts', 'the leader stays and no write fails on links of 2 Mbit/s'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
+  prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
   nvm: ['nvm/main.ts', 'logs on an emulated NVDIMM survive a machine crash (VM; --smoke)'],
   rdma: ['rdma/main.ts', 'the RDMA transport works over Soft-RoCE (VM; --smoke, --all)'],

@@ -1,0 +1,118 @@
+# Alerts for rsl-server. They expect one scrape job per group, named rsl or rsl-SOMETHING.
+# docs/guide/deployment.md says what to do about each alert.
+groups:
+  - name: rsl-availability
+    interval: 5s
+    rules:
+      - alert: RslNoLeader
+        expr: max by (job, group) (rsl_has_leader) == 0
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: Group {{ $labels.group }} of {{ $labels.job }} has no leader.
+
+      - alert: RslGroupDown
+        expr: max by (job) (up{job=~"rsl(-.+)?"}) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Prometheus cannot scrape any member of {{ $labels.job }}.
+
+      - alert: RslMemberDown
+        expr: up{job=~"rsl(-.+)?"} == 0
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }} of {{ $labels.job }}.
+
+      - alert: RslMemberDisconnected
+        expr: rsl_voters_connected < rsl_voters
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} cannot reach every voter.
+
+      # Observers are non-voters too, so this fires only if the group is short of voters.
+      - alert: RslMemberNotVoting
+        expr: |
+          rsl_state{state=~"non-voter|waiting"} == 1 unless on (job, group) (
+            sum by (job, group) (rsl_state{state=~"leader|follower|candidate"})
+              >= max by (job, group) (rsl_voters > 0)
+          )
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} does not vote.
+
+  - name: rsl-health
+    interval: 30s
+    rules:
+      - alert: RslMemberBehind
+        expr: |
+          rsl_executed_slot
+            < on (job, group) group_left max by (job, group) (rsl_decided_slot offset 1m)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} is over a minute behind.
+
+      - alert: RslFrequentLeaderChanges
+        expr: max by (job, group) (increase(rsl_leader_changes_total[15m])) > 6
+        labels: { severity: warning }
+        annotations:
+          summary: The leader of group {{ $labels.group }} of {{ $labels.job }} keeps changing.
+
+      - alert: RslDiverged
+        expr: rsl_alarms{kind="diverged"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} reports diverged data.
+
+      - alert: RslAlarm
+        expr: rsl_alarms{kind!="diverged"} > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} reports {{ $labels.kind }}.
+
+      - alert: RslSnapshotsFailing
+        expr: increase(rsl_snapshots_total{result=~"save-failed|quarantined"}[30m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} has a failed snapshot.
+
+      - alert: RslSlowDisk
+        expr: histogram_quantile(0.99, rate(rsl_log_fsync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} has fsyncs above 100 ms.
+
+      - alert: RslDiskSpaceLow
+        expr: rsl_log_free_bytes < 2 * 1024^3
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} has less than 2 GiB of disk.
+
+      - alert: RslMemoryHigh
+        expr: |
+          max by (job, group) (rsl_server_memory_used_bytes / (rsl_server_memory_max_bytes > 0))
+            > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The keys of {{ $labels.job }} take over 90% of their memory limit.
+
+      - alert: RslConnectionsHigh
+        expr: rsl_server_connections / rsl_server_connections_max > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} nears its connection limit.
+
+      - alert: RslCertificateExpiring
+        expr: rsl_certificate_expiry_timestamp_seconds - time() < 21 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: Member {{ $labels.replica }} of {{ $labels.job }} needs a new certificate.

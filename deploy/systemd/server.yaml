@@ -1,0 +1,15 @@
+# The settings of one member. Install as /etc/rsl/server.yaml.
+# Each key is an option of `rsl-server start`. Only `id` differs between the members.
+id: 1
+members: 1=db1:7401,2=db2:7401,3=db3:7401
+# Creates the group once all members are up. It has no effect on an existing group.
+bootstrap: true
+data: /var/lib/rsl
+
+listen: 0.0.0.0:7401
+client: 0.0.0.0:6401
+admin: 0.0.0.0:8401
+
+tls-cert: /etc/rsl/member.crt
+tls-key: /etc/rsl/member.key
+tls-ca: /etc/rsl/ca.crt
