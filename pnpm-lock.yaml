@@ -550,6 +550,9 @@ importers:
       redis:
         specifier: 'catalog:'
         version: 6.3.1(@opentelemetry/api@1.10.0)
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
 
 packages:
 

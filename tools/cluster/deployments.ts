@@ -105,7 +105,12 @@ export class DeployedGroup {
 
   /** Requests a path from the admin port. Without `client`, it sends no certificate. */
   async get(id: number, path: string, client?: string): Promise<{ status: number; body: string }> {
-    const options = { host: '127.0.0.1', port: this.#localPort(id, ports.admin), path, agent: false };
+    const options = {
+      host: '127.0.0.1',
+      port: this.#localPort(id, ports.admin),
+      path,
+      agent: false,
+    };
     const request = this.#usesTls
       ? https.get({ ...options, ...this.#tlsOf(client) })
       : http.get(options);

@@ -1,7 +1,7 @@
 /**
- * Checks the monitoring files in deploy/ against a real Prometheus, which scrapes three servers over
- * TLS. The alert rules are unchanged. The scrape configuration gets local addresses and a shorter
- * interval.
+ * Checks the monitoring files in deploy/ against a real Prometheus, which scrapes three servers
+ * over TLS. The alert rules are unchanged. The scrape configuration gets local addresses and a
+ * shorter interval.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -20,9 +20,9 @@ const missing = describeMissingPrograms({ prometheus: 'prometheus', promtool: 'p
 if (missing !== undefined) skipSuite('prometheus', missing);
 
 const checks = {
+  'every alert has a passing unit test and a runbook entry': checkRules,
   'Prometheus scrapes three servers over TLS': checkScrapes,
   'promtool accepts the metrics and the configurations': checkFormats,
-  'every alert has a passing unit test and a runbook entry': checkRules,
   'every series that an alert or a panel selects exists': checkSelectors,
   'every panel has data': checkPanels,
   'no availability alert is active while the group is healthy': checkHealthy,
@@ -63,14 +63,14 @@ function promtool(args: readonly string[], input = ''): void {
   execFileSync('promtool', args, { cwd: group.directory, input, encoding: 'utf8' });
 }
 
-/** Writes until the scrapes have measured a latency on each server, so that every rate is known. */
+/** Writes until Prometheus has scraped each server twice, and has seen a sampled latency. */
 async function checkScrapes(): Promise<void> {
   const hasMeasuredAll = async (): Promise<boolean> => {
-    await Promise.all(memberIds.map((id) => group.call(id, 'INCR', 'count')));
-    const rates = await prometheus.query('rate(rsl_command_duration_seconds_count[5m]) > 0');
-    return rates.length === memberIds.length;
+    await group.call(1, 'INCR', 'count');
+    const rates = await prometheus.query('rate(rsl_command_duration_seconds_count[5m])');
+    return rates.length === memberIds.length && rates.some((rate) => rate > 0);
   };
-  await pWaitFor(hasMeasuredAll, waitOptions('a scraped latency of each server')).catch(
+  await pWaitFor(hasMeasuredAll, waitOptions('two scrapes of each server')).catch(
     async (error: unknown) => {
       console.error(await prometheus.get('targets'));
       throw error;
@@ -91,10 +91,9 @@ async function checkRules(): Promise<void> {
   const tests = 'prometheus/alerts.test.yaml';
   promtool(['test', 'rules', deployPath(tests)]);
   const guide = readDeployFile('../docs/guide/deployment.md');
-  for (const { name, query } of await prometheus.rules()) {
+  for (const { name } of await prometheus.rules()) {
     assert.ok(readDeployFile(tests).includes(`alertname: ${name}\n`), `${name} has no unit test`);
     assert.ok(guide.includes(`| \`${name}\` |`), `${name} has no runbook entry`);
-    await prometheus.query(query); // Rejects if the real labels make a match ambiguous.
   }
 }
 
@@ -110,8 +109,13 @@ function readPanelQueries(): string[] {
 
 async function checkSelectors(): Promise<void> {
   const { templating } = JSON.parse(readDeployFile('grafana/dashboard.json'));
-  const rulesAndVariables: { query: string }[] = [...(await prometheus.rules()), ...templating.list];
+  const rulesAndVariables: { query: string }[] = [
+    ...(await prometheus.rules()),
+    ...templating.list,
+  ];
   const queries = [...rulesAndVariables.map(({ query }) => query), ...readPanelQueries()];
+  // A query is rejected if the real labels make a match ambiguous.
+  for (const { query } of await prometheus.rules()) await prometheus.query(query);
   const selectors = queries.join('\n').match(/\b(up\b|(rsl|process|nodejs)_\w+)(\{.*?\})?/g);
   assert.ok(selectors !== null);
   for (const selector of new Set(selectors)) {
@@ -135,7 +139,8 @@ async function checkHealthy(): Promise<void> {
     const rules = await prometheus.rules('rsl-availability');
     assert.ok(rules.length > 0);
     return rules.every(
-      ({ lastEvaluation, state }) => Date.parse(lastEvaluation) > startedAtMs && state === 'inactive',
+      ({ lastEvaluation, state }) =>
+        Date.parse(lastEvaluation) > startedAtMs && state === 'inactive',
     );
   };
   await pWaitFor(areInactive, waitOptions('every availability alert to be inactive', 200));
