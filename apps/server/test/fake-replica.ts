@@ -194,8 +194,10 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     return [];
   }
 
-  histograms(): never {
-    throw new Error('the fake replica has no histograms');
+  histograms(): ReturnType<Replica['histograms']> {
+    const { counters: _, elapsedMs: __, ...measured } = this.metrics();
+    const entries = Object.keys(measured).map((name) => [name, { count: 0, sum: 0, buckets: [] }]);
+    return Object.fromEntries(entries);
   }
 
   status(): ReplicaStatus {
