@@ -19,9 +19,11 @@ catalog:
   '@types/cli-progress': 3.11.6
   '@types/node': 20.19.43
   '@vitest/coverage-v8': 4.1.12
+  axe-core: 4.14.1
   birpc: 4.2.0
   cli-progress: 3.12.0
   commander: 14.0.3
+  esbuild: 0.27.7
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
   get-port: 7.2.0
@@ -34,6 +36,8 @@ catalog:
   oxlint-tsgolint: 7.0.2007
   p-wait-for: 5.0.2
   pino: 10.4.0
+  playwright-core: 1.66.1
+  preact: 11.3.0
   pretty-bytes: 7.2.0
   prom-client: 15.1.3
   publint: 0.3.25

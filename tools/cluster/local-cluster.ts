@@ -13,24 +13,31 @@ const firstPort = await freePortRange(9);
 /** The client ports of replicas 1 to 3. */
 export const clientPorts = [firstPort, firstPort + 1, firstPort + 2] as const;
 
+export interface LocalCluster {
+  readonly child: ChildProcess;
+  readonly dashboardUrl: string;
+}
+
 /** Starts the cluster and waits until it reports that it is ready. */
-export function startCluster(data: string): Promise<ChildProcess> {
+export function startCluster(data: string, print = console.log): Promise<LocalCluster> {
   const args = ['--data', data, '--client-port', `${firstPort}`];
   args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
   const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
   // The replicas must not outlive a test that fails.
   process.once('exit', () => child.kill('SIGTERM'));
   return new Promise((resolve, reject) => {
+    let dashboardUrl = '';
     child.on('exit', (code) => reject(new Error(`the cluster exited with code ${code}`)));
     createInterface(child.stdout).on('line', (line) => {
-      console.log(line);
-      if (line.includes('Ctrl-C stops')) resolve(child);
+      print(line);
+      dashboardUrl = /^Dashboard: (.+)/.exec(line)?.[1] ?? dashboardUrl;
+      if (line.includes('Ctrl-C stops')) resolve({ child, dashboardUrl });
     });
   });
 }
 
 /** Sends SIGINT, as Ctrl-C does. Throws unless the cluster exits with code 0. */
-export async function stopCluster(child: ChildProcess): Promise<void> {
+export async function stopCluster({ child }: LocalCluster): Promise<void> {
   const isRunning = child.exitCode === null && child.signalCode === null;
   if (isRunning) {
     await new Promise((resolve) => {

@@ -1,6 +1,6 @@
 /**
- * `npm start`: runs three rsl-server processes on this machine, with their data in ./data.
- * Ctrl-C stops them, and the next start continues with the same data.
+ * `npm start`: runs three rsl-server processes on this machine, with their data in ./data, and
+ * serves their dashboard. Ctrl-C stops them, and the next start continues with the same data.
  */
 import { spawn } from 'node:child_process';
 import { connect } from 'node:net';
@@ -9,16 +9,20 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import pWaitFor from 'p-wait-for';
+import { DemoLoad } from './demo-load.mjs';
+import { defaultDashboardPort, DemoServer } from './demo-server.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const main = join(root, 'apps/server/dist/production/main.js');
 const usage = `usage: npm start -- [options]
-  --data <directory>     where the replicas store their data (default: ./data)
-  --client-port <port>   first port for Redis clients (default: 6401)
-  --peer-port <port>     first port for traffic between replicas (default: 7401)
-  --session-port <port>  first port for clients with sessions (default: 7501)
-  --replicas <n>         number of replicas: 1, 3, 5 or 7 (default: 3)
-  -- <option>...         passed to every rsl-server, for example: -- --window 16
+  --data <directory>       where the replicas store their data (default: ./data)
+  --client-port <port>     first port for Redis clients (default: 6401)
+  --peer-port <port>       first port for traffic between replicas (default: 7401)
+  --session-port <port>    first port for clients with sessions (default: 7501)
+  --admin-port <port>      first port for metrics and health checks (default: any free ports)
+  --dashboard-port <port>  port of the dashboard (default: ${defaultDashboardPort}, if it is free)
+  --replicas <n>           number of replicas: 1, 3, 5 or 7 (default: 3)
+  -- <option>...           passed to every rsl-server, for example: -- --window 16
 Replica 1 uses the given ports, replica 2 the next ones, and so on.`;
 const readyTimeoutMs = 300_000;
 const stopTimeoutMs = 60_000;
@@ -32,28 +36,46 @@ let progress;
 console.log(`Starting ${pluralize(settings.replicas, 'replica')}...`);
 reportProgress(() => `Waiting for ${describePending()}`);
 const replicas = Array.from({ length: settings.replicas }, (_, i) => startReplica(i + 1));
+const load = new DemoLoad(replicas.map(({ clientPort }) => clientPort));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => void stop(0));
 await run();
 
 async function run() {
   const timeout = { milliseconds: readyTimeoutMs, fallback: () => undefined };
-  const statuses = await pWaitFor(agreeOnLeader, { interval: 100, timeout });
+  const status = await pWaitFor(agreeOnLeader, { interval: 100, timeout });
   if (isStopping) return;
-  if (statuses === undefined) {
+  if (status === undefined) {
     console.log(`Timed out after ${readyTimeoutMs / 1_000} s waiting for ${describePending()}.`);
     return await stop(1);
   }
+  let url;
+  try {
+    url = await new DemoServer({ replicas, load, restart }).start(settings.dashboardPort);
+  } catch (error) {
+    const advice = error.syscall === 'listen' ? ' Choose another --dashboard-port.' : '';
+    if (!isStopping) console.log(`Cannot serve the dashboard: ${error.message}.${advice}`);
+    return await stop(1);
+  }
+  if (isStopping) return;
   clearInterval(progress);
   isReady = true;
-  printSummary(statuses);
+  printSummary(status, url);
 }
 
-/** Resolves `pWaitFor` with the status of every replica once they all report the same leader. */
+/** Resolves `pWaitFor` with the status of one member once all members report the same leader. */
 async function agreeOnLeader() {
   if (isStopping || !replicas.every((replica) => replica.isReady)) return false;
   const statuses = await Promise.all(replicas.map(({ clientPort }) => fetchStatus(clientPort)));
-  const leaders = new Set(statuses.map((status) => status?.leader));
-  return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(statuses);
+  if (statuses.includes(undefined)) return false;
+  // A replica that was removed in an earlier run never learns who leads.
+  const [newest] = statuses.toSorted((a, b) => b.configuration - a.configuration);
+  const members = statuses.filter(({ self }) => isMember(newest, self));
+  const leaders = new Set(members.map(({ leader }) => leader));
+  return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(members[0]);
+}
+
+function isMember(status, id) {
+  return status.members.some((member) => member.id === id);
 }
 
 function describePending() {
@@ -72,31 +94,37 @@ function reportProgress(describe) {
   }, progressIntervalMs);
 }
 
-function printSummary(statuses) {
-  const { leader } = statuses[0];
-  const keys = statuses[0].server.keys;
+function printSummary(status, url) {
+  const { leader } = status;
+  const keys = status.server.keys;
   console.log(
     `The cluster is ready${keys > 0 ? `, with ${pluralize(keys, 'key')} from the last run` : ''}.`,
   );
-  for (const { id, clientPort, peerPort, sessionPort } of replicas) {
-    const role = id === leader ? 'leader  ' : 'follower';
+  for (const { id, clientPort, peerPort, sessionPort, adminUrl } of replicas) {
+    const memberRole = id === leader ? 'leader  ' : 'follower';
+    const role = isMember(status, id) ? memberRole : 'removed ';
     console.log(
       `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}  sessions :${sessionPort}` +
-        `  peers :${peerPort}  data ${join(settings.displayedData, String(id))}`,
+        `  peers :${peerPort}  admin :${adminUrl.port}` +
+        `  data ${join(settings.displayedData, String(id))}`,
     );
   }
-  const [first, last] = [replicas[0], replicas.at(-1)];
+  const members = replicas.filter(({ id }) => isMember(status, id));
+  const [first, last] = [members[0], members.at(-1)];
   console.log('You can send any command to any replica. Try:');
   console.log(`  redis-cli -p ${first.clientPort} set greeting hello`);
   console.log(`  redis-cli -p ${last.clientPort} get greeting`);
   console.log(`  redis-cli -p ${last.clientPort} info rsl`);
   console.log(`  redis-benchmark -p ${first.clientPort} -t set,get,incr,lpush -n 100000 -P 16 -q`);
-  if (replicas.length > 1) {
-    console.log(
-      `  kill -9 ${replicas[leader - 1]?.child.pid ?? ''}    # kill the leader; another takes over`,
-    );
-  }
+  console.log(`\nDashboard: ${url}`);
+  console.log('Open it to start a load, kill the leader, and watch the failover.\n');
   console.log('Ctrl-C stops the cluster and keeps its data.');
+}
+
+function restart(id) {
+  if (isStopping) throw new Error('the cluster is stopping');
+  console.log(`Restarting replica ${id}...`);
+  replicas[id - 1] = startReplica(id);
 }
 
 function startReplica(id) {
@@ -111,10 +139,10 @@ function startReplica(id) {
   const args = ['start', '--id', String(id), '--members', members, '--data', data];
   args.push('--client', `127.0.0.1:${clientPort}`, ...(id === 1 ? ['--bootstrap'] : []));
   args.push('--session-listen', `127.0.0.1:${sessionPort}`);
-  // See "Memory" in docs/guide/operations.md.
-  const node = ['--initial-old-space-size=512', main];
+  const adminPort = settings.adminPort === undefined ? 0 : settings.adminPort + id - 1;
+  args.push('--admin', `127.0.0.1:${adminPort}`);
   // `detached` creates a separate process group, so Ctrl-C reaches the server only through `stop`.
-  const child = spawn(process.execPath, [...node, ...args, ...settings.serverArgs], {
+  const child = spawn(process.execPath, [main, ...args, ...settings.serverArgs], {
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   });
@@ -138,7 +166,11 @@ function startReplica(id) {
 /** Handles a log line. Warnings during startup are expected, because the peers are not up yet. */
 function onLogLine(replica, line) {
   const event = parseJson(line);
-  if (event.event === 'ready') replica.isReady = true;
+  if (event.event === 'ready') {
+    replica.isReady = true;
+    replica.adminUrl = new URL(event.admin);
+    replica.usableSinceMs = performance.now();
+  }
   if (event.level >= 50) replica.lastError = event.msg;
   const isNotable = event.event === 'leading' || event.level >= 40;
   if (isReady && !isStopping && isNotable) console.log(`Replica ${replica.id}: ${event.msg}`);
@@ -151,20 +183,13 @@ function onExit(replica, code) {
   const reason = replica.lastError === '' ? '.' : `: ${replica.lastError}`;
   console.log(`Replica ${replica.id} ${describeExit(code)}${reason}`);
   if (!isReady) return void stop(1);
-  const remaining = replicas.filter((other) => other.isReady).length;
-  if (remaining === 0) return void stop(1);
-  const majority = Math.floor(replicas.length / 2) + 1;
-  console.log(
-    remaining >= majority
-      ? `The other ${remaining} replicas keep serving. Restart the cluster to bring it back.`
-      : `The cluster needs ${majority} replicas to serve and has ${remaining}. ` +
-          'Restart it to continue.',
-  );
+  console.log('You can restart it from the dashboard.');
 }
 
 async function stop(exitCode) {
   if (isStopping) return;
   isStopping = true;
+  load.stop();
   const running = () => replicas.filter(({ hasExited }) => !hasExited);
   const stopping = running();
   console.log('Stopping the cluster...');
@@ -233,7 +258,13 @@ function parseSettings(args) {
   const text = { type: 'string' };
   let values;
   try {
-    const ports = { 'client-port': text, 'peer-port': text, 'session-port': text };
+    const ports = {
+      'client-port': text,
+      'peer-port': text,
+      'session-port': text,
+      'admin-port': text,
+      'dashboard-port': text,
+    };
     const options = { data: text, ...ports, replicas: text, help: { type: 'boolean' } };
     ({ values } = parseArgs({ args: ownArgs, options }));
   } catch (error) {
@@ -253,14 +284,17 @@ function parseSettings(args) {
     clientPort: parsePort('--client-port', values['client-port'] ?? '6401', replicas),
     peerPort: parsePort('--peer-port', values['peer-port'] ?? '7401', replicas),
     sessionPort: parsePort('--session-port', values['session-port'] ?? '7501', replicas),
+    adminPort: parsePort('--admin-port', values['admin-port'], replicas),
+    dashboardPort: parsePort('--dashboard-port', values['dashboard-port'], 1),
     replicas,
     serverArgs,
   };
 }
 
-function parsePort(option, text, replicas) {
+function parsePort(option, text, count) {
+  if (text === undefined) return undefined;
   const port = Number(text);
-  const last = 65_536 - replicas;
+  const last = 65_536 - count;
   if (Number.isInteger(port) && port >= 1 && port <= last) return port;
   return exitWithUsage(`${option} must be a port from 1 to ${last}, but is "${text}".`);
 }

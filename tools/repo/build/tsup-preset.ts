@@ -9,6 +9,7 @@ export type PackageBuildOptions = {
   readonly bundle?: readonly string[];
   /** Whether to emit type declarations. Defaults to true. */
   readonly dts?: boolean;
+  readonly esbuildPlugins?: Options['esbuildPlugins'];
 };
 
 /**
@@ -69,6 +70,7 @@ function configureJavaScript(
       ...bundle.map((dependency) => new RegExp(`^${dependency}(/|$)`)),
     ],
     define: { CONTRACTS: String(name === 'development') },
+    esbuildPlugins: buildOptions.esbuildPlugins ?? [],
     esbuildOptions(options) {
       options.minifySyntax = name === 'production';
       options.legalComments = 'inline';

@@ -7,7 +7,14 @@ export const filesPerFolderMax = 25;
 /** The workspace and third-party packages that each package may import. Tests may import more. */
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/addon': ['@rsl/core'],
-  'packages/admin': ['@rsl/core', '@rsl/node', '@rsl/snapshot', 'prom-client', 'valibot'],
+  'packages/admin': [
+    '@rsl/core',
+    '@rsl/node',
+    '@rsl/snapshot',
+    'esbuild', // Only in dashboard-bundle.ts, which the build replaces with its result.
+    'prom-client',
+    'valibot',
+  ],
   'packages/contracts': [],
   'packages/core': ['@rsl/contracts', 'fastest-levenshtein', 'msgpackr'],
   'packages/config-change': ['@rsl/contracts', '@rsl/core'],

@@ -8,12 +8,14 @@ import * as source from './source-files.ts';
 
 const { filesPerFolderMax, lineCharactersMax } = rules;
 const files = source.allFiles();
-const scripts = files.filter((path) => /\.(ts|mts|mjs)$/.test(path));
+const scripts = files.filter((path) => /\.(ts|tsx|mts|mjs)$/.test(path));
 /** No formatter covers the C++ files, so their line length is checked here too. */
 const cppFiles = files.filter((path) => /^packages\/.*\.(cc|h)$/.test(path));
 const inPackages = scripts.filter((path) => /^(packages|apps)\/[^/]+\/(src|test)\//.test(path));
 const shipped = inPackages.filter((path) => !source.isTest(path));
-const inSrc = files.filter((path) => /(^|\/)src\/.*\.ts$/.test(path) && !source.isTest(path));
+const inSrc = files.filter(
+  (path) => /(^|\/)(src|dashboard)\/.*\.tsx?$/.test(path) && !source.isTest(path),
+);
 
 test(`no line is longer than ${lineCharactersMax} characters`, () => {
   const long = [...scripts, ...cppFiles].flatMap((path) =>

@@ -1,0 +1,59 @@
+/** Asks the operator to confirm an action, sends the request, and shows its error. */
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { GroupOverview } from '../src/overview.ts';
+import { type Action, describeAction } from './actions.tsx';
+import { type Outcome, post } from './api.ts';
+import { Button, Notice } from './elements.tsx';
+
+interface Props {
+  readonly action: Action;
+  readonly overview: GroupOverview;
+  /** Receives a success, or a failure that arrives after the dialog was closed. */
+  readonly onOutcome: (outcome: Outcome) => void;
+  readonly onClose: () => void;
+}
+
+export function ActionDialog({ action, overview, onOutcome, onClose }: Props) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [isPending, setPending] = useState(false);
+  const [error, setError] = useState<string>();
+  useLayoutEffect(() => dialog.current?.showModal(), [action]);
+  const { title, buttonText, content, createBody } = describeAction(action, overview);
+
+  async function submit(event: Event): Promise<void> {
+    event.preventDefault();
+    if (isPending) return;
+    setPending(true);
+    setError(undefined);
+    const body = createBody(new FormData(event.target as HTMLFormElement));
+    const outcome = await post(`api/${action.name}`, body);
+    setPending(false);
+    if (!outcome.isSuccess && dialog.current?.open) return setError(outcome.message);
+    dialog.current?.close();
+    onOutcome(outcome);
+  }
+
+  return (
+    <dialog ref={dialog} aria-labelledby="dialog-title" onClose={onClose}>
+      <form onSubmit={(event) => void submit(event)}>
+        <h2 id="dialog-title">{title}</h2>
+        {content}
+        {isPending && <small role="status">Closing this dialog does not cancel the action.</small>}
+        {error !== undefined && (
+          <div role="alert">
+            <Notice tone="bad">{error}</Notice>
+          </div>
+        )}
+        <div class="buttons">
+          <Button onClick={() => dialog.current?.close()}>{isPending ? 'Close' : 'Cancel'}</Button>
+          <button
+            class={action.name === 'remove-member' ? 'danger' : 'primary'}
+            aria-disabled={isPending}
+          >
+            {isPending ? 'Working…' : buttonText}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}

@@ -1,0 +1,105 @@
+/** The panels that show what is happening in the group: alarms, progress and the timeline. */
+import { useMemo } from 'preact/hooks';
+import type { GroupOverview, MemberOverview, TimelineEvent } from '../src/overview.ts';
+import { Card, Icon, Status } from './elements.tsx';
+import { formatBytes, formatCount, formatDate, formatInteger, formatTime } from './format.ts';
+import { currentReport } from './membership.ts';
+
+export function Alarms({ overview }: { overview: GroupOverview }) {
+  const items = overview.members.flatMap((member) =>
+    (member.report?.alarms ?? []).map(({ kind, message }) => (
+      <li>
+        <Status tone="warning">
+          Member {member.id}: {kind}
+          {!currentReport(member) && ' (stale)'}
+        </Status>
+        <span>{message}</span>
+      </li>
+    )),
+  );
+  return items.length === 0 ? null : (
+    <Card title="Alarms" class="alarms">
+      <ul>{items}</ul>
+    </Card>
+  );
+}
+
+interface Task {
+  readonly title: string;
+  readonly detail: string;
+  /** From 0 to 1. Undefined if the total is unknown. */
+  readonly fraction: number | undefined;
+}
+
+export function Progress({ overview }: { overview: GroupOverview }) {
+  const items = overview.members.flatMap(listTasks).map(({ title, detail, fraction }) => (
+    <li key={title}>
+      <span>{title}</span>
+      <small>
+        {detail}
+        {fraction !== undefined && ` (${Math.floor(fraction * 100)}% done)`}
+      </small>
+      {fraction !== undefined && <progress aria-label={title} max={1} value={fraction} />}
+    </li>
+  ));
+  return items.length === 0 ? null : (
+    <Card title="In progress" class="tasks">
+      <ul>{items}</ul>
+    </Card>
+  );
+}
+
+function listTasks(member: MemberOverview): Task[] {
+  const operations = currentReport(member)?.snapshotOperations ?? [];
+  const tasks = operations.map(({ kind, slot, bytes, bytesTotal }) => ({
+    title: `Member ${member.id} is ${kind} the snapshot of slot ${formatInteger(slot)}`,
+    detail: `${formatBytes(bytes)} ${bytesTotal ? `of ${formatBytes(bytesTotal)}` : 'so far'}`,
+    fraction: bytesTotal ? fractionOf(bytes, bytesTotal) : undefined,
+  }));
+  if (member.catchUp !== undefined) {
+    const { fromSlot, targetSlot } = member.catchUp;
+    const slot = member.executedThrough ?? fromSlot;
+    tasks.push({
+      title: `Member ${member.id} is catching up`,
+      detail: `${formatCount(Math.max(0, targetSlot - slot), 'slot')} left`,
+      fraction: fractionOf(slot - fromSlot, targetSlot - fromSlot),
+    });
+  }
+  return tasks;
+}
+
+function fractionOf(done: number, total: number): number {
+  return done >= total ? 1 : Math.max(0, done / total);
+}
+
+export function Timeline({ events, nowMs }: { events: readonly TimelineEvent[]; nowMs: number }) {
+  const today = formatDate(nowMs);
+  // Every poll returns all events, but they rarely change.
+  const items = useMemo(
+    () =>
+      events.map(({ atMs, kind, severity, message }) => (
+        <li>
+          <span
+            class={severity === 'warning' ? 'marker warning' : 'marker'}
+            role="img"
+            aria-label={`${kind} ${severity}`}
+          >
+            <Icon name={severity === 'warning' ? 'warning' : kind} />
+          </span>
+          <span>{message}</span>
+          <time dateTime={new Date(atMs).toISOString()}>
+            {formatTime(atMs)}
+            {formatDate(atMs) !== today && <small>{formatDate(atMs)}</small>}
+          </time>
+        </li>
+      )),
+    [JSON.stringify(events), today],
+  );
+  return (
+    <Card title="Timeline" class="timeline" aside={<small>Newest first</small>}>
+      <ol tabIndex={0} aria-label="Events">
+        {items.length > 0 ? items : <li>No events yet.</li>}
+      </ol>
+    </Card>
+  );
+}

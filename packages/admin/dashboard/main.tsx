@@ -1,0 +1,98 @@
+/**
+ * The entry point of the dashboard. The browser may share its CPU with a replica, so the page
+ * renders once per poll and has no animations.
+ */
+import { render } from 'preact';
+import { useState } from 'preact/hooks';
+import type { DashboardData } from '../src/overview.ts';
+import { ActionDialog } from './action-dialog.tsx';
+import type { Action } from './actions.tsx';
+import { Alarms, Progress, Timeline } from './activity.tsx';
+import type { Outcome } from './api.ts';
+import { Charts } from './charts.tsx';
+import { DemoControls } from './demo-controls.tsx';
+import { Button, Icon, Notice } from './elements.tsx';
+import { Members } from './members.tsx';
+import { usePolling } from './polling.ts';
+import { Slots } from './slots.tsx';
+import { Banner, Summary } from './summary.tsx';
+import { useTheme } from './theme.ts';
+
+function Dashboard() {
+  const state = usePolling();
+  const [theme, toggleTheme] = useTheme();
+  const [action, setAction] = useState<Action>();
+  const [outcome, setOutcome] = useState<Outcome>();
+  const { data, demo } = state;
+  const isStale = state.error !== undefined;
+  const onAction = (chosen: Action): void => {
+    setOutcome(undefined);
+    setAction(chosen);
+  };
+  return (
+    <>
+      <header class="top">
+        <Heading data={data} />
+        <Button onClick={toggleTheme}>
+          <Icon name="theme" />
+          {theme === 'dark' ? 'Light theme' : 'Dark theme'}
+        </Button>
+      </header>
+      <main>
+        {demo && <DemoControls demo={demo} leader={data?.overview.leader} onOutcome={setOutcome} />}
+        <Banner {...state} />
+        {data && (
+          <div class={isStale ? 'panels stale' : 'panels'}>
+            <Summary data={data} />
+            <Alarms overview={data.overview} />
+            <Members data={data} isStale={isStale} onAction={onAction} />
+            <Progress overview={data.overview} />
+            <Charts samples={data.samples} theme={theme} />
+            <div class="columns">
+              <Slots overview={data.overview} />
+              <Timeline events={data.events} nowMs={data.overview.atMs} />
+            </div>
+          </div>
+        )}
+        {data && action && (
+          <ActionDialog
+            action={action}
+            overview={data.overview}
+            onOutcome={setOutcome}
+            onClose={() => setAction(undefined)}
+          />
+        )}
+        <Toast outcome={outcome} onDismiss={() => setOutcome(undefined)} />
+      </main>
+    </>
+  );
+}
+
+function Heading({ data }: { data: DashboardData | undefined }) {
+  return (
+    <>
+      <img src="icon.svg" alt="" width={28} height={28} />
+      <h1>RSL {data && <span>Group {data.overview.group}</span>}</h1>
+      {data && (
+        <p>
+          Viewed from member {data.overview.self} · user {data.user.name} ({data.user.role})
+        </p>
+      )}
+    </>
+  );
+}
+
+function Toast({ outcome, onDismiss }: { outcome: Outcome | undefined; onDismiss: () => void }) {
+  return (
+    <div class="toast" role="status" aria-label="Result">
+      {outcome && (
+        <Notice tone={outcome.isSuccess ? 'good' : 'bad'}>
+          {outcome.message}
+          <Button onClick={onDismiss}>Dismiss</Button>
+        </Notice>
+      )}
+    </div>
+  );
+}
+
+render(<Dashboard />, document.body);

@@ -1,0 +1,253 @@
+/** The table of members, with the buttons that open the actions. */
+import type { ActionName, DashboardData, GroupOverview, MemberOverview } from '../src/overview.ts';
+import type { Action } from './actions.tsx';
+import { Button, Card, Icon, Status } from './elements.tsx';
+import {
+  dayMs,
+  formatAge,
+  formatBytes,
+  formatCount,
+  formatDate,
+  formatInteger,
+  unknown,
+} from './format.ts';
+import { currentReport, findBrokenLinks, findConnectedPeers } from './membership.ts';
+
+const expiryWarningMs = 30 * dayMs;
+
+interface Props {
+  readonly data: DashboardData;
+  readonly isStale: boolean;
+  readonly onAction: (action: Action) => void;
+}
+
+interface CellProps {
+  readonly member: MemberOverview;
+  readonly overview: GroupOverview;
+}
+
+const columns = Object.entries({ Role, Connectivity, Lag, Version, Disk, Snapshot, Certificate });
+const rowActions: readonly ActionName[] = ['transfer-leadership', 'remove-member'];
+
+export function Members(props: Props) {
+  const { overview, actions } = props.data;
+  const hasRowActions = rowActions.some((name) => actions.includes(name));
+  const button = (name: 'save-snapshot' | 'add-member', text: string) =>
+    actions.includes(name) && (
+      <Button
+        isDisabled={name === 'add-member' ? !canChangeGroup(props) : props.isStale}
+        onClick={() => props.onAction({ name })}
+      >
+        {text}
+      </Button>
+    );
+  const buttons = (
+    <div class="buttons">
+      {button('save-snapshot', 'Save snapshot')}
+      {button('add-member', 'Add member')}
+      {actions.length === 0 && <small>Actions need the admin role.</small>}
+    </div>
+  );
+  return (
+    <Card title="Members" class="members" aside={buttons}>
+      <table>
+        <thead>
+          <tr>
+            <th class="member">Member</th>
+            {columns.map(([name]) => (
+              <th key={name} class={name.toLowerCase()}>
+                {name}
+              </th>
+            ))}
+            {hasRowActions && <th class="actions">Actions</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {overview.members.map((member) => (
+            <tr key={member.id} class={currentReport(member) ? '' : 'outdated'}>
+              <th scope="row">
+                Member {member.id} <small>{member.address}</small>
+              </th>
+              {columns.map(([name, Cell]) => (
+                <td key={name} data-label={name}>
+                  <Cell member={member} overview={overview} />
+                </td>
+              ))}
+              {hasRowActions && <RowActions {...props} member={member} />}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Card>
+  );
+}
+
+function canChangeGroup({ data, isStale }: Props): boolean {
+  return !isStale && data.overview.health.kind !== 'no-quorum';
+}
+
+function RowActions(props: Props & { member: MemberOverview }) {
+  const { data, onAction, member } = props;
+  const { id, role, isReachable } = member;
+  const canTakeOver = role === 'voter' && isReachable && id !== data.overview.leader;
+  return (
+    <td class="actions">
+      <div class="buttons">
+        {data.actions.includes('transfer-leadership') && (
+          <Button
+            label={`Make leader: member ${id}`}
+            isDisabled={!canChangeGroup(props) || !canTakeOver}
+            onClick={() => onAction({ name: 'transfer-leadership', id })}
+          >
+            Make leader
+          </Button>
+        )}
+        {data.actions.includes('remove-member') && (
+          <Button
+            label={`Remove member ${id}`}
+            isDisabled={!canChangeGroup(props) || role === 'joining'}
+            onClick={() => onAction({ name: 'remove-member', id })}
+          >
+            Remove
+          </Button>
+        )}
+      </div>
+    </td>
+  );
+}
+
+function Role({ member, overview }: CellProps) {
+  if (member.id === overview.leader)
+    return (
+      <span class="badge leader">
+        <Icon name="election" />
+        Leader
+      </span>
+    );
+  const state = currentReport(member)?.state;
+  // The report of a former leader can be a second old.
+  const isStateShown = member.role === 'voter' && state !== undefined && state !== 'leader';
+  const name = isStateShown ? state : member.role;
+  return <span class="badge">{name.charAt(0).toUpperCase() + name.slice(1)}</span>;
+}
+
+function Connectivity({ member, overview }: CellProps) {
+  const { report, reportAgeMs } = member;
+  const age = (
+    <small>
+      {reportAgeMs === undefined ? 'No report' : `Last report ${formatAge(reportAgeMs)} ago`}
+    </small>
+  );
+  if (!member.isReachable) {
+    const peers = findConnectedPeers(member, overview);
+    return (
+      <>
+        <Status tone="bad">Unreachable</Status>
+        {age}
+        <small>
+          {peers.length > 0 ? `Still connected to ${peers.join(', ')}` : member.lastError}
+        </small>
+      </>
+    );
+  }
+  if (report === undefined)
+    return (
+      <>
+        <Status tone="good">Connected</Status>
+        {age}
+      </>
+    );
+  if (member.isStale)
+    return (
+      <>
+        <Status tone="warning">Stale</Status>
+        {age}
+      </>
+    );
+  const broken = findBrokenLinks(member, overview);
+  if (broken.length > 0) {
+    return (
+      <>
+        <Status tone="warning">Partly connected</Status>
+        <small>No link to {broken.join(', ')}</small>
+      </>
+    );
+  }
+  const peers = overview.members.filter(({ id }) => id !== member.id);
+  const linked = peers.filter(({ id }) => report.connectedTo.includes(id));
+  return (
+    <>
+      {linked.length === 0 && peers.length > 0 ? (
+        <Status tone="warning">Isolated</Status>
+      ) : (
+        <Status tone="good">Connected</Status>
+      )}
+      <small>
+        {linked.length} of {formatCount(peers.length, 'peer')}, up{' '}
+        {formatAge(overview.atMs - report.startedAtMs)}
+      </small>
+    </>
+  );
+}
+
+function Lag({ member: { lagSlots, catchUp } }: CellProps) {
+  return (
+    <>
+      {lagSlots === undefined ? unknown : formatCount(lagSlots, 'slot')}
+      {catchUp && (
+        <small>
+          <Status tone="warning">Catching up</Status>
+        </small>
+      )}
+    </>
+  );
+}
+
+function Version({ member: { report, applicationVersion } }: CellProps) {
+  return (
+    <>
+      {report?.version ?? unknown}
+      {applicationVersion !== undefined && <small>application {applicationVersion}</small>}
+    </>
+  );
+}
+
+function Disk({ member: { report } }: CellProps) {
+  if (report === undefined) return unknown;
+  return (
+    <>
+      {formatBytes(report.disk.freeBytes)} free
+      <small>{formatBytes(report.disk.usedBytes)} log</small>
+    </>
+  );
+}
+
+function Snapshot({ member: { report } }: CellProps) {
+  if (report === undefined) return unknown;
+  if (report.newestSnapshot === undefined) return 'None';
+  const { bytes, slot } = report.newestSnapshot;
+  return (
+    <>
+      {formatBytes(bytes)}
+      <small>slot {formatInteger(slot)}</small>
+    </>
+  );
+}
+
+function Certificate({ member: { report }, overview }: CellProps) {
+  if (report === undefined) return unknown;
+  const expiresAtMs = report.certificateExpiresAtMs;
+  if (expiresAtMs === undefined) return 'No TLS';
+  const leftMs = expiresAtMs - overview.atMs;
+  const text = leftMs > 0 ? `${formatAge(leftMs)} left` : 'Expired';
+  return (
+    <>
+      {leftMs > expiryWarningMs ? (
+        text
+      ) : (
+        <Status tone={leftMs > 0 ? 'warning' : 'bad'}>{text}</Status>
+      )}
+      <small>{formatDate(expiresAtMs)}</small>
+    </>
+  );
+}

@@ -1,0 +1,66 @@
+/** Polls the server while the page is visible, and detects when the data is stale. */
+import { useEffect, useState } from 'preact/hooks';
+import type { DashboardData } from '../src/overview.ts';
+import { get, RequestError } from './api.ts';
+import { mergeSamples } from './samples.ts';
+
+const intervalMs = 1_000;
+/** A response takes up to a second if the group has no quorum. */
+const staleAfterMs = 3_000;
+
+/** Only the proxy of the local demo (`npm start`) adds this to its responses. */
+export interface Demo {
+  readonly isLoadRunning: boolean;
+  readonly replicas: readonly { readonly id: number; readonly isRunning: boolean }[];
+}
+
+/** The demo sends a `message` instead of data if no replica responds. */
+type PollResponse = (DashboardData | { readonly message: string }) & { readonly demo?: Demo };
+
+export interface PollState {
+  /** The last data that arrived, and the browser's time of its arrival. */
+  readonly data?: DashboardData;
+  readonly receivedAtMs?: number;
+  readonly demo?: Demo | undefined;
+  /** If present, `data` is stale. */
+  readonly error?: RequestError;
+}
+
+export function usePolling(): PollState {
+  const [state, setState] = useState<PollState>({});
+  useEffect(() => void pollWhilePageIsOpen(setState), []);
+  return state;
+}
+
+async function pollWhilePageIsOpen(publish: (state: PollState) => void): Promise<void> {
+  let state: PollState = {};
+  // After a 401, each further request would make the browser ask for a password again.
+  while (state.error?.status !== 401) {
+    while (document.hidden) {
+      await new Promise((resolve) => addEventListener('visibilitychange', resolve, { once: true }));
+    }
+    const interval = new Promise((resolve) => setTimeout(resolve, intervalMs));
+    const staleTimer = setTimeout(() => {
+      publish({ ...state, error: new RequestError('The server is not responding.') });
+    }, staleAfterMs);
+    state = await poll(state);
+    clearTimeout(staleTimer);
+    publish(state);
+    await interval;
+  }
+}
+
+async function poll(state: PollState): Promise<PollState> {
+  const known = state.data?.samples ?? [];
+  try {
+    const response = await get<PollResponse>(`api/dashboard?after=${known.at(-1)?.atMs ?? 0}`);
+    const { demo } = response;
+    if (!('overview' in response)) {
+      return { ...state, demo, error: new RequestError(response.message) };
+    }
+    const samples = mergeSamples(known, response.samples, response.overview.atMs);
+    return { data: { ...response, samples }, receivedAtMs: Date.now(), demo };
+  } catch (error) {
+    return { ...state, demo: undefined, error: error as RequestError };
+  }
+}

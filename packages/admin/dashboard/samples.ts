@@ -1,0 +1,56 @@
+/** Keeps the history of measurements, and derives the values of the charts from it. */
+import type { Measurements, Percentiles, Sample } from '../src/overview.ts';
+
+export const historyMs = 300_000;
+/** A chart's line is interrupted between samples that are further apart than this. */
+const gapMs = 3_500;
+
+/**
+ * Returns the last five minutes, in order of time. The `known` samples may come from another member
+ * whose clock is ahead. Those after `nowMs` are dropped, since they would hide all new samples.
+ */
+export function mergeSamples(
+  known: readonly Sample[],
+  received: readonly Sample[],
+  nowMs: number,
+): Sample[] {
+  const beforeMs = received[0]?.atMs ?? Infinity;
+  const earlier = known.filter(({ atMs }) => atMs < beforeMs && atMs <= nowMs);
+  return [...earlier, ...received].filter(({ atMs }) => atMs >= nowMs - historyMs);
+}
+
+/** Inserts an empty sample wherever samples are missing. */
+export function markGaps(samples: readonly Sample[]): Sample[] {
+  return samples.flatMap((sample, i) => {
+    const previousMs = samples[i - 1]?.atMs ?? sample.atMs;
+    return sample.atMs - previousMs > gapMs
+      ? [{ atMs: previousMs + 1, members: {} }, sample]
+      : sample;
+  });
+}
+
+export function leaderMeasurements({ leader, members }: Sample): Measurements | undefined {
+  return leader === undefined ? undefined : members[leader];
+}
+
+/** Without a leader, this is the lowest rate, because a member that catches up has a higher one. */
+export function throughput(sample: Sample): number | undefined {
+  const leader = leaderMeasurements(sample);
+  if (leader !== undefined) return leader.commandsPerSecond;
+  const rates = Object.values(sample.members).map((member) => member.commandsPerSecond);
+  return rates.length === 0 ? undefined : Math.min(...rates);
+}
+
+export function slowestFsyncMs(sample: Sample, percentile: keyof Percentiles): number | undefined {
+  let slowest: number | undefined;
+  for (const { fsyncMs } of Object.values(sample.members)) {
+    if (fsyncMs !== undefined) slowest = Math.max(slowest ?? 0, fsyncMs[percentile]);
+  }
+  return slowest;
+}
+
+/** Returns the first sample of each new leader. */
+export function findLeaderChanges(samples: readonly Sample[]): Sample[] {
+  const led = samples.filter(({ leader }) => leader !== undefined);
+  return led.filter(({ leader }, i) => i > 0 && leader !== led[i - 1]?.leader);
+}

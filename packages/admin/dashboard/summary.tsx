@@ -1,0 +1,92 @@
+/** The top of the page: whether the group works, and its main figures. */
+import { useEffect } from 'preact/hooks';
+import type { DashboardData } from '../src/overview.ts';
+import { Notice, type Tone } from './elements.tsx';
+import { formatCount, formatDuration, formatInteger, formatTime } from './format.ts';
+import type { PollState } from './polling.ts';
+import { leaderMeasurements, throughput } from './samples.ts';
+
+const healthLabels = {
+  healthy: { tone: 'good', title: 'Healthy' },
+  degraded: { tone: 'warning', title: 'Degraded' },
+  'no-quorum': { tone: 'bad', title: 'No quorum' },
+  unavailable: { tone: 'bad', title: 'Unavailable' },
+} as const;
+
+export function Banner(state: PollState) {
+  const { tone, title, message } = describeState(state);
+  const group = state.data?.overview.group;
+  // The title omits the health, which would be out of date in a hidden tab.
+  useEffect(() => {
+    document.title = [group, 'RSL'].filter(Boolean).join(' · ');
+  }, [group]);
+  return (
+    <div class={state.error ? 'pinned' : ''} role="status" aria-label="Health">
+      <Notice tone={tone}>
+        <strong>{title}</strong> {message}
+      </Notice>
+    </div>
+  );
+}
+
+function describeState({ data, error, receivedAtMs }: PollState): {
+  tone: Tone;
+  title: string;
+  message: string;
+} {
+  if (error === undefined) {
+    if (data === undefined) return { tone: 'neutral', title: 'Loading', message: '' };
+    const { kind, message } = data.overview.health;
+    return { ...healthLabels[kind], message };
+  }
+  const age =
+    receivedAtMs === undefined
+      ? ''
+      : ` This page shows the group as it was at ${formatTime(receivedAtMs)}.`;
+  const message = error.message + age;
+  if (error.status === 401) {
+    return { tone: 'bad', title: 'Not signed in', message: `${message} Reload to sign in.` };
+  }
+  if (error.status === 403) return { tone: 'bad', title: 'Access denied', message };
+  return { tone: 'bad', title: data ? 'Stale data' : 'No data', message: `${message} Retrying.` };
+}
+
+export function Summary({ data: { overview, samples } }: { data: DashboardData }) {
+  const { leader, quorum, members } = overview;
+  const sample = samples.at(-1);
+  const figures = [
+    {
+      name: 'Leader',
+      value: leader === undefined ? 'None' : `Member ${leader}`,
+      note: `${formatCount(members.length, 'member')}, configuration ${overview.configuration}`,
+    },
+    {
+      name: 'Reachable voters',
+      value: `${quorum.reachable} of ${quorum.voters}`,
+      note: `${quorum.needed} needed for a quorum`,
+    },
+    {
+      name: 'Throughput',
+      value: formatInteger(sample && throughput(sample)),
+      note: 'commands per second',
+    },
+    {
+      name: 'Latency',
+      value: formatDuration(sample && leaderMeasurements(sample)?.decideMs?.p99),
+      note: 'p99 to decide a slot',
+    },
+  ];
+  return (
+    <dl class="summary">
+      {figures.map(({ name, value, note }) => (
+        <div class="card" key={name}>
+          <dt>{name}</dt>
+          <dd class="figure">{value}</dd>
+          <dd>
+            <small>{note}</small>
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

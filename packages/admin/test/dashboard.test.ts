@@ -1,0 +1,38 @@
+/** Tests the dashboard's files and calculations. tools/cluster/integration runs it in a browser. */
+import { expect, test } from 'vitest';
+import { predictQuorum } from '../dashboard/membership.ts';
+import { markGaps, mergeSamples } from '../dashboard/samples.ts';
+import { assetPaths, loadAsset } from '../src/http/assets.ts';
+
+const samplesAt = (...seconds: number[]) => seconds.map((s) => ({ atMs: s * 1_000, members: {} }));
+
+test('the page refers to exactly the other assets, by relative URLs', async () => {
+  const page = new TextDecoder().decode((await loadAsset('/')).body);
+  const paths = [...page.matchAll(/(?:src|href)="(.+?)"/g)].map(([, name]) => `/${name}`);
+  expect(new Set(['/', ...paths])).toEqual(new Set(assetPaths));
+  for (const path of paths) expect((await loadAsset(path)).body.length).toBeGreaterThan(0);
+});
+
+test('the history keeps five minutes, without duplicates', () => {
+  expect(mergeSamples(samplesAt(1, 2, 301), samplesAt(301, 302), 302_000)).toEqual(
+    samplesAt(2, 301, 302),
+  );
+});
+
+test('the history continues on a member whose clock is behind', () => {
+  expect(mergeSamples(samplesAt(1, 2, 3, 4), [], 2_500)).toEqual(samplesAt(1, 2));
+});
+
+test('a chart draws no line across missing samples', () => {
+  expect(markGaps(samplesAt(1, 2, 9)).map(({ atMs }) => atMs)).toEqual([
+    1_000, 2_000, 2_001, 9_000,
+  ]);
+});
+
+test('the predicted quorum counts only reachable voters', () => {
+  const up = { role: 'voter', isReachable: true } as const;
+  const down = { ...up, isReachable: false };
+  expect(predictQuorum([up, up, up, up]).text).toMatch(/need 3 .* tolerate 1 failure/);
+  expect(predictQuorum([up, up, down]).text).toContain('one more failure will stop it');
+  expect(predictQuorum([up, down, { ...up, role: 'observer' }]).text).toContain('no quorum');
+});
