@@ -126,6 +126,10 @@ export class TlsHandshakes {
     stream.on('error', onError);
     // Without a `tls.Server`, Node reports an invalid record only through this event.
     stream.on('_tlsError', (error: Error) => stream.destroy(error));
+    // Node does not close the socket itself if the server allows half-open connections.
+    stream.once('end', () => {
+      if (entry.stage === 'handshake') stream.destroy();
+    });
     stream.once('secure', () => {
       entry.stage = 'verifying';
       tls.verify(stream, entry.remote, settings).then((session) => {

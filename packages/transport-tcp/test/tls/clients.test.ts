@@ -1,6 +1,6 @@
 /** TLS between clients and replicas, and for other protocols through `tlsAcceptor`. */
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import type { ClientConnection } from '@rsl/core';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import {
@@ -189,4 +189,15 @@ describe('tlsAcceptor', () => {
     await until(() => early.closed && late.closed, 'both are closed');
     expect(String(late.received)).toMatch(/^-ERR the port accepts only TLS/);
   });
+});
+
+test('an acceptor closes a half-open socket whose client has abandoned the handshake', async () => {
+  const lines: LogLine[] = [];
+  const acceptor = tlsAcceptor({ tls: member, group: 'default', logger: recordingLogger(lines) });
+  const server = createServer({ allowHalfOpen: true }, (raw) => acceptor.accept(raw, () => {}));
+  onTestFinished(() => void server.close(() => acceptor.close()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  await once(client.end(Uint8Array.of(0x16)).resume(), 'close');
+  expect(lines).toEqual([]);
 });
