@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { AdminServer, adminLimits } from '../src/admin/admin-server.ts';
 import { recordingLogger } from './recording-logger.ts';
 
@@ -33,11 +33,33 @@ test.each(['starting', 'stopping'] as const)('is live but not ready while %s', a
 
 test.each([
   [400, '*1\r\n$4\r\nPING\r\n'],
+  [400, 'GET / HTTP/1.1\r\n\r\n'],
+  [405, 'CONNECT example.com:443 HTTP/1.1\r\nHost: example.com\r\n\r\n'],
+  [417, 'GET / HTTP/1.1\r\nHost: localhost\r\nExpect: more\r\n\r\n'],
   [431, get(`/${'x'.repeat(1_000_000)}`)],
-])('answers %i to a request that cannot be parsed, and logs it', async (status, input) => {
+])('answers %i to a malformed or unsupported request, and logs it', async (status, input) => {
   const { exchange, logger } = await start();
   expect(await exchange(input)).toMatch(new RegExp(`^HTTP/1.1 ${status}.*"message"`, 's'));
   expect(logger.lines).toMatchObject([{ event: 'admin-bad-request', status }]);
+});
+
+test('a request gets its own response, even if malformed input follows it', async () => {
+  const { exchange, logger, server } = await start();
+  const refused = () => expect(logger.lines).toMatchObject([{ status: 400 }]);
+  server.handler = (_, response) => void vi.waitFor(refused).then(() => response.end('ok'));
+  expect(await exchange(`${get('/')}nonsense`)).toMatch(/^HTTP\/1.1 200.*okHTTP\/1.1 400/s);
+});
+
+test('a malformed body is refused while the handler waits for it', async () => {
+  const { exchange, server } = await start();
+  server.handler = () => {};
+  const head = 'POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n';
+  expect(await exchange(`${head}nonsense`)).toMatch(/^HTTP\/1.1 400/);
+});
+
+test('a client that leaves within a request does not keep its connection', async () => {
+  const { exchange } = await start({ requestTimeoutMs: 600_000 });
+  expect(await exchange(`GET /${'x'.repeat(10_000)}`)).toBe('');
 });
 
 test('answers 408 to a slow request', async () => {

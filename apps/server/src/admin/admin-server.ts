@@ -33,6 +33,9 @@ interface Connection extends AcceptedConnection {
   pendingResponses: number;
   /** The input so far when the last response ended. More than this means a request has begun. */
   answeredBytes: number | undefined;
+  lastRequest?: http.IncomingMessage;
+  /** The response to invalid input. It must follow the responses to the earlier requests. */
+  refusal?: string;
 }
 
 type Security = Pick<ServerSecurity, 'createOpenAcceptor' | 'tls' | 'users'>;
@@ -64,8 +67,16 @@ export class AdminServer {
     const expel = (socket: Socket): void => this.#expel(socket);
     this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
     this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
-    this.#http = http.createServer({ maxHeaderSize: limits.headerBytesMax });
-    this.#http.on('request', (request, response) => this.#onRequest(request, response));
+    // Node's own refusals have no message, and would be neither logged nor counted as pending.
+    this.#http = http.createServer({
+      maxHeaderSize: limits.headerBytesMax,
+      requireHostHeader: false,
+    });
+    for (const event of ['request', 'checkExpectation'] as const)
+      this.#http.on(event, (request, response) => this.#onRequest(request, response));
+    this.#http.on('connect', (_, stream) =>
+      this.#refuse(this.#connectionOf(stream), 405, 'The method CONNECT is not supported.'),
+    );
     this.#http.on('clientError', (error, stream) => this.#onMalformed(error, stream));
     this.#listener.on('connection', (socket) => {
       const remote = socket.remoteAddress;
@@ -109,13 +120,18 @@ export class AdminServer {
     this.#connections.set(socket, connection).set(stream, connection);
     this.#http.emit('connection', stream);
     socket.on('end', () => this.#endIfAnswered(connection));
+    stream.on('data', () => this.#endIfAnswered(connection));
     stream.on('close', () => this.#updateDeadline(connection));
     this.#updateDeadline(connection);
   }
 
   /** A client that has closed only its sending side still gets its responses. */
-  #endIfAnswered({ pendingResponses, socket, stream }: Connection): void {
-    if (socket.readableEnded && pendingResponses === 0 && !stream.hasInput) stream.end();
+  #endIfAnswered({ lastRequest, pendingResponses, refusal, socket, stream }: Connection): void {
+    if (!stream.writable) return;
+    // If the invalid input is in a request's body, the refusal is the response to that request.
+    const refusedRequests = lastRequest?.complete === false ? 1 : 0;
+    if (refusal !== undefined && pendingResponses <= refusedRequests) stream.end(refusal);
+    else if (socket.readableEnded && pendingResponses === 0 && !stream.hasInput) stream.end();
   }
 
   #updateDeadline({ pendingResponses, socket, stream }: Connection): void {
@@ -129,6 +145,8 @@ export class AdminServer {
     const connection = this.#connectionOf(request.socket);
     const { identity, isEncrypted, stream } = connection;
     const [path = ''] = (request.url ?? '').split('?');
+    const { expect = '100-continue', host } = request.headers;
+    connection.lastRequest = request;
     connection.pendingResponses++;
     this.#updateDeadline(connection);
     response.once('close', () => {
@@ -151,6 +169,9 @@ export class AdminServer {
       reply(401, 'Present a client certificate; `rsl-server certs` creates one.');
     else if (connection.pendingResponses > pipelinedMax)
       reply(429, `More than ${pipelinedMax} requests are pipelined.`);
+    else if (host === undefined && request.httpVersion === '1.1') reply(400, 'Send a Host header.');
+    else if (expect.toLowerCase() !== '100-continue')
+      reply(417, 'The Expect header may only be 100-continue.');
     else if (typeof handler === 'function') handler(request, response);
     else reply(path === '/livez' ? 200 : 503, `The server is ${handler}.`);
   }
@@ -170,7 +191,9 @@ export class AdminServer {
     const crowded = `more than ${connectionsMax} connections were waiting`;
     if (pendingResponses > 0) {
       const outcome = 'An action may still take effect.';
-      this.#refuse(connection, 503, `The response took too long, or ${crowded}. ${outcome}`);
+      const message = `The response took too long, or ${crowded}. ${outcome}`;
+      this.#logRefusal(connection, 503);
+      if (stream.writable) stream.end(formatResponse(503, message));
     } else if (stream.bytesRead !== answeredBytes) {
       const late = `The request did not arrive within ${requestTimeoutMs} ms`;
       this.#refuse(connection, 408, `${late}, or ${crowded}.`);
@@ -180,9 +203,10 @@ export class AdminServer {
   }
 
   #refuse(connection: Connection, status: number, message: string): void {
-    if (!connection.stream.writable) return;
+    if (!connection.stream.writable || connection.refusal !== undefined) return;
     this.#logRefusal(connection, status);
-    connection.stream.end(formatResponse(status, message));
+    connection.refusal = formatResponse(status, message);
+    this.#endIfAnswered(connection);
   }
 
   #logRefusal({ stream }: Connection, status: number, path?: string): void {
