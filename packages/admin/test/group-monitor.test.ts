@@ -82,7 +82,10 @@ test('a follower shows the reports of all members, and keeps five minutes of sam
 
 test('a silent member counts as unreachable, and two lost members as no quorum', async () => {
   third.unansweredMs = 2_000;
-  expect((await overviewAfter(1)).health.kind).toBe('degraded');
+  expect((await overviewAfter(1)).health).toEqual({
+    kind: 'degraded',
+    message: 'The group has a quorum. Member 3 is unreachable: connected, but not replying.',
+  });
   expect(messages()[0]).toBe('Member 3 became unreachable.');
   expect(monitor.samples.at(-1)?.members[3]).toBeUndefined();
   first.barrier = () => Promise.reject(new Error('no leader'));
@@ -92,6 +95,30 @@ test('a silent member counts as unreachable, and two lost members as no quorum',
     health: { kind: 'no-quorum' },
     quorum: { voters: 3, needed: 2, reachable: 1 },
   });
+});
+
+test('a member that has lost its log does not count itself towards a quorum', async () => {
+  const { status } = first;
+  first.status = () => ({ ...status(), state: 'non-voter' });
+  first.barrier = () => Promise.reject(new Error('no leader'));
+  first.cutFrom = [3];
+  expect(await overviewAfter(1)).toMatchObject({
+    health: { kind: 'no-quorum' },
+    quorum: { reachable: 1 },
+  });
+});
+
+test("the health message omits the list of members in a read's error", async () => {
+  first.barrier = () => Promise.reject(new Error('try again. The members are:\n  replica 1'));
+  const { message } = (await overviewAfter(1)).health;
+  expect(message).toBe('Member 1 cannot serve linearizable reads: try again.');
+});
+
+test('a member that has just restarted far behind does not blame the leader', async () => {
+  second.executedThrough = third.executedThrough = 1_000;
+  first.barrier = () => Promise.reject(new Error('no leader'));
+  monitor = startMonitor(first);
+  expect((await overviewAfter(0.5)).health.message).toMatch(/yet. Member 1 is catching up.$/);
 });
 
 test('a report is stale if fresh replies repeat it, but not in a quiescent group', async () => {

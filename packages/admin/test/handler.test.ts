@@ -1,5 +1,7 @@
 /** Tests the handler's routes, access rules and refusals over HTTP. */
 import { once } from 'node:events';
+import * as http2 from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type AdminOptions, adminHandler } from '@rsl/admin';
 import { silentLogger } from '@rsl/core';
@@ -34,6 +36,15 @@ test('a node without a group is live but not ready, and reveals no address', asy
   const [live, ready] = await Promise.all([get('/livez'), get('/readyz')]);
   expect([live.status, ready.status]).toEqual([200, 503]);
   expect(ready.body).not.toContain('127.0.0.1');
+});
+
+test('a removed member is not ready, although it can still read', async () => {
+  const { replica } = await startSingleNode();
+  const { get } = await serve(adminHandler({ replica }));
+  const status = replica.status();
+  const members = status.members.map((member) => ({ ...member, id: 2 }));
+  vi.spyOn(replica, 'status').mockReturnValue({ ...status, members });
+  expect(await statuses(get('/livez'), get('/readyz'))).toEqual([200, 503]);
 });
 
 test("the node's users and roles apply, also after a reload", async () => {
@@ -124,6 +135,34 @@ test('a body that never ends gets 408', async () => {
   await once(server, 'request');
   await vi.advanceTimersByTimeAsync(5_000);
   expect(await response).toMatchObject({ status: 408, headers: { connection: 'close' } });
+});
+
+test('an HTTP/2 stream is closed once its body is refused', async () => {
+  const handler = adminHandler(await startSingleNode(), asAdmin);
+  const server = http2.createServer(handler as never).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const client = http2.connect(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => client.destroy());
+  const headers = { ':method': 'POST', ':path': save, 'content-type': 'application/json' };
+  const request = client.request(headers);
+  request.write(' '.repeat(10_000));
+  let body = '';
+  request.on('data', (chunk) => (body += chunk));
+  const [stream] = await once(server, 'stream');
+  await Promise.all([once(stream, 'close'), once(request, 'end')]);
+  expect(body).toContain('exceeds 4096 bytes');
+});
+
+test('a body that a framework has consumed is reported as such', async () => {
+  const handler = adminHandler(await startSingleNode(), asAdmin);
+  const { post } = await serve((request, response) => {
+    void json(request).then(() => handler(request, response));
+  });
+  expect(await post(save)).toMatchObject({
+    status: 500,
+    body: expect.stringContaining('request.body'),
+  });
 });
 
 test('a burst of requests shares a few reads', async () => {

@@ -18,6 +18,10 @@ export async function readJson(request: IncomingMessage & { body?: unknown }): P
     throw new HttpError(415, 'Send the header Content-Type: application/json.');
   // Middleware such as express.json() may have read the body already.
   const body = request.readableEnded ? request.body : await readBytes(request);
+  if (body === undefined) {
+    const advice = 'It must set request.body before it calls the admin handler.';
+    throw new HttpError(500, `The application has already read the body. ${advice}`);
+  }
   if (typeof body !== 'string' && !Buffer.isBuffer(body)) return body;
   try {
     return body.length === 0 ? {} : JSON.parse(body.toString());

@@ -1,5 +1,6 @@
 /** The responses of the handler. */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import type { Http2ServerRequest } from 'node:http2';
 
 export interface Reply {
   /** Defaults to 200. */
@@ -44,6 +45,10 @@ export function send(request: IncomingMessage, response: ServerResponse, reply: 
     ...headers,
   });
   response.end(request.method === 'HEAD' ? undefined : body);
+  // Node keeps an HTTP/2 stream open for as long as a partly read body has not ended.
+  const { stream } = request as Partial<Pick<Http2ServerRequest, 'stream'>>;
+  if (request.httpVersionMajor === 2 && request.readableFlowing !== null && !request.complete)
+    stream?.once('wantTrailers', () => setImmediate(() => stream.destroy()));
 }
 
 const hasUnreadBody = ({ complete, headers, httpVersionMajor }: IncomingMessage): boolean =>

@@ -42,6 +42,10 @@ export function createRoutes({ actions, monitor, registry, replica }: Parts): Ma
   };
   const readyz = async (): Promise<Reply> => {
     const error = await monitor.tryRead();
+    const isMember = replica.status().members.some(({ id }) => id === replica.id);
+    // A removed member can still read, but it is about to disconnect its clients.
+    if (error === undefined && !isMember)
+      throw new HttpError(503, 'The replica is not a member of the group.');
     if (error === undefined) return json({ message: 'ok' });
     // The error's message lists the members' addresses, which a stranger must not see.
     const code = error instanceof RslError ? error.code : error.name;

@@ -192,7 +192,10 @@ export class GroupMonitor {
     const previous = this.#members.find((other) => other.id === id)?.catchUp;
     // An old reply does not show that its sender is behind now.
     const isEvidence = ageMs < sampleIntervalMs || previous !== undefined;
-    if (isEvidence && executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? 0)) {
+    // Until there are enough samples, only this member's own progress is known well enough.
+    const { id: self, limits } = this.#target.replica;
+    const atStart = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
+    if (isEvidence && executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? atStart)) {
       const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
       return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
     }

@@ -4,7 +4,10 @@ import type { GroupHealth, GroupOverview, MemberOverview } from '../overview.ts'
 
 export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quorum'] {
   const voters = members.filter(({ role }) => role === 'voter');
-  const reachable = voters.filter(({ isReachable }) => isReachable).length;
+  // A voter that has lost its log is a `non-voter`, and cannot be part of a quorum.
+  const reachable = voters.filter(
+    (voter) => voter.isReachable && voter.report?.state !== 'non-voter',
+  ).length;
   return { voters: voters.length, needed: Math.floor(voters.length / 2) + 1, reachable };
 }
 
@@ -34,13 +37,15 @@ export function judgeHealth(
     return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
   }
   const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
-  const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? readError.message}`;
+  // The error may end with a sentence that lists the connections, which `problems` covers.
+  const failure = readError.message.replace(/\. [^.]*:\n.*/s, '');
+  const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? failure}`;
   return verdict('unavailable', `Member ${self} cannot serve linearizable reads${cause}.`);
 }
 
 function describeProblems(member: MemberOverview, _: number, all: readonly MemberOverview[]) {
-  const { catchUp, id, isReachable, isStale, report, role } = member;
-  if (!isReachable) return [`Member ${id} is unreachable.`];
+  const { catchUp, id, isReachable, isStale, lastError, report, role } = member;
+  if (!isReachable) return [`Member ${id} is unreachable${lastError ? `: ${lastError}` : ''}.`];
   if (isStale) return [`Member ${id} has stopped reporting; its main thread may be blocked.`];
   const problems = [...new Set(report?.alarms.map(({ kind }) => `has the alarm ${kind}`))];
   if (role === 'joining') return problems.map((problem) => `Replica ${id} ${problem}.`);
