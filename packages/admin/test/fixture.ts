@@ -20,7 +20,7 @@ export async function startSingleNode(options: Partial<NodeOptions<typeof counte
     members: { 1: 'db1.example:7001' },
     listen: '127.0.0.1:0',
     bootstrap: true,
-    log: memory.memoryLog(new memory.MemoryDisk()),
+    log: memory.memoryLog(),
     snapshots: { store: memory.memorySnapshots(new memory.MemorySnapshotDisk()) },
     logger: silentLogger,
     ...options,
