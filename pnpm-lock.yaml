@@ -342,15 +342,9 @@ importers:
         specifier: 'catalog:'
         version: 1.6.0(typescript@6.0.3)
     devDependencies:
-      '@rsl/certificates':
-        specifier: workspace:*
-        version: link:../certificates
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
-      get-port:
-        specifier: 'catalog:'
-        version: 7.2.0
       preact:
         specifier: 'catalog:'
         version: 11.3.0

@@ -45,7 +45,9 @@ function Row({ member, isLeader }: { member: MemberOverview; isLeader: boolean }
         <small>No report</small>
       </li>
     );
-  const { first, executedThrough, inFlightMax } = slots;
+  const { first, inFlightMax } = slots;
+  // A follower's lag refers to its last status reply, which can be newer than its report.
+  const { executedThrough = slots.executedThrough } = isLeader ? slots : member;
   // A follower that is behind has not learned of the newest decisions, but its lag includes them.
   const lagSlots = isLeader ? 0 : (member.lagSlots ?? 0);
   const decidedThrough = Math.max(slots.decidedThrough, executedThrough + lagSlots);
@@ -68,7 +70,7 @@ function Row({ member, isLeader }: { member: MemberOverview; isLeader: boolean }
         )}
       </small>
       <div class="cells" aria-hidden="true">
-        {listCells({ ...slots, decidedThrough, proposedThrough }).map((stage) => (
+        {listCells({ ...slots, executedThrough, decidedThrough, proposedThrough }).map((stage) => (
           <i class={stage} />
         ))}
       </div>

@@ -16,11 +16,14 @@ import { GuestPool } from '../connection/guest-pool.ts';
 import { plaintext, principalOf } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import type { ServerSecurity } from '../security/server-security.ts';
-import { InputPacer, PacedSocket } from './paced-socket.ts';
+import { PacedSocket } from './paced-socket.ts';
+import { Pacer } from './pacer.ts';
 
 export const adminLimits = {
-  /** Applies to each stage: in the TLS handshake, awaiting a request, and awaiting a response. */
+  /** Applies to each stage separately, such as awaiting a request or awaiting a response. */
   connectionsMax: 128,
+  requestsPerSecond: 200,
+  handshakesPerSecond: 50,
   headerBytesMax: 16 * 1024,
   /** The time for the headers of the next request. It is also how long a connection may be idle. */
   requestTimeoutMs: 10_000,
@@ -45,9 +48,11 @@ export class AdminServer {
   handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
   readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
   readonly #http: http.Server;
-  readonly #pacer = new InputPacer();
+  readonly #inputPacer = new Pacer(adminLimits.requestsPerSecond);
+  readonly #handshakePacer = new Pacer(adminLimits.handshakesPerSecond);
   /** By socket, and also by the stream that wraps the socket. */
   readonly #connections = new WeakMap<Duplex, Connection>();
+  readonly #awaitingHandshake: GuestPool;
   readonly #awaitingRequest: GuestPool;
   readonly #awaitingResponse: GuestPool;
   readonly #security: Security;
@@ -64,6 +69,13 @@ export class AdminServer {
       handshakesMax: limits.connectionsMax,
       formatRefusal: (description) => formatResponse(403, `TLS: ${description}.`),
     });
+    this.#awaitingHandshake = new GuestPool(
+      { guestsMax, guestMsMax: requestTimeoutMs },
+      (socket, reason) => {
+        this.#refusals.add('guest-closed', { remote: socket.remoteAddress, reason });
+        socket.destroy();
+      },
+    );
     const expel = (socket: Socket): void => this.#expel(socket);
     this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
     this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
@@ -82,7 +94,7 @@ export class AdminServer {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => this.#refusals.add('too-many-open-files', { remote }));
       if (this.#tls === undefined) this.#accept({ socket, ...plaintext });
-      else this.#tls.accept(socket, (accepted) => this.#accept(accepted));
+      else this.#queueHandshake(socket, this.#tls);
     });
   }
 
@@ -113,9 +125,26 @@ export class AdminServer {
     return this.#connections.get(socket) as Connection;
   }
 
+  /** A TLS handshake takes milliseconds of the thread that also runs the replica. */
+  #queueHandshake(socket: Socket, tls: TlsAcceptor): void {
+    const host = socket.remoteAddress;
+    const start = (): void => {
+      this.#awaitingHandshake.delete(socket);
+      if (socket.readable) tls.accept(socket, (accepted) => this.#accept(accepted));
+      else socket.destroy();
+    };
+    socket.on('error', () => socket.destroy());
+    socket.once('close', () => {
+      this.#awaitingHandshake.delete(socket);
+      this.#handshakePacer.cancel(host, start);
+    });
+    this.#awaitingHandshake.add(socket);
+    this.#handshakePacer.request(host, start);
+  }
+
   #accept(accepted: AcceptedConnection): void {
     const { socket } = accepted;
-    const stream = new PacedSocket(socket, this.#pacer);
+    const stream = new PacedSocket(socket, this.#inputPacer);
     const connection = { ...accepted, stream, pendingResponses: 0, answeredBytes: undefined };
     this.#connections.set(socket, connection).set(stream, connection);
     this.#http.emit('connection', stream);

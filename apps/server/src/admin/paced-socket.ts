@@ -5,50 +5,12 @@
  */
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import type { Pacer } from './pacer.ts';
 
-const turnsPerSecond = 200;
-const burstTurnsMax = 50;
 const bytesPerTurnMax = 2_048;
 const endOfHeaders = '\r\n\r\n';
 /** Closing with unread input resets the connection, which could discard the response. */
 const lingerMs = 1_000;
-
-/** A token bucket that the sockets of one listener share, in round-robin order. */
-export class InputPacer {
-  readonly #waiting = new Set<() => void>();
-  #turns = burstTurnsMax;
-  #refilledAtMs = performance.now();
-  #isScheduled = false;
-
-  request(takeTurn: () => void): void {
-    this.#waiting.add(takeTurn);
-    this.#schedule();
-  }
-
-  cancel(takeTurn: () => void): void {
-    this.#waiting.delete(takeTurn);
-  }
-
-  /** Grants one turn per pass of the event loop, so that the replica runs in between. */
-  #schedule(): void {
-    if (this.#isScheduled || this.#waiting.size === 0) return;
-    this.#isScheduled = true;
-    const nowMs = performance.now();
-    const earned = ((nowMs - this.#refilledAtMs) * turnsPerSecond) / 1_000;
-    this.#refilledAtMs = nowMs;
-    this.#turns = Math.min(burstTurnsMax, this.#turns + earned) - 1;
-    if (this.#turns >= 0) setImmediate(() => this.#grant());
-    else setTimeout(() => this.#grant(), (-1_000 * this.#turns) / turnsPerSecond);
-  }
-
-  #grant(): void {
-    const [takeTurn] = this.#waiting;
-    if (takeTurn !== undefined) this.#waiting.delete(takeTurn);
-    takeTurn?.();
-    this.#isScheduled = false;
-    this.#schedule();
-  }
-}
 
 /** Stands in for `socket` in an HTTP server. */
 export class PacedSocket extends Duplex {
@@ -58,11 +20,11 @@ export class PacedSocket extends Duplex {
   /** The bytes that were passed to the HTTP server. */
   bytesRead = 0;
   readonly #socket: Socket;
-  readonly #pacer: InputPacer;
+  readonly #pacer: Pacer;
   #input: Buffer = Buffer.alloc(0);
   #wantsInput = false;
 
-  constructor(socket: Socket, pacer: InputPacer) {
+  constructor(socket: Socket, pacer: Pacer) {
     // Without a buffer, requests cannot pile up while the HTTP server has paused this stream.
     super({ readableHighWaterMark: 0 });
     this.remoteAddress = socket.remoteAddress;
@@ -100,7 +62,7 @@ export class PacedSocket extends Duplex {
   }
 
   override _destroy(_: Error | null, done: () => void): void {
-    this.#pacer.cancel(this.#takeTurn);
+    this.#pacer.cancel(this.remoteAddress, this.#takeTurn);
     this.#socket.destroy();
     done();
   }
@@ -108,7 +70,8 @@ export class PacedSocket extends Duplex {
   #requestTurn(): void {
     if (this.destroyed) return;
     if (this.#input.length === 0) this.#socket.resume();
-    else if (this.#wantsInput || this.writableEnded) this.#pacer.request(this.#takeTurn);
+    else if (this.#wantsInput || this.writableEnded)
+      this.#pacer.request(this.remoteAddress, this.#takeTurn);
   }
 
   readonly #takeTurn = (): void => {
