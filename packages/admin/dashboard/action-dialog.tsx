@@ -8,7 +8,9 @@ import { Button, Notice } from './elements.tsx';
 interface Props {
   readonly action: Action;
   readonly overview: GroupOverview;
-  /** Receives a success, or a failure that arrives after the dialog was closed. */
+  /**
+   * Called on success. Also called on failure if the dialog is no longer open to show the error.
+   */
   readonly onOutcome: (outcome: Outcome) => void;
   readonly onClose: () => void;
 }

@@ -10,7 +10,7 @@ export function currentReport(member: MemberOverview): MemberReport | undefined 
 }
 
 /**
- * Returns the peers that `member` is not connected to although they are running, which indicates a
+ * Returns the running peers that `member` is not connected to. Such a peer indicates a
  * partial partition. Only links to voters count, because other members need none among themselves.
  */
 export function findBrokenLinks(member: MemberOverview, overview: GroupOverview): number[] {

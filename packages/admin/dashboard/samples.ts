@@ -33,7 +33,10 @@ export function leaderMeasurements({ leader, members }: Sample): Measurements | 
   return leader === undefined ? undefined : members[leader];
 }
 
-/** Without a leader, this is the lowest rate, because a member that catches up has a higher one. */
+/**
+ * Returns the leader's commands per second. Without a leader, returns the lowest rate of any
+ * member, because a member that is catching up would overstate the throughput.
+ */
 export function throughput(sample: Sample): number | undefined {
   const leader = leaderMeasurements(sample);
   if (leader !== undefined) return leader.commandsPerSecond;

@@ -35,7 +35,10 @@ export function Slots({ overview }: { overview: GroupOverview }) {
   );
 }
 
-/** Members report at different instants, so a common axis would show a lag that does not exist. */
+/**
+ * Each row has its own axis. Members report at different instants, so a shared axis would show a
+ * lag that does not exist.
+ */
 function Row({ member, isLeader }: { member: MemberOverview; isLeader: boolean }) {
   const slots = member.report?.slots;
   if (slots === undefined)

@@ -1,4 +1,4 @@
-/** Selects the light or dark theme: that of the system, unless the user has chosen the other. */
+/** Selects the light or dark theme. It follows the system setting unless the user overrides it. */
 import { useLayoutEffect, useState } from 'preact/hooks';
 
 export type Theme = 'light' | 'dark';

@@ -11,7 +11,7 @@ import { createRoutes } from './http/routes.ts';
 import { GroupMonitor } from './monitor/group-monitor.ts';
 import { createRegistry } from './prometheus/registry.ts';
 
-/** Handlers of the same replica share a monitor, because a replica has only one `metadata`. */
+/** Handlers of one replica share a monitor. Two monitors would overwrite each other's metadata. */
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /**
@@ -22,8 +22,9 @@ const monitors = new WeakMap<object, GroupMonitor>();
  * createServer(adminHandler(node)).listen(9401, '127.0.0.1');
  * ```
  *
- * Call it once on every member: from then until it stops, a member reports its disk, alarms and
- * measurements to the others. The HTTP server is responsible for TLS and for limiting connections.
+ * Call it once on every member. The call makes the member report its disk usage, alarms and
+ * measurements to its peers until it stops. The HTTP server is responsible for TLS and for limiting
+ * connections.
  */
 export function adminHandler(target: AdminTarget, options: AdminOptions = {}): AdminHandler {
   checkArguments(target, options);

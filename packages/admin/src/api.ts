@@ -28,11 +28,13 @@ export interface AdminUser {
 /** Options for `adminHandler`. */
 export interface AdminOptions {
   /**
-   * Identifies the sender of a request that has no password of one of the node's `users`, for
-   * example by a session cookie. Return undefined to refuse the request with status 401. If the
-   * function throws, the status is 500. `/livez` and `/readyz` never need credentials.
+   * Identifies the sender of a request, for example by a session cookie. It is not called if the
+   * node has `users` and the request uses HTTP Basic authentication. Return undefined to refuse the
+   * request with status 401. If the function throws, the status is 500. `/livez` and `/readyz`
+   * never need credentials.
    *
-   * By default, such a request is refused if the node has `users` or `tls`. Otherwise it may read.
+   * Without this option, anonymous requests are refused if the node has `users` or `tls`, and
+   * otherwise get the role `read-only`.
    */
   readonly authenticate?:
     | ((request: IncomingMessage) => AdminUser | undefined | Promise<AdminUser | undefined>)
@@ -40,8 +42,8 @@ export interface AdminOptions {
   /** The prefix of all paths, such as `/rsl`. Omit it if your framework strips the prefix. */
   readonly basePath?: string;
   /**
-   * More host names under which browsers may reach the handler without TLS, such as that of a
-   * proxy. IP addresses, `localhost`, and the names of this machine and of the members are always
+   * Additional host names that browsers may use to reach the handler without TLS, such as a proxy's
+   * name. IP addresses, `localhost`, and the names of this machine and of the members are always
    * allowed. Other names get status 403, which prevents DNS rebinding.
    */
   readonly hosts?: readonly string[];

@@ -58,9 +58,13 @@ export interface MemberOverview {
   readonly executedThrough?: number | undefined;
   /** The number of decided slots that it has not executed. */
   readonly lagSlots?: number | undefined;
-  /** Present while it is reachable and seconds behind. It began to catch up at `fromSlot`. */
+  /**
+   * Present while the member is reachable but lags by seconds. Its catch-up began at `fromSlot`.
+   */
   readonly catchUp?: { readonly fromSlot: number; readonly targetSlot: number } | undefined;
-  /** What it last said about itself. Absent if it has never replied, or runs no admin handler. */
+  /**
+   * The member's latest report. Absent if the member has never replied, or runs no admin handler.
+   */
   readonly report?: MemberReport | undefined;
   /** The time since `report` arrived, and whether that is too long to rely on the report. */
   readonly reportAgeMs?: number | undefined;
@@ -147,7 +151,7 @@ export interface DashboardData {
   readonly samples: readonly Sample[];
   /** Up to 100 events, newest first. */
   readonly events: readonly TimelineEvent[];
-  /** The caller. `actions` lists those that its role allows and that this member supports. */
+  /** The caller, and the actions that the caller's role allows and this member supports. */
   readonly user: { readonly name: string; readonly role: string };
   readonly actions: readonly ActionName[];
 }

@@ -55,7 +55,8 @@ export interface ChangeResult {
   /**
    * Members that still lack slots of earlier configurations; usually none. Until they catch up,
    * keep the removed members running, because those may hold the missing slots. A change that
-   * removes a member waits for all until its timeout. Others do not wait for members that are down.
+   * removes a member waits, up to its timeout, for every member to catch up. Any other change waits
+   * only for the members that are up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }

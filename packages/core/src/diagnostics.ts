@@ -21,7 +21,7 @@ export interface DiagnosticSource {
 
 /** The context of the tracing channel `rsl:command`, which surrounds each `propose`. */
 export interface CommandMessage extends DiagnosticSource {
-  /** The name of a defined machine's command. Undefined for a command that has none. */
+  /** The command's name in `defineMachine`. Undefined for a command that has none. */
   readonly name: string | undefined;
   /** The argument of `propose`. Do not modify it. */
   readonly command: unknown;
@@ -32,7 +32,7 @@ export interface CommandMessage extends DiagnosticSource {
 
 /** The context of the tracing channel `rsl:read`: a replica's `barrier` or a client's `query`. */
 export interface ReadMessage extends DiagnosticSource {
-  /** The name of a client's query to a defined machine, and otherwise undefined. */
+  /** The name of a client's query to a machine from `defineMachine`, and otherwise undefined. */
   readonly name: string | undefined;
   readonly level: ReadLevel;
   /** One of these is set once the call has settled. */

@@ -21,7 +21,10 @@ const unreportedCodes = new Set([
   'RSL_WRONG_STORE',
 ]);
 
-/** Only the library writes the messages of these errors. Others may quote the application's. */
+/**
+ * Only the library writes the messages of these errors. The message of any other error may quote
+ * text from the application.
+ */
 const safeMessageCodes = new Set([
   'RSL_CONTRACT_VIOLATION',
   'RSL_DIVERGED',

@@ -131,7 +131,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
 
   #onOpen(session: TlsSession | undefined): void {
     // The mode may have changed since a plaintext dial began.
-    const problem = session?.checkAnyone();
+    const problem = session?.checkConnection();
     if (problem !== undefined) return this.#fail(new DialError('closed', problem.detail));
     this.security = session;
     this.dialPhase = 'connected';

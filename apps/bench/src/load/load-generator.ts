@@ -46,7 +46,10 @@ export class LoadStats {
     return (1_000 * (completed - previous.completed)) / (this.#lastSample.atMs - previous.atMs);
   }
 
-  /** `startMs` is when the command was sent or, in an open loop, when it was due. Returns now. */
+  /**
+   * `startMs` is when the command was sent or, in an open loop, when it was due. Returns the
+   * current time.
+   */
   recordSuccess(startMs: number): number {
     const atMs = performance.now();
     this.#latencies.record(atMs - startMs);

@@ -1,6 +1,7 @@
 /**
- * `rsl-bench --api typed`: measures a defined machine on its leader and from a remote client, and
- * compares it with a second group that takes bytes. Only one load runs at a time.
+ * `rsl-bench --api typed`: measures calls to a machine from `defineMachine`, made on the leader and
+ * from a remote client. For comparison, it measures a second group whose commands are raw bytes.
+ * Only one load runs at a time.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,8 +34,11 @@ export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
       for (let i = 0; i < options.runs; i += 1) runs.push(await groups.run(workload.measureMs));
       if (profile !== undefined)
         unmeasured.push(...(await groups.profile(profile, workload.measureMs)));
-      const wrong = (await groups.checkStates()).map((firstError) => ({ errors: 1, firstError }));
-      return summarizeTypedRuns(workload, runs, [...unmeasured, ...wrong]);
+      const stateErrors = (await groups.checkStates()).map((firstError) => ({
+        errors: 1,
+        firstError,
+      }));
+      return summarizeTypedRuns(workload, runs, [...unmeasured, ...stateErrors]);
     } finally {
       await groups.kill();
     }

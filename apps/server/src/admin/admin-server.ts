@@ -34,8 +34,8 @@ export const adminLimits = {
 interface Connection extends AcceptedConnection {
   readonly stream: PacedSocket;
   pendingResponses: number;
-  /** The input so far when the last response ended. More than this means a request has begun. */
-  answeredBytes: number | undefined;
+  /** `stream.bytesRead` when the last response ended. Any further bytes belong to a new request. */
+  bytesReadAtLastResponse: number | undefined;
   lastRequest?: http.IncomingMessage;
   /** The response to invalid input. It must follow the responses to the earlier requests. */
   refusal?: string;
@@ -79,7 +79,8 @@ export class AdminServer {
     const expel = (socket: Socket): void => this.#expel(socket);
     this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
     this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
-    // Node's own refusals have no message, and would be neither logged nor counted as pending.
+    // This class checks the Host and Expect headers and refuses CONNECT itself. Node's built-in
+    // refusals have no message, and would be neither logged nor counted in `pendingResponses`.
     this.#http = http.createServer({
       maxHeaderSize: limits.headerBytesMax,
       requireHostHeader: false,
@@ -125,7 +126,7 @@ export class AdminServer {
     return this.#connections.get(socket) as Connection;
   }
 
-  /** A TLS handshake takes milliseconds of the thread that also runs the replica. */
+  /** TLS handshakes are rate limited, because each blocks the replica's thread for milliseconds. */
   #queueHandshake(socket: Socket, tls: TlsAcceptor): void {
     const host = socket.remoteAddress;
     const start = (): void => {
@@ -145,7 +146,12 @@ export class AdminServer {
   #accept(accepted: AcceptedConnection): void {
     const { socket } = accepted;
     const stream = new PacedSocket(socket, this.#inputPacer);
-    const connection = { ...accepted, stream, pendingResponses: 0, answeredBytes: undefined };
+    const connection = {
+      ...accepted,
+      stream,
+      pendingResponses: 0,
+      bytesReadAtLastResponse: undefined,
+    };
     this.#connections.set(socket, connection).set(stream, connection);
     this.#http.emit('connection', stream);
     socket.on('end', () => this.#endIfAnswered(connection));
@@ -180,7 +186,7 @@ export class AdminServer {
     this.#updateDeadline(connection);
     response.once('close', () => {
       connection.pendingResponses--;
-      connection.answeredBytes = stream.bytesRead;
+      connection.bytesReadAtLastResponse = stream.bytesRead;
       this.#updateDeadline(connection);
       this.#endIfAnswered(connection);
       const { statusCode: status } = response;
@@ -215,7 +221,7 @@ export class AdminServer {
 
   #expel(socket: Socket): void {
     const connection = this.#connectionOf(socket);
-    const { answeredBytes, pendingResponses, stream } = connection;
+    const { bytesReadAtLastResponse, pendingResponses, stream } = connection;
     const { connectionsMax, requestTimeoutMs } = this.#limits;
     const crowded = `more than ${connectionsMax} connections were waiting`;
     if (pendingResponses > 0) {
@@ -223,7 +229,7 @@ export class AdminServer {
       const message = `The response took too long, or ${crowded}. ${outcome}`;
       this.#logRefusal(connection, 503);
       if (stream.writable) stream.end(formatResponse(503, message));
-    } else if (stream.bytesRead !== answeredBytes) {
+    } else if (stream.bytesRead !== bytesReadAtLastResponse) {
       const late = `The request did not arrive within ${requestTimeoutMs} ms`;
       this.#refuse(connection, 408, `${late}, or ${crowded}.`);
     }

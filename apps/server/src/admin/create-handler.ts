@@ -17,7 +17,8 @@ export function createAdminHandler(
   server: AdminServer | undefined,
   logger: Logger,
 ): AdminHandler {
-  const add: typeof members.add = (added, addOptions) => members.add(parseAll(added), addOptions);
+  const add: typeof members.add = (added, addOptions) =>
+    members.add(parseAddresses(added), addOptions);
   const listenHost = settings.admin?.host ?? 'localhost';
   const hosts = [...settings.adminHost, ...(isIP(listenHost) === 0 ? [listenHost] : [])];
   return adminHandler(
@@ -27,7 +28,7 @@ export function createAdminHandler(
 }
 
 /** An address from the dashboard has the syntax of `--members`, not that of `startNode`. */
-function parseAll(members: MemberAddresses): MemberAddresses {
+function parseAddresses(members: MemberAddresses): MemberAddresses {
   const parsed: Record<string, Addresses> = {};
   try {
     for (const [id, address] of Object.entries(members))

@@ -1,5 +1,5 @@
 /**
- * Limits the time that the admin port can take from replication. Node's HTTP server parses all
+ * Keeps a flood of admin requests from delaying replication. Node's HTTP server parses all
  * input at once, which can be thousands of pipelined requests. These sockets instead take turns,
  * and pass on at most one request in each turn.
  */
@@ -25,7 +25,7 @@ export class PacedSocket extends Duplex {
   #wantsInput = false;
 
   constructor(socket: Socket, pacer: Pacer) {
-    // Without a buffer, requests cannot pile up while the HTTP server has paused this stream.
+    // Disable buffering, so that requests cannot pile up while this stream is paused.
     super({ readableHighWaterMark: 0 });
     this.remoteAddress = socket.remoteAddress;
     this.remotePort = socket.remotePort;
@@ -77,7 +77,7 @@ export class PacedSocket extends Duplex {
   readonly #takeTurn = (): void => {
     const input = this.#input;
     if (this.writableEnded) {
-      // Discard the input, since a client may read the response only after it has sent everything.
+      // Keep draining the input, since some clients finish sending before they read the response.
       this.#input = Buffer.alloc(0);
     } else {
       const end = input.subarray(0, bytesPerTurnMax).indexOf(endOfHeaders);

@@ -18,7 +18,7 @@ export const isFastById = hasFlagById('fast');
 const scratchArgs = new Args();
 
 /** False if the command's estimate has no steps, whatever the state. */
-export const hasWork = (command: StateCommand, args: Args): boolean =>
+export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
 
 /** More than `growthBytesMaxOf` allows for one argument, apart from its text. */

@@ -1,6 +1,7 @@
 /**
  * Decodes and executes bundles, which are sequences of encoded Redis commands from one client.
- * Every command passes through here, so this is where memory and work are limited.
+ * Every command passes through here, so this is where memory and work are limited. Work is measured
+ * in *steps*. *Cheap* commands, which take few steps, have a separate budget.
  */
 import type { BatchResults } from '@rsl/core';
 import { Args } from '../args.ts';
@@ -12,7 +13,13 @@ import { Work, workLimits, type WorkMeter } from '../state/work.ts';
 import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { BundleBudget, formatRefusal, type Refusal } from './bundle-budget.ts';
-import { estimateCommand, estimateNext, hasWork, isFarFromLimit, isFastById } from './estimate.ts';
+import {
+  estimateCommand,
+  estimateNext,
+  mayTakeSteps,
+  isFarFromLimit,
+  isFastById,
+} from './estimate.ts';
 import { enterCommand, execCommandId, readArguments } from './framing.ts';
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
@@ -32,9 +39,9 @@ export class BundleExecutor {
   #cheapStepsPerBundle = 0;
   /** True once replicas compare a summary of the bundle instead of its replies. */
   #isSummarized = false;
-  /** True while executing a command whose errors are not compared, since others may skip it. */
+  /** True during a command that other replicas may skip. Its errors are therefore not compared. */
   #isOptional = false;
-  #skipsFastEstimates = false;
+  #admitsFastCommandsUnchecked = false;
   /** The work that the reads and the writes of the current transaction may still do. */
   readonly #stepsLeft = { reads: 0, writes: 0 };
 
@@ -42,7 +49,7 @@ export class BundleExecutor {
     this.#onRefusal = onRefusal;
   }
 
-  /** Gives the bundles of a slot equal shares, so that none can use up the budget of another. */
+  /** Divides the budget for cheap commands equally, so that no bundle can starve another. */
   beginSlot(bundleCount: number): void {
     this.commandsInSlot = 0;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
@@ -50,8 +57,8 @@ export class BundleExecutor {
   }
 
   /**
-   * Executes the rest of a bundle from the log, which is command `index` of its slot. The effects
-   * and the recorded errors are the same whether or not `reply` keeps the replies.
+   * Executes the rest of a bundle from the log. `index` is the bundle's position in its slot. The
+   * effects and the recorded errors are the same whether or not `reply` keeps the replies.
    */
   executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number): void {
     const { keyspace } = this;
@@ -73,7 +80,7 @@ export class BundleExecutor {
   executeRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, 0, 0);
     this.#begin(reply, undefined);
-    this.#skipsFastEstimates = true;
+    this.#admitsFastCommandsUnchecked = true;
     this.#executeNext(cursor, false);
   }
 
@@ -81,7 +88,7 @@ export class BundleExecutor {
     this.#reply = reply;
     this.#results = results;
     this.#isSummarized = false;
-    this.#skipsFastEstimates = false;
+    this.#admitsFastCommandsUnchecked = false;
   }
 
   /**
@@ -106,7 +113,7 @@ export class BundleExecutor {
     cursor.end = outerEnd;
   }
 
-  /** `offset` is recorded with the code, so that replicas also compare which command has failed. */
+  /** Records the error code and the command's `offset`, so that replicas compare both. */
   #replyWithError(error: unknown, offset: number): void {
     const reply = this.#reply;
     const errors = this.#isOptional ? undefined : this.#results;
@@ -143,7 +150,7 @@ export class BundleExecutor {
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
     if (isNested) this.#admitNested(command);
-    else if (!this.#skipsFastEstimates || isFastById[id] !== true) this.#admit(command);
+    else if (!this.#admitsFastCommandsUnchecked || isFastById[id] !== true) this.#admit(command);
     this.#isOptional = this.#isSummarized && command.kind !== 'write';
     if (this.#isOptional && this.#reply === nullReplySink) return;
     command.execute(keyspace, args, this.#reply);
@@ -151,7 +158,7 @@ export class BundleExecutor {
 
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
-    if (!hasWork(command, args) && isFarFromLimit(this.keyspace, args)) return;
+    if (!mayTakeSteps(command, args) && isFarFromLimit(this.keyspace, args)) return;
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);
     if (refusal !== undefined) this.#refuse(refusal, formatRefusal(refusal, work));
@@ -159,9 +166,10 @@ export class BundleExecutor {
   }
 
   /**
-   * A transaction was admitted for the state before it, but its own writes can make its later
-   * commands costlier. Such a command fails alone, like one with the wrong type. Writes have a
-   * separate, larger allowance of steps, so that reads cannot make a write fail for lack of steps.
+   * The cost of a transaction is estimated before it starts, but its own writes can make its later
+   * commands costlier. A command that exceeds the budget fails and the transaction continues, as it
+   * does after a WRONGTYPE error. Writes have a separate, larger allowance of steps, so that reads
+   * cannot make a write fail for lack of steps.
    */
   #admitNested(command: StateCommand): void {
     if (command.estimate === 'arguments') return;
@@ -204,7 +212,7 @@ export class BundleExecutor {
       if (keyspace.versionOf(key) !== cursor.readVarint()) return this.#reply.nullArray();
     }
     const count = cursor.readVarint();
-    // This bounds the loop, in which a missing command only causes an error reply.
+    // The loop below does not stop at the end of the data, so reject an impossible count here.
     if (count > cursor.end - cursor.offset) throw new MalformedError('unexpected end of data');
     const { stepsAvailable } = this.#budget;
     estimateNext(cursor, count, keyspace, work.reset(stepsAvailable));
@@ -213,7 +221,8 @@ export class BundleExecutor {
       const reason = formatRefusal(refusal, work);
       this.#refuse(refusal, `EXECABORT Transaction discarded because of: ${reason}`);
     }
-    // A transaction adds fewer items than it has bytes, so it may always read them back once.
+    // Reads get one extra step per byte of the transaction. That is enough to read back every item
+    // that the transaction adds, because each item takes at least one byte.
     this.#stepsLeft.reads = stepsAvailable - work.writeSteps + (cursor.end - cursor.offset);
     this.#stepsLeft.writes = 2 * workLimits.stepsMax;
     this.#reply.array(count);

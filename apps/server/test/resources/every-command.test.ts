@@ -1,6 +1,6 @@
 /** Checks the accounting of memory and work for every state command, including future ones. */
 import { expect, test } from 'vitest';
-import { estimateCommand, hasWork, isFarFromLimit } from '../../src/bundle/estimate.ts';
+import { estimateCommand, mayTakeSteps, isFarFromLimit } from '../../src/bundle/estimate.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
@@ -90,7 +90,7 @@ test('every command stays within its estimate, and counts memory as a load does'
     estimateCommand(command, keyspace, args, work);
     const usedBefore = keyspace.usedBytes;
     // The shortcuts admit only what the estimate admits.
-    expect(hasWork(command, args) || work.steps === 0, title).toBe(true);
+    expect(mayTakeSteps(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
     expect(isFarFromLimit(keyspace, args), title).toBe(false);
     keyspace.memoryLimits = new MemoryLimits();

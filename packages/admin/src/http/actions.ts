@@ -6,7 +6,7 @@ import type { AdminTarget, AdminUser } from '../api.ts';
 import type { ActionName } from '../overview.ts';
 import { HttpError } from './reply.ts';
 
-/** Validates a request's body, and returns a function that performs and describes the action. */
+/** Validates a request's body. The returned function runs the action and describes its result. */
 type Action = (body: unknown) => () => Promise<string>;
 
 const runningMax = 8;

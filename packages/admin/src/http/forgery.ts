@@ -1,4 +1,4 @@
-/** Detects requests that a hostile web page has made an operator's browser send. */
+/** Detects forged requests, which a hostile web page sends through an operator's browser. */
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 
@@ -9,7 +9,8 @@ import { isIP } from 'node:net';
  * - DNS rebinding: without TLS, the Host header must be an IP address, `localhost`, or in `hosts`.
  *   With TLS, the browser has already compared the name with the certificate.
  * - Cross-site requests: unless the method is GET or HEAD, `Sec-Fetch-Site` and `Origin` must not
- *   name another origin. Programs send neither. The idea is that of Go's `CrossOriginProtection`.
+ *   name another origin. Only browsers send these headers. Go's `CrossOriginProtection` uses the
+ *   same approach.
  */
 export function findForgery(
   { headers, method, socket }: IncomingMessage,
@@ -25,7 +26,7 @@ export function findForgery(
   }
   if (method === 'GET' || method === 'HEAD') return undefined;
   const { origin, 'sec-fetch-site': site } = headers;
-  // A proxy may rewrite the Host header, so the browser's own verdict takes precedence.
+  // A proxy may rewrite the Host header, so `Sec-Fetch-Site` takes precedence.
   const isSameOrigin =
     site === undefined
       ? origin === undefined || origin.replace(/^https?:\/\//, '') === authority.toLowerCase()

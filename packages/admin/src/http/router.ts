@@ -38,7 +38,7 @@ export class Router {
     if (route.kind === 'probe') return route.run();
     const forgery = route.kind === 'scrape' ? undefined : findForgery(request, this.#hosts());
     if (forgery !== undefined) throw new HttpError(403, forgery);
-    const redirect = routePath === '/' ? redirectToFolder(request) : undefined;
+    const redirect = routePath === '/' ? redirectToTrailingSlash(request) : undefined;
     if (redirect !== undefined) return redirect;
     const user = await identify(request, response, this.#target, this.#options);
     if (route.kind === 'action' && user.role !== 'admin')
@@ -56,8 +56,13 @@ export class Router {
   }
 }
 
-/** The dashboard uses relative URLs, so its own must end in a slash. Express sets `originalUrl`. */
-function redirectToFolder(request: IncomingMessage & { originalUrl?: string }): Reply | undefined {
+/**
+ * The dashboard uses relative URLs, so the page's URL must end in a slash. Express strips the mount
+ * path from `url`, and keeps the full path in `originalUrl`.
+ */
+function redirectToTrailingSlash(
+  request: IncomingMessage & { originalUrl?: string },
+): Reply | undefined {
   const [path = ''] = (request.originalUrl ?? request.url ?? '').split('?');
   if (path.endsWith('/')) return undefined;
   const location = `./${path.slice(path.lastIndexOf('/') + 1)}/`;

@@ -47,7 +47,7 @@ export function createRoutes({ actions, monitor, registry, replica }: Parts): Ma
     if (error === undefined && !isMember)
       throw new HttpError(503, 'The replica is not a member of the group.');
     if (error === undefined) return json({ message: 'ok' });
-    // The error's message lists the members' addresses, which a stranger must not see.
+    // The error's message lists the members' addresses, and this route needs no credentials.
     const code = error instanceof RslError ? error.code : error.name;
     throw new HttpError(503, `A linearizable read failed (${code}). See /status for the cause.`);
   };

@@ -1,6 +1,6 @@
 /**
  * The document that each member sends to its peers, through `Replica.setMetadata`. Peers may run
- * other releases, so unknown fields are ignored, and a document that does not fit is dropped.
+ * other releases, so unknown fields are ignored, and a document that fails validation is dropped.
  */
 import * as v from 'valibot';
 import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';
@@ -12,13 +12,13 @@ export interface Announcement {
   readonly measurements: Measurements;
   /** The sender's latest events that its peers cannot observe themselves. */
   readonly events: readonly AnnouncedEvent[];
-  /** From the leader, which alone can compare the members' progress at one instant. By ID. */
+  /** Each member's lag, by ID. Only the leader reports it, since it sees all members' progress. */
   readonly lagSlots: Readonly<Record<number, number>>;
 }
 
 /** Timed by the sender's uptime, so that a wrong wall clock does not reorder the timeline. */
 export interface AnnouncedEvent extends Omit<TimelineEvent, 'atMs'> {
-  /** Counts from 1 in each run of the sender. */
+  /** A sequence number. It starts again at 1 when the sender restarts. */
   readonly number: number;
   readonly uptimeMs: number;
 }

@@ -191,11 +191,15 @@ export class GroupMonitor {
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
     const previous = this.#members.find((other) => other.id === id)?.catchUp;
     // An old reply does not show that its sender is behind now.
-    const isEvidence = ageMs < sampleIntervalMs || previous !== undefined;
-    // Until there are enough samples, only this member's own progress is known well enough.
+    const canJudgeLag = ageMs < sampleIntervalMs || previous !== undefined;
+    // Until `catchUpSamples` samples exist, no peer counts as catching up. This member does if it
+    // lags by more than `slotsInFlightMax`.
     const { id: self, limits } = this.#target.replica;
-    const atStart = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
-    if (isEvidence && executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? atStart)) {
+    const startupThresholdSlot = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
+    if (
+      canJudgeLag &&
+      executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? startupThresholdSlot)
+    ) {
       const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
       return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
     }

@@ -114,7 +114,7 @@ export class Timeline {
       this.#announce('snapshot', severity, `${kind} a snapshot of slot ${event.meta.slot}`);
     } else if (kind === 'save-failed') {
       this.snapshotCounts[kind]++;
-      // The message of another error could quote the application's state.
+      // Omit the error's message, which could quote the application's state.
       const { code = event.error.name } = event.error as { code?: string };
       this.#announce('snapshot', 'warning', `failed to save a snapshot (${code}); see its log`);
     } else if (kind === 'no-source') {

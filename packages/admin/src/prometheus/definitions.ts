@@ -151,9 +151,12 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
 export interface HistogramDefinition {
   readonly name: string;
   readonly help: string;
-  /** The upper bounds in the replica's unit. They must be bounds of the replica's buckets too. */
+  /**
+   * The upper bounds of the exported buckets, in the unit that the replica records, such as µs.
+   * Each must also be a bucket bound in the replica's own histogram.
+   */
   readonly bounds: readonly number[];
-  /** Converts the replica's unit to the base unit. */
+  /** Converts the recorded unit to the exported unit, such as µs to seconds. */
   readonly divisor: number;
 }
 

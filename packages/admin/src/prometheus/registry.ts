@@ -33,7 +33,8 @@ export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Regi
     queueMicrotask(() => (reading = undefined));
     return (reading = { ...replica.status(), histograms: replica.histograms(), monitor, target });
   };
-  // prom-client's Histogram cannot be given bucket counts, but a registry needs only these methods.
+  // prom-client's Histogram cannot be given bucket counts, so each metric is a plain object with
+  // the methods that a registry calls.
   const register = (name: string, help: string, type: string, collect: () => Series[]): void => {
     const description = { name, help, type, aggregator: 'sum' };
     const get = async () => ({ ...description, values: collect() });
@@ -85,7 +86,8 @@ let processRegistry: Registry | undefined;
 function createProcessRegistry(): Registry {
   const register = new Registry();
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
-  // Counting handles takes time for each connection, and the replica measures the loop's delay.
+  // Omit some default metrics: counting active handles is slow with many connections, and the
+  // replica already measures the event loop's delay.
   for (const { name } of register.getMetricsAsArray())
     if (/^nodejs_(active|eventloop|heap_space)/.test(name)) register.removeSingleMetric(name);
   return register;

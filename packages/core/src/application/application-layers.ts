@@ -1,4 +1,4 @@
-/** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
+/** Runs the application side of each layer (protocol plug-in). A layer also has an engine side. */
 import type { Alarm } from '../api.ts';
 import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';

@@ -1,4 +1,4 @@
-/** Calls the commands and queries of a defined machine through a remote client. */
+/** Calls the commands and queries of a machine from `defineMachine` through a remote client. */
 import { callsOfAnyName } from '../machine/calls.ts';
 import type { Commands, Machine, Queries } from '../machine/define-machine.ts';
 import type { Invocation } from '../machine/machine-codec.ts';

@@ -28,7 +28,7 @@ export interface GroupView {
   timestampMs(): number | undefined;
   /** True if no quorum of clocks agrees, so that `timestampMs` may be far too low. */
   readonly isTimeDisputed: boolean;
-  /** Estimates `timestampMs` without recent replies, as in an idle group. */
+  /** Estimates `timestampMs` if there are no recent replies, for example in an idle group. */
   estimateTimeMs(): number;
   /** True if the peer has reported its limits since it last connected. */
   hasStatusOf(id: ReplicaId): boolean;

@@ -1,7 +1,7 @@
 /**
- * Encodes the calls and results of a defined machine. A call is its name followed by the tokens of
- * its argument. A result is one of `resultKinds` followed by the tokens of a value. A bundle holds
- * many calls, and its result holds their results; see bundles/call-bundler.ts.
+ * Encodes the calls and results of a machine from `defineMachine`. A call is its name followed by
+ * the tokens of its argument. A result is one of `resultKinds` followed by the tokens of a value. A
+ * bundle holds many calls, and its result holds their results; see bundles/call-bundler.ts.
  */
 import {
   ApplicationError,

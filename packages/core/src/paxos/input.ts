@@ -53,7 +53,10 @@ export type Input =
   | { readonly kind: 'log-stall'; readonly isLogStalled: boolean }
   /** The owner of this replica changed its election settings. */
   | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
-  /** Lists the members whose wall clocks disagree with a quorum. Others are preferred as leader. */
+  /**
+   * Lists the members whose wall clocks disagree with a quorum. The other members are preferred as
+   * leader.
+   */
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
   | { readonly kind: 'admitted' }

@@ -8,7 +8,7 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * - `member`: the current configuration lists its ID and its store.
  * - `successor`: a later configuration lists it, and a trusted peer reported that configuration.
  * - `predecessor`: a `former` member, while this replica still lacks the slots that it decided.
- * - `new-store`: it has the ID of a member but another store, as after a lost disk.
+ * - `new-store`: it has the ID of a member but another store, for example after losing its disk.
  * - `joiner`: a pending membership change adds it.
  * - `leaving`: it was removed, and is still handing over or completing its clients' commands.
  * - `former`: the latest membership change removed it.

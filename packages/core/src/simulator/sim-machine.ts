@@ -29,7 +29,7 @@ export type Instruction =
 export interface Deviation {
   readonly kind: 'other-result' | 'other-error' | 'value';
   readonly slot: Slot;
-  /** The replica on which the difference arose. Others can get it from that replica's snapshot. */
+  /** The replica on which the difference arose. Its snapshots can spread the difference. */
   readonly source: ReplicaId;
 }
 

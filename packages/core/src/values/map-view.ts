@@ -18,7 +18,7 @@ export interface ValueObserver {
 }
 
 export interface ViewHooks {
-  /** Defined if the view belongs to a save of a defined machine. */
+  /** Present if the view is used to save a machine from `defineMachine`. */
   readonly observer: ValueObserver | undefined;
   /** Called before the iterator hands out `value`. */
   readonly onRead: (value: unknown) => void;

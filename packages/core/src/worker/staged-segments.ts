@@ -62,7 +62,10 @@ export class StagedSegments implements CommandSource {
     return taken.map((segment) => segment.bytes);
   }
 
-  /** Drops the segments of lower ballots. The application thread does the actual requeueing. */
+  /**
+   * Implements `CommandSource` by dropping the segments of lower ballots. The application thread
+   * still has their commands, and requeues them.
+   */
   requeueFromOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
   }

@@ -13,7 +13,9 @@ export interface ConnectionContext {
   readonly settings: LivenessSettings;
   readonly time: PauseTolerantClock;
   readonly log: RateLimitedLog;
-  /** For messages that anyone can cause. A flood of them cannot suppress the messages of `log`. */
+  /**
+   * Logs warnings that unauthenticated peers can trigger. Rate limited separately from `log`.
+   */
   readonly strangerLog: RateLimitedLog;
   readonly counters: Counters;
   readonly slabs: SlabPool;
@@ -63,7 +65,10 @@ export interface HandshakeContext extends ConnectionContext {
 export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
-  /** 16 random hex digits. Only a hello reveals them, so only processes that we dial see them. */
+  /**
+   * 16 random hex digits. This process sends the secret only in the handshake of an outbound
+   * connection, so nobody can learn it by connecting to this process.
+   */
   readonly processSecret: string;
   /** The hash of `processSecret`, which identifies this transport until it closes. */
   readonly processId: string;

@@ -4,8 +4,9 @@
 const candidatesMax = 256;
 
 /**
- * Returns the oldest connection of the host that has the most. A flood from some hosts thus evicts
- * its own connections, and not a slower handshake from another host. `connections` is oldest first.
+ * Returns the oldest connection of the host with the most connections. A flood from some hosts thus
+ * evicts its own connections, and not a slower handshake from another host. `connections` is oldest
+ * first.
  */
 export function chooseEvicted<T extends { readonly remoteAddress?: string | undefined }>(
   connections: Iterable<T>,

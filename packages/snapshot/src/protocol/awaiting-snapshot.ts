@@ -44,7 +44,10 @@ export class AwaitingSnapshotProtocol implements Protocol {
     this.#inner = context.createProtocol(context.membership, restored);
   }
 
-  /** Without a state, the replica shows no leader and no vote, so that callers avoid it. */
+  /**
+   * Until a snapshot is installed, the view shows a non-voter with no leader, so that callers avoid
+   * this replica. The inner protocol still votes.
+   */
   get view(): ReplicaView {
     const { view } = this.#inner;
     if (this.#stage === 'installed') return view;
@@ -96,7 +99,8 @@ export class AwaitingSnapshotProtocol implements Protocol {
     // No slot may be missing between the snapshot and the start of the log.
     requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the snapshot reaches the log (S6)');
     this.#stage = 'installed';
-    // The protocol reports only a snapshot that is later than the one it started from.
+    // The inner protocol assumes that it already has a snapshot of slot `firstSlot - 1`, and emits
+    // `installed` only for a later one. For that exact slot, emit the effect here.
     const installed: Effect[] = slot < firstSlot ? [{ kind: 'installed', slot }] : [];
     const loaded = { kind: 'loading', isLoading: false } as const;
     const inputs = [input, loaded, ...this.#bufferedInputs.drain()];

@@ -175,7 +175,7 @@ export class TlsContext {
     await this.#evaluate(session);
     const after = new Set(session.identities.map(describeIdentity));
     const lost = before.find((identity) => !after.has(identity));
-    const problem = session.isClient ? session.checkAnonymousClient() : session.checkAnyone();
+    const problem = session.isClient ? session.checkAnonymousClient() : session.checkConnection();
     if (problem !== undefined) this.#close(session, problem);
     else if (lost !== undefined) {
       const detail = `its certificate no longer identifies ${lost}`;

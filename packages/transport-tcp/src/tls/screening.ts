@@ -1,4 +1,4 @@
-/** Decides whether an inbound connection may go on to the protocol that its first bytes name. */
+/** Checks an inbound connection against the port's TLS settings, once its protocol is known. */
 import { refuseClient } from '../client-handshake.ts';
 import type { Inbound, Protocol, Refusal } from '../protocol-detector.ts';
 import { refusePeer } from '../refuse-peer.ts';
@@ -15,7 +15,10 @@ function peek({ stream }: Inbound): Buffer {
 
 const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
 
-/** For a port without TLS. OpenSSL recognizes the reply as plaintext. */
+/**
+ * Refuses a TLS handshake on a port without TLS. The refusal is a line of text, from which the
+ * other end's OpenSSL can detect that the port uses plaintext.
+ */
 export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
   if (protocol !== 'unknown') return undefined;
   const [type, majorVersion = 3] = peek(inbound);
@@ -40,7 +43,7 @@ export function screenTlsPort(
       tls.report('refused by', inbound.remote, { reason: notice, detail });
       return { reason: 'refused-our-certificate', isLogged: true, reply: new Uint8Array(0) };
     }
-    const reason = session.checkAnyone()?.reason;
+    const reason = session.checkConnection()?.reason;
     const text = reason === undefined ? 'not an RSL handshake' : describeTlsRefusal(reason);
     return { reason: reason ?? 'not-rsl', reply: line(`refused by an RSL port: ${text}`) };
   }

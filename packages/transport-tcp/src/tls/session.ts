@@ -53,7 +53,7 @@ export class TlsSession implements SocketSecurity {
   }
 
   /** The check that applies regardless of the identity that the other end claims. */
-  checkAnyone(): TlsProblem | undefined {
+  checkConnection(): TlsProblem | undefined {
     if (this.isEncrypted || this.#owner.settings.mode !== 'tls-only') return this.problem;
     return { reason: 'tls-required', detail: 'it uses plaintext, but the mode is tls-only' };
   }
@@ -61,7 +61,7 @@ export class TlsSession implements SocketSecurity {
   /** Checks that the other end is a member. An omitted `group` or `id` matches any. */
   checkMember(group?: string, id?: number): TlsProblem | undefined {
     const { handshake } = this;
-    if (handshake === undefined || this.problem !== undefined) return this.checkAnyone();
+    if (handshake === undefined || this.problem !== undefined) return this.checkConnection();
     if (handshake.version !== 'TLSv1.3')
       return { reason: 'tls-version', detail: `it uses ${handshake.version} instead of TLSv1.3` };
     if (handshake.chain === undefined) return noCertificate;
@@ -82,7 +82,7 @@ export class TlsSession implements SocketSecurity {
   checkAnonymousClient(): TlsProblem | undefined {
     const isMissing = this.isEncrypted && this.handshake?.chain === undefined;
     if (isMissing && this.#owner.settings.requiresClientCertificate) return noCertificate;
-    return this.checkAnyone();
+    return this.checkConnection();
   }
 
   clientOf(group: string): ClientIdentity | undefined {

@@ -98,7 +98,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
       handshakes.add(raw, formatAddress({ host, port }), (socket) => {
         const { security: session } = socket;
         const isMember = acceptsMembers && hasMember(session.identities, group);
-        const problem = isMember ? session.checkAnyone() : session.checkClient(group);
+        const problem = isMember ? session.checkConnection() : session.checkClient(group);
         session.isClient = true;
         if (problem === undefined) {
           const { isEncrypted } = session;

@@ -15,8 +15,9 @@ import {
 import { runDeterministically } from './determinism.ts';
 
 /**
- * Like `saveState`. The first step saves, restores and compares the whole state, while no command
- * can run. The gradual save that follows must then produce the same bytes.
+ * Like `saveState`. Before the first yield, when no command can run, this saves, restores and
+ * compares the whole state. It then saves the state again in parts, between which commands may run.
+ * Both saves must produce the same bytes.
  */
 export function* saveVerified(
   saved: VersionedState,
@@ -64,7 +65,8 @@ function compareGetters(pairs: readonly Pair[]): string | undefined {
   });
   const [root] = pairs;
   if (root === undefined || readings.length === 0) return undefined;
-  // A getter that has changed the restored copy, as by caching, must not run on the live state.
+  // A getter may have side effects, such as filling a cache. If the getters changed the restored
+  // copy, do not run them on the live state.
   if (compareStates(root.object, root.other).path !== undefined) return undefined;
   const found = readings.find(({ pair, name, restored }) => {
     return !Object.is(read(pair.object, name), restored);
