@@ -13,7 +13,7 @@ async function start(limits: Partial<typeof adminLimits> = {}) {
   const logger = recordingLogger();
   const server = new AdminServer(security, logger, { ...adminLimits, ...limits });
   server.handler = (_, response) => response.end('ok');
-  const port = Number(new URL(await server.listen({ host: '127.0.0.1', port: 0 })).port);
+  const port = Number((await server.listen({ host: '127.0.0.1', port: 0 })).split(':')[1]);
   onTestFinished(() => server.close());
   const open = (input: string) => {
     const socket = connect(port, '127.0.0.1');

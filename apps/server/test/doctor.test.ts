@@ -5,10 +5,13 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { silentLogger } from '@rsl/core';
+import { startNode } from '@rsl/node';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../src/cli/program.ts';
 import type { CheckResult } from '../src/doctor/doctor.ts';
+import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { freePort } from './free-port.ts';
 
 let directory = '';
@@ -158,4 +161,60 @@ test('reports the limit, the clock alarms and the connections of a running serve
   expect(await run('descriptors', ...client)).toMatch(/^fail the running server may open 200/);
   expect(await run('clock', ...client)).toMatch(/^fail skewed/);
   expect(await run('reachability', ...client)).toBe('fail member 3 at 127.0.0.1:1: x');
+});
+
+const member = ['--id', '1', '--client', '127.0.0.1:0', '--listen', '127.0.0.1:0'];
+
+test('fails a lease that `start` would refuse', async () => {
+  const args = [...member, '--data', directory, '--lease', '900:0.001'];
+  expect(await run('settings', ...args)).toMatch(/^fail .*lease/);
+  expect(await run('settings', ...args, '--election-timeout-ms', '1000')).toMatch(/^ok /);
+});
+
+test('fails the data directory of another member or group', async () => {
+  const members = { 1: `127.0.0.1:${await freePort()}` };
+  const options = { id: 1, group: 'default', members, dataDir: directory, logger: silentLogger };
+  await (await startNode({ ...options, machine: new KeyValueMachine(1_024) })).close();
+  const args = [...member, '--data', directory];
+  expect(await run('settings', ...args)).toMatch(/^ok /);
+  expect(await run('settings', ...args, '--id', '2')).toMatch(/^fail .*replica 1, not 2/);
+  expect(await run('settings', ...args, '--group', 'x')).toMatch(/^fail .*"default", not "x"/);
+});
+
+test.for(['fsync', 'free-space'])('%s fails if --data is a file or a broken link', async (name) => {
+  const [file, link] = [join(directory, 'file'), join(directory, 'link')];
+  fs.writeFileSync(file, '');
+  fs.symlinkSync(join(directory, 'unmounted'), link);
+  for (const data of [file, link]) expect(await run(name, '--data', data)).toMatch(/^fail /);
+});
+
+test('fails two flags with the same port, unless their hosts differ', async () => {
+  const port = await freePort();
+  const args = ['--client', `127.0.0.1:${port}`, '--admin'];
+  for (const host of ['127.0.0.1', '0.0.0.0']) {
+    expect(await run('ports', ...args, `${host}:${port}`)).toMatch(/^fail --client and --admin/);
+  }
+  expect(await run('ports', ...args, `[::1]:${port}`)).toMatch(/^ok --client/);
+});
+
+test('does not pass a clock that it has not compared with another member', async () => {
+  const second = ['--member', await serveStatus()];
+  expect(await run('clock', '--id', '2', ...second)).toMatch(/^skipped /);
+  expect(await run('clock', '--member', await serveStatus({ server: {} }))).toMatch(/^skipped /);
+  expect(await run('clock', ...second, '--members', '3=127.0.0.1:1')).toMatch(/skipped member 3/);
+});
+
+test('does not pass a clock if the round trip is too slow to measure it', async () => {
+  let nowMs = Date.now();
+  const toJSON = () => {
+    nowMs += 2_000;
+    return { clockMs: nowMs };
+  };
+  vi.spyOn(Date, 'now').mockImplementation(() => nowMs);
+  const address = await serveStatus({ server: { toJSON } });
+  expect(await run('clock', '--member', address)).toMatch(/^skipped member 2 is 999 ± 1001 ms/);
+});
+
+test('skips reachability beside a server that knows no members yet', async () => {
+  expect(await run('reachability', '--client', await serveStatus())).toMatch(/^skipped /);
 });

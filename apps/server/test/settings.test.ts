@@ -151,3 +151,8 @@ test('no variable names two flags', () => {
   );
   expect(names).toEqual([...new Set(names)]);
 });
+
+test('refuses a config file or a secret that is too large', async () => {
+  expect(await parse('start', host + '#'.repeat(2 ** 16))).toMatch(/^2 .*--config: .*64 KiB/);
+  expect(await parse('status --password-file /dev/zero', host)).toMatch(/^2 .*16 MiB/);
+});

@@ -1,8 +1,10 @@
 /** How `rsl-server status` compares the answers of several servers, and formats them. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import type { GroupOverview, MemberReport } from '@rsl/admin';
 import type { ReplicaStatus } from '@rsl/core';
-import { expect, test } from 'vitest';
-import { type Answer, compareAnswers } from '../src/status/group-report.ts';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Answer, askEndpoint, compareAnswers } from '../src/status/group-report.ts';
 import { formatStatus } from '../src/status/status-table.ts';
 
 function answerOf(self: number, changes: Partial<GroupOverview> = {}, store = 'a'): Answer {
@@ -78,4 +80,20 @@ test('shows alarms and progress, but does not present a stale report as current'
     'member 1: catching up, at slot 4 of 9',
     'member 2: timed out',
   ]);
+});
+
+test.for([
+  ['+{}', 'not from an rsl-server'],
+  ['+null', 'not from an rsl-server'],
+  ['+OK', 'not from an rsl-server'],
+  ['-ERR \u001B[2J', 'ERR  [2J'],
+] as const)('reports the reply %j as a printable error of its endpoint', async ([reply, error]) => {
+  const listener = createServer((socket) => {
+    socket.on('error', () => {}).on('data', () => socket.write(`${reply}\r\n`));
+  }).listen(0, '127.0.0.1');
+  onTestFinished(() => void listener.close());
+  await once(listener, 'listening');
+  const { port } = listener.address() as AddressInfo;
+  const result = await askEndpoint({ host: '127.0.0.1', port }, 60_000);
+  expect(result).toMatchObject({ error: expect.stringContaining(error) });
 });

@@ -347,8 +347,9 @@ function checkTimings(timings: Timings): void {
 /**
  * A lease must expire before any follower campaigns, or the lease would block the next election.
  * A lease must also last until the next heartbeat renews it, or it would keep lapsing.
+ * Throws RSL_INVALID_OPTION if `lease` breaks either rule.
  */
-function checkLease(lease: LeaseOptions, timings: Timings): void {
+export function checkLease(lease: LeaseOptions, timings: Timings): void {
   checkOptionNames(lease, leaseOptionNames, 'lease.');
   const { durationMs, drift } = lease;
   if (!(drift >= driftMin && drift <= driftMax)) {

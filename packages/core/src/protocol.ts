@@ -61,3 +61,4 @@ export type { PaxosSettings } from './paxos/settings.ts';
 export { advanceToSnapshot } from './engine/recovery.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf } from './worker/worker-entry.ts';
+export { checkLease } from './options.ts';

@@ -99,15 +99,18 @@ export class AdminServer {
     });
   }
 
-  /** Resolves with the URL of the dashboard. Rejects with RSL_LISTEN_FAILED. */
+  /** Resolves with the bound address. Rejects with RSL_LISTEN_FAILED. */
   async listen({ host, port }: HostPort): Promise<string> {
     const listener = this.#listener.listen(port, host);
     await once(listener, 'listening').catch((error: Error) => {
       throw new ListenError(formatAddress({ host, port }), error);
     });
     listener.on('error', (error) => this.#refusals.add('accept-failed', { error: error.message }));
-    const bound = formatAddress({ host, port: (listener.address() as AddressInfo).port });
-    return `${this.#tls === undefined ? 'http' : 'https'}://${bound}/`;
+    return formatAddress({ host, port: (listener.address() as AddressInfo).port });
+  }
+
+  urlAt(address: string): string {
+    return `${this.#tls === undefined ? 'http' : 'https'}://${address}/`;
   }
 
   /** Stops accepting connections. The open ones end at their deadlines. */

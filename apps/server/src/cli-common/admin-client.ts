@@ -11,6 +11,7 @@ import {
 } from '@rsl/transport-tcp';
 import { toFlagError } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
+import { toPrintable } from './format.ts';
 
 /** Where a server accepts Redis clients, and how to authenticate to it. */
 export interface ServerAddress extends HostPort {
@@ -124,7 +125,7 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const text = bytes.toString('utf8', 1, lineEnd);
   switch (String.fromCharCode(bytes[0] ?? 0)) {
     case '-':
-      return new Error(text);
+      return new Error(toPrintable(text));
     case '+':
     case ':':
       return bytes.subarray(1, lineEnd);

@@ -11,6 +11,9 @@ export function formatTimeLeft(ms: number): string {
   return ms < 2 * dayMs ? `${Math.floor(ms / 3_600_000)} h` : `${Math.floor(ms / dayMs)} days`;
 }
 
+/** Text from the network must not control the terminal. */
+export const toPrintable = (text: string): string => text.replaceAll(/\p{Cc}/gu, ' ');
+
 /** Returns one line per row, with the columns aligned. */
 export function formatTable(rows: readonly (readonly string[])[]): readonly string[] {
   const widthOf = (i: number): number => Math.max(...rows.map((row) => row[i]?.length ?? 0));

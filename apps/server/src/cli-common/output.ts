@@ -2,8 +2,16 @@
 import { type Logger, silentLogger } from '@rsl/core';
 import { eraseProgress } from './progress.ts';
 
+/** The reader of a pipe may leave early, as `head` does. The command must still finish its work. */
+function onWriteError(this: NodeJS.WriteStream, { code, message }: NodeJS.ErrnoException): void {
+  if (code === 'EPIPE' || this === process.stderr) return;
+  printToStderr(`rsl-server: cannot write to stdout: ${message}`);
+  process.exitCode = 1;
+}
+
 function print(stream: NodeJS.WriteStream, line: string): void {
   eraseProgress();
+  if (stream.listenerCount('error', onWriteError) === 0) stream.on('error', onWriteError);
   stream.write(`${line}\n`);
 }
 

@@ -22,6 +22,7 @@ import {
 import { acceptsPlaintext } from '../security/security-options.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
+import { advertiseClientAddress, toAdvertisedAddress } from './advertised-address.ts';
 import { logNodeEvents } from './event-logging.ts';
 import { findIgnoredFlags } from './ignored-flags.ts';
 import { selectLog } from './log-store.ts';
@@ -56,7 +57,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const snapshotAdmin = new SnapshotAdmin(logger);
   // Listen before the log is replayed, so that a liveness probe does not end a long start.
   const adminServer = settings.admin && new AdminServer(security, logger);
-  const adminUrl = settings.admin && (await adminServer?.listen(settings.admin));
+  const adminAddress = settings.admin && (await adminServer?.listen(settings.admin));
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);
   const { replica, clients: sessionServer } = node;
   const stopped = new Promise<RslError | undefined>((resolve) => {
@@ -72,7 +73,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
     await node.close();
     throw error;
   });
-  node.setLeaderCookie(server.address); // Every member then shows where the leader serves clients.
+  advertiseClientAddress(replica, server.address, settings);
   if (adminServer !== undefined) adminServer.handler = admin;
   const stop = installShutdown(node, server, adminServer, stopped, logger);
   node.once('retired', () => {
@@ -85,7 +86,9 @@ export async function startServer(settings: StartSettings): Promise<void> {
     clients: server.address,
     ...(sessionServer === undefined ? {} : { sessionClients: sessionServer.address }),
     replicas: formatAddress(settings.listen),
-    admin: adminUrl,
+    admin:
+      adminAddress &&
+      adminServer?.urlAt(toAdvertisedAddress(adminAddress, settings, replica.status().members)),
     data: settings.data,
   };
   logger.info({ event: 'ready', group: settings.group, ...endpoints }, 'ready');

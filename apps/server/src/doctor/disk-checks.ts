@@ -12,6 +12,7 @@ const blockBytes = 4_096;
 const samplesMax = 200;
 const measureMsMax = 1_000;
 const goodFsyncMsMax = 10;
+const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 /** The numbers by which Linux identifies tmpfs and ramfs. */
 const memoryFileSystems = new Set([0x01021994, 0x858458f6]);
 
@@ -21,7 +22,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
   const { data, electionTimeoutMs, log } = settings;
   if (data === undefined) return [noData];
   for (const name of ['log', 'snapshots']) {
-    fs.accessSync(nearestExisting(join(data, name)), fs.constants.W_OK);
+    fs.accessSync(nearestDirectory(join(data, name)), fs.constants.W_OK);
   }
   if (log !== undefined) {
     return [skipped('the log is on persistent memory', 'omit --log to measure the disk')];
@@ -54,7 +55,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
     fs.rmSync(file, { force: true });
     process.kill(process.pid, signal);
   };
-  process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
+  for (const signal of exitSignals) process.once(signal, onSignal);
   try {
     fs.writeFileSync(descriptor, Buffer.alloc(samplesMax * blockBytes));
     fs.fsyncSync(descriptor);
@@ -72,7 +73,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
   } finally {
     fs.closeSync(descriptor);
     fs.rmSync(file, { force: true });
-    process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
+    for (const signal of exitSignals) process.off(signal, onSignal);
   }
 }
 
@@ -114,9 +115,14 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
 
 /** Returns a directory on the volume of `data/name`, outside that subdirectory if possible. */
 function volumeOf(data: string, name: string): string {
-  const [outer, inner] = [nearestExisting(data), nearestExisting(join(data, name))];
+  const [outer, inner] = [nearestDirectory(data), nearestDirectory(join(data, name))];
   return fs.statSync(outer).dev === fs.statSync(inner).dev ? outer : inner;
 }
 
-const nearestExisting = (path: string): string =>
-  fs.existsSync(path) ? resolve(path) : nearestExisting(dirname(resolve(path)));
+/** Returns `path` or its nearest existing ancestor. Throws if that is a file or a broken link. */
+function nearestDirectory(path: string): string {
+  const options = { throwIfNoEntry: false };
+  if (fs.lstatSync(path, options) === undefined) return nearestDirectory(dirname(resolve(path)));
+  if (fs.statSync(path, options)?.isDirectory()) return resolve(path);
+  throw new Error(`${path} is a file or a broken link, not a directory`);
+}

@@ -1,9 +1,14 @@
 /** `rsl-server doctor`: checks whether this machine and its settings are fit to run a member. */
-import { silentLogger } from '@rsl/core';
+import { join } from 'node:path';
+import { defaultTimings, silentLogger } from '@rsl/core';
+import { checkLease } from '@rsl/core/protocol';
+import { checkLogOwner } from '@rsl/log-file/inspect';
 import { findIgnoredFlags } from '../cli/ignored-flags.ts';
+import { hasLog } from '../cli/log-store.ts';
 import { createTransportFactory } from '../cli/replica-transport.ts';
 import type { StartSettings } from '../cli/start-settings.ts';
-import { formatTable } from '../cli-common/format.ts';
+import { scaleTimings } from '../cli/timings.ts';
+import { formatTable, toPrintable } from '../cli-common/format.ts';
 import { printLine } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
 import { ServerSecurity } from '../security/server-security.ts';
@@ -25,16 +30,16 @@ import { findRunningServers } from './running-servers.ts';
 export type CheckResult = Finding & { readonly check: string };
 
 /** Validates the settings as `start` does. It may be called only if no required flag is missing. */
-type Resolve = () => StartSettings;
+type ResolveSettings = () => StartSettings;
 
-export async function runDoctor(settings: DoctorSettings, resolve: Resolve): Promise<void> {
+export async function runDoctor(settings: DoctorSettings, resolve: ResolveSettings): Promise<void> {
   const checks = await withProgress(() => runChecks(settings, resolve));
   const count = (result: string): number => checks.filter((c) => c.result === result).length;
   const result = ['fail', 'warn'].find((candidate) => count(candidate) > 0) ?? 'ok';
   process.exitCode = result === 'fail' ? 1 : 0;
   if (settings.json) return printLine(JSON.stringify({ result, checks }, null, 2));
   const rows = checks.flatMap((line) => [
-    [line.result, line.check, line.message],
+    [line.result, line.check, toPrintable(line.message)],
     ...(line.advice === undefined ? [] : [['', '', `→ ${line.advice}`]]),
   ]);
   const totals = ['ok', 'warn', 'fail', 'skipped'].map((name) => `${count(name)} ${name}`);
@@ -42,7 +47,10 @@ export async function runDoctor(settings: DoctorSettings, resolve: Resolve): Pro
 }
 
 /** Runs one check at a time, so that none distorts the measurements of another. */
-async function runChecks(settings: DoctorSettings, resolve: Resolve): Promise<CheckResult[]> {
+async function runChecks(
+  settings: DoctorSettings,
+  resolve: ResolveSettings,
+): Promise<CheckResult[]> {
   showProgress({ label: 'looking for running servers' });
   const servers = await findRunningServers(settings);
   const dataAdvice = "check --data and its volume, and run this command as the server's user";
@@ -69,7 +77,7 @@ async function runChecks(settings: DoctorSettings, resolve: Resolve): Promise<Ch
   return results;
 }
 
-function checkSettings(given: DoctorSettings, resolve: Resolve): readonly Finding[] {
+function checkSettings(given: DoctorSettings, resolve: ResolveSettings): readonly Finding[] {
   const { client, data, id, listen, members } = given;
   const missing = Object.entries({ id, client, data, members: members ?? listen })
     .filter(([, value]) => value === undefined)
@@ -78,6 +86,11 @@ function checkSettings(given: DoctorSettings, resolve: Resolve): readonly Findin
     return [skipped(`\`start\` also needs ${missing.join(', ')}`, 'pass its flags or --config')];
   }
   const settings = resolve();
+  const { electionTimeoutMs, group, lease, log } = settings;
+  if (lease) checkLease(lease, { ...defaultTimings, ...scaleTimings(electionTimeoutMs) });
+  if (log === undefined && hasLog(settings)) {
+    checkLogOwner(join(settings.data, 'log'), { group, self: settings.id });
+  }
   // These read and validate the files that the settings name, but open no port.
   const security = new ServerSecurity(settings, silentLogger);
   security.acceptor?.close();
@@ -85,5 +98,5 @@ function checkSettings(given: DoctorSettings, resolve: Resolve): readonly Findin
   const warnings = findIgnoredFlags(settings).map(({ option, reason }) =>
     warn(`${option} is ignored: ${reason}`, 'remove it'),
   );
-  return warnings.length > 0 ? warnings : [ok(`member ${id} of group ${settings.group}`)];
+  return warnings.length > 0 ? warnings : [ok(`member ${id} of group ${group}`)];
 }

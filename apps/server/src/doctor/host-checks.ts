@@ -13,7 +13,7 @@ const clockAdvice = 'run NTP on every member';
 const openFilesMin = 256;
 const expiryWarningMs = 30 * 86_400_000;
 
-export function checkClock({ local, others }: RunningServers): readonly Finding[] {
+export function checkClock({ local, others, peers }: RunningServers): readonly Finding[] {
   const findings = [
     ...others.map(compareClock),
     ...(local?.status.alarms ?? [])
@@ -21,19 +21,28 @@ export function checkClock({ local, others }: RunningServers): readonly Finding[
       .map(({ message }) => fail(message, clockAdvice)),
     ...checkNtp(),
   ];
-  if (others.length > 0) return findings;
   const advice = 'to compare clocks, pass the client address of a running member as --member';
-  return [...findings, skipped('no other member reported its time', advice)];
+  if (others.length === 0)
+    return [...findings, skipped('no other member reported its time', advice)];
+  const unchecked = peers
+    .filter(({ id }) => !others.some(({ status }) => status.self === id))
+    .map(({ id }) => skipped(`member ${id} did not report its time`, advice));
+  return [...findings, ...unchecked];
 }
 
 function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Finding {
   const skewMsMin = Math.abs(offsetMs) - uncertaintyMs;
+  const skewMsMax = Math.abs(offsetMs) + uncertaintyMs;
   const direction = offsetMs < 0 ? 'behind' : 'ahead of';
   const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${direction}`;
+  const message = `member ${status.self} is ${skew} this machine`;
+  if (skewMsMin <= goodSkewMsMax && skewMsMax > defaultTimings.clockSkewMsMax) {
+    return skipped(message, 'the reply was too slow to compare the clocks; run this command again');
+  }
   return rate(
     { fails: skewMsMin > defaultTimings.clockSkewMsMax, warns: skewMsMin > goodSkewMsMax },
     {
-      message: `member ${status.self} is ${skew} this machine`,
+      message,
       advice: clockAdvice,
       values: { member: status.self, offsetMs, uncertaintyMs },
     },

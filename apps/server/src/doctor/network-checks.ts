@@ -1,6 +1,6 @@
 /** Checks that a member can listen on its addresses, and can reach the other members. */
 import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, isIPv6 } from 'node:net';
 import { type PeerAddress, silentLogger } from '@rsl/core';
 import {
   dialTls,
@@ -37,15 +37,28 @@ export async function checkPorts(
   }
   const ownAddress = members?.find((member) => member.id === id)?.addresses['tcp'];
   const listen = settings.listen ?? parseAddress(ownAddress ?? '');
-  const checks = Object.entries({
+  const ports = Object.entries({
     '--client': client,
     '--listen': transport === 'rdma' ? undefined : listen,
     '--session-listen': sessionListen,
     '--admin': admin,
-  }).flatMap(([flag, address]) => (address ? [checkPort(flag, address, servers)] : []));
-  if (checks.length > 0) return Promise.all(checks);
-  return [skipped('no listen address is given', 'pass --client and --listen')];
+  }).flatMap(([flag, address]) => (address ? [{ flag, address }] : []));
+  if (ports.length === 0)
+    return [skipped('no listen address is given', 'pass --client and --listen')];
+  const checks = ports.map(async ({ address, flag }) => {
+    const other = ports.find((port) => port.flag !== flag && overlaps(port.address, address));
+    if (other === undefined) return checkPort(flag, address, servers);
+    return fail(`${flag} and ${other.flag} both use port ${address.port}`, 'change one of them');
+  });
+  return Promise.all(checks);
 }
+
+/** 0.0.0.0 covers every IPv4 address, and :: covers every address. */
+const covers = ({ host }: HostPort, other: HostPort): boolean =>
+  host === other.host || host === '::' || (host === '0.0.0.0' && !isIPv6(other.host));
+
+const overlaps = (a: HostPort, b: HostPort): boolean =>
+  a.port !== 0 && a.port === b.port && (covers(a, b) || covers(b, a));
 
 async function checkPort(
   flag: string,
@@ -89,7 +102,7 @@ export async function checkReachability(
   const report = local === undefined ? fail : warn;
   if (memberError) findings.push(report(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;
-  if (local ?? settings.members) return [ok('there are no other members')];
+  if (local?.status.members.length || settings.members) return [ok('there are no other members')];
   return [skipped('no other member is known', 'pass --members or --member')];
 }
 

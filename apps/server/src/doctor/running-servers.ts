@@ -3,6 +3,7 @@ import type { PeerAddress, ReplicaStatus } from '@rsl/core';
 import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
 import { withCredentials } from '../cli-common/credential-options.ts';
+import { peerHostOf } from '../members/member-list.ts';
 import type { DoctorSettings } from './finding.ts';
 
 export const networkTimeoutMs = 3_000;
@@ -23,13 +24,15 @@ export interface RunningServer {
 }
 
 export interface RunningServers {
-  /** The server at `--client`, or why it is not the server that the settings describe. */
+  /** The server at `--client`, if it is the member that the settings describe. */
   readonly local: RunningServer | undefined;
+  /** Why `local` is undefined. */
   readonly localError: Error | undefined;
   /** Why the server at `--member` could not be asked. */
   readonly memberError: Error | undefined;
-  /** The other members, and those of them that answered. */
+  /** The other members. */
   readonly peers: readonly PeerAddress[];
+  /** The other members that reported their time. */
   readonly others: readonly RunningServer[];
 }
 
@@ -41,18 +44,19 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
   ]);
   const known = (local.server ?? member.server)?.status;
   const members = known?.members.length ? known.members : (settings.members ?? []);
-  const peers = members.filter((peer) => peer.id !== (id ?? local.server?.status.self));
-  // Only the leader publishes its client port. The others most likely use the same as this member.
+  const self = id ?? local.server?.status.self;
+  const peers = members.filter((peer) => peer.id !== self);
+  // Only the leader publishes its client port. For the other members, try this member's port.
   const asked = peers.map(async (peer) => {
     if (peer.id === member.server?.status.self) return member;
-    const host = parseAddress(peer.addresses['tcp'] ?? peer.addresses['rdma'] ?? '')?.host;
+    const host = peerHostOf(peer);
     const published = peer.id === known?.leader ? known.leaderCookie : undefined;
     const port = (parseAddress(published ?? '') ?? client)?.port;
     return ask(host && port ? { host, port } : undefined, settings, peer.id);
   });
-  const others = [...new Set([member, ...(await Promise.all(asked))])].flatMap(
-    ({ server }) => server ?? [],
-  );
+  const others = [...new Set([member, ...(await Promise.all(asked))])]
+    .flatMap(({ server }) => server ?? [])
+    .filter(({ offsetMs, status }) => status.self !== self && Number.isFinite(offsetMs));
   return { local: local.server, localError: local.error, memberError: member.error, peers, others };
 }
 

@@ -49,3 +49,7 @@ function normalizeAddress(text: string): string | undefined {
 export function formatReplicaAddress({ rdma, tcp }: Addresses): string {
   return tcp ?? (rdma === undefined ? '' : `rdma:${rdma}`);
 }
+
+/** Returns the host at which the other members reach this one. */
+export const peerHostOf = ({ addresses }: PeerAddress): string | undefined =>
+  parseAddress(addresses['tcp'] ?? addresses['rdma'] ?? '')?.host;

@@ -2,6 +2,7 @@
  * Raises V8's heap limit to what `--max-memory` needs. V8 reads that limit only at startup, so the
  * process executes Node again. It keeps its ID, which supervisors and signals rely on.
  */
+import { hasReadPipe } from '../cli-common/read-secret.ts';
 import { heapBytesFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;
@@ -13,8 +14,10 @@ type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) =>
 export function raiseHeapLimit(maxMemory: number | undefined): void {
   const { execve } = process as { execve?: Execve };
   if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
-  // The operator's own limit has priority. An IPC channel to a supervisor would be closed.
-  if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags()) || process.connected) return;
+  // The operator's own limit has priority.
+  if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;
+  // Executing Node again would lose an IPC channel to a supervisor, and settings from a pipe.
+  if (process.connected || hasReadPipe()) return;
   const limits = readProcessLimits();
   const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);
   if (planMemory({ ...limits, heapBytes }).safeBytesMax <= planMemory(limits).safeBytesMax) return;

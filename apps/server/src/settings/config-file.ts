@@ -4,6 +4,9 @@ import { readOptionFile } from '../cli-common/read-secret.ts';
 import type { FlagsByScope } from './scopes.ts';
 import { suggestBriefly } from './variables.ts';
 
+/** The parser's search for duplicate keys takes quadratic time. */
+const configBytesMax = 64 * 1024;
+
 type Section = Readonly<Record<string, unknown>>;
 
 export interface ConfigFile {
@@ -36,7 +39,7 @@ export async function readConfigFile(path: string, known: FlagsByScope): Promise
 }
 
 async function parseFile(path: string): Promise<unknown> {
-  const text = readOptionFile('--config', path);
+  const text = readOptionFile('--config', path, configBytesMax);
   const { parse, YAMLError } = await import('yaml');
   try {
     // This schema keeps values as strings, as on a command line: `group: 007` is not the number 7.

@@ -72,7 +72,7 @@ export class ConfigurableProgram extends Command {
     }
   }
 
-  /** Later checks name flags, which the operator would not find on the command line. */
+  /** Names the variable or key behind each flag that an error message mentions. */
   #describeSources(message: string): string {
     const notes = [...new Set(message.match(/--[a-z-]+/g))]
       .filter((flag) => this.#sourceByFlag.has(flag))

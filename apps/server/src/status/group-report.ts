@@ -18,7 +18,7 @@ export interface Answer {
 export type EndpointResult = Answer | { readonly endpoint: string; readonly error: string };
 
 export interface GroupReport {
-  /** The first answer from a server for which the group works, or else the first answer. */
+  /** The first answer that reports a healthy or degraded group, or else the first answer. */
   readonly shown: Answer | undefined;
   readonly endpoints: readonly EndpointResult[];
   readonly disagreements: readonly string[];
@@ -31,17 +31,27 @@ export async function askEndpoint(
   timeoutMs: number,
 ): Promise<EndpointResult> {
   const endpoint = formatAddress(address);
-  const ask = async (server: AdminClient): Promise<Answer> => {
-    const request = async (name: string): Promise<unknown> =>
-      JSON.parse(String(await server.requestWithoutTimeout(name)));
-    const overview = (await request('RSL.GROUP')) as GroupOverview;
-    return { endpoint, overview, status: (await request('RSL.STATUS')) as ReplicaStatus };
-  };
+  const ask = async (server: AdminClient): Promise<Answer> => ({
+    endpoint,
+    overview: await requestDocument<GroupOverview>(server, 'RSL.GROUP'),
+    status: await requestDocument<ReplicaStatus>(server, 'RSL.STATUS'),
+  });
   return withAdminClient(address, ask, { timeoutMs }).catch((error: unknown) => {
     if (error instanceof InvalidOptionError) throw error;
     const reason = describeError(error).replace(/^Error: /, '');
     return { endpoint, error: reason.replace(`${endpoint}: `, '').trim() };
   });
+}
+
+/** Checks only enough of the reply to recognize another kind of server. */
+async function requestDocument<T extends GroupOverview | ReplicaStatus>(
+  server: AdminClient,
+  command: string,
+): Promise<T> {
+  const text = String(await server.requestWithoutTimeout(command));
+  const document = text.startsWith('{') ? (JSON.parse(text) as T) : undefined;
+  if (Array.isArray(document?.members)) return document;
+  throw new Error('the reply is not from an rsl-server; check --client');
 }
 
 export function compareAnswers(endpoints: readonly EndpointResult[]): GroupReport {

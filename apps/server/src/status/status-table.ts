@@ -1,6 +1,6 @@
 /** Formats the tables that `rsl-server status` prints. */
 import type { GroupOverview, MemberOverview } from '@rsl/admin';
-import { formatBytes, formatTable, formatTimeLeft } from '../cli-common/format.ts';
+import { formatBytes, formatTable, formatTimeLeft, toPrintable } from '../cli-common/format.ts';
 import type { EndpointResult, GroupReport } from './group-report.ts';
 
 const headings = [
@@ -35,10 +35,9 @@ export function formatStatus(overview: GroupOverview, report: GroupReport): stri
     endpoints.length > 1 ? formatTable(endpointRows) : [],
     disagreements.map((text) => `warning: ${text}`),
   ];
-  // The texts come from the network, and must not control the terminal.
   return paragraphs
     .filter((lines) => lines.length > 0)
-    .map((lines) => lines.map((line) => line.replaceAll(/\p{Cc}/gu, ' ')).join('\n'))
+    .map((lines) => lines.map(toPrintable).join('\n'))
     .join('\n\n');
 }
 

@@ -2,7 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { withAdminClient } from '../../src/cli-common/admin-client.ts';
+import { freePort } from '../free-port.ts';
 import { ServerGroup } from '../server-group.ts';
 import { ServerProcess } from '../server-process.ts';
 
@@ -32,9 +34,10 @@ test('one config file serves `status` and `doctor` beside a running server', asy
   writeFileSync(path, JSON.stringify({ id: 1, data, members: group.formatMembers(1, 2), member }));
   const files = readdirSync(data);
   const { output } = await group.runCli(1, 'doctor', '--config', path);
-  for (const check of ['settings', 'clock', 'ports', 'reachability']) {
+  for (const check of ['settings', 'ports', 'reachability']) {
     expect(output).toMatch(new RegExp(`^ok +${check} `, 'm'));
   }
+  expect(output).toMatch(/clock +member 2 is /);
   expect(output).toMatch(/fsync +p50 /);
   expect(readdirSync(data)).toEqual(files);
   const status = await group.runCli(1, 'status', '--config', path);
@@ -58,6 +61,38 @@ test('long operations draw a bar on a terminal, and nowhere else', async ({ skip
   expect(verified).toMatch(/verifying the snapshot +█+ 100%.*damage: none/s);
   expect(replayed).toMatch(/reading the log.*loading the snapshot.*"keys":1/s);
   expect(piped).toMatchObject({ exitCode: 0, stderr: '' });
+});
+
+test('a command ignores a closed pipe, but fails if its output cannot be written', async () => {
+  const args = ['members', 'list', '--client', await group.clientAddress(1)];
+  const [closed, unwritable] = ['> >(:); wait $!', '1</dev/null'].map(
+    (redirect) => new ServerProcess(['bash', '-c', `exec ${redirect}; exec "$@"`, 'bash'], ...args),
+  );
+  expect([await closed?.exitCode, await closed?.waitForStderr()]).toEqual([0, '']);
+  expect(await unwritable?.exitCode).toBe(1);
+  expect(await unwritable?.waitForStderr()).toMatch(/^rsl-server: .*EBADF.*\n$/);
+});
+
+test('a server on a wildcard address advertises the host by which peers know it', async () => {
+  const peerPort = await freePort();
+  const server = new ServerProcess(
+    ...`start --id 1 --members 1=localhost:${peerPort} --bootstrap --allow-plaintext`.split(' '),
+    ...'--client 0.0.0.0:0 --admin 0.0.0.0:0 --data'.split(' '),
+    join(group.folder, 'wildcard'),
+  );
+  onTestFinished(async () => {
+    server.signal('SIGKILL');
+    await server.exitCode;
+  });
+  const address = { host: '127.0.0.1', port: await server.clientPort() };
+  await server.waitForEvent('leading');
+  await withAdminClient(address, async (client) => {
+    const readInfo = async () => String(await client.request('INFO'));
+    expect(await readInfo()).toContain(`rsl_leader_cookie:"localhost:${address.port}"`);
+    await client.requestWithoutTimeout('RSL.MEMBERS', 'ADDRESS', 1, `127.0.0.1:${peerPort}`);
+    expect(await readInfo()).toContain(`rsl_leader_cookie:"127.0.0.1:${address.port}"`);
+  });
+  expect((await server.waitForEvent('ready'))['admin']).toMatch(/^http:\/\/localhost:\d+\/$/);
 });
 
 test('`status` reports an endpoint that hangs and one that is dead', async () => {

@@ -52,3 +52,13 @@ test('sets the growth of the heap only if the operator has not', () => {
   runWith({}, spaceOutFullCollections);
   expect(setFlagsFromString).toHaveBeenCalledWith('--heap-growing-percent=200');
 });
+
+test('keeps the heap limit after reading settings that cannot be read again', async () => {
+  vi.resetModules();
+  const { readOptionFile } = await import('../../src/cli-common/read-secret.ts');
+  const { raiseHeapLimit: raise } = await import('../../src/memory/heap-limit.ts');
+  readOptionFile('--config', import.meta.filename);
+  expect(runWith({}, () => raise(2 * GiB))).toBeDefined();
+  readOptionFile('--config', '/dev/null');
+  expect(runWith({}, () => raise(2 * GiB))).toBeUndefined();
+});

@@ -136,7 +136,10 @@ export interface StoreIdentity {
 }
 
 /** Reads the identity. Throws unless the directory belongs to this group and replica. */
-export function readIdentity(directory: string, { group, self }: OpenContext): StoreIdentity {
+export function readIdentity(
+  directory: string,
+  { group, self }: Pick<OpenContext, 'group' | 'self'>,
+): StoreIdentity {
   const file = identityFile(directory);
   const identity = parseIdentity(fs.readFileSync(file, 'utf8'));
   if (identity === undefined) throw new CorruptionError(file, 0, 'invalid identity file');

@@ -9,6 +9,7 @@
  *
  * @module @rsl/log-file/inspect
  */
+export { checkLogOwner } from './check-log-owner.ts';
 export { type DecidedLogOptions, openDecidedLog } from './decided-log.ts';
 export { inspectLog } from './inspect-log.ts';
 export { type SurvivorLog, type SurvivorLogOptions, openSurvivorLog } from './survivor-log.ts';

@@ -1,0 +1,32 @@
+/** Replaces a wildcard listen address, such as 0.0.0.0, with one that clients can connect to. */
+import { hostname } from 'node:os';
+import type { PeerAddress, Replica } from '@rsl/core';
+import { formatAddress, type HostPort, parseAddress } from '@rsl/transport-tcp';
+import { peerHostOf } from '../members/member-list.ts';
+import type { StartSettings } from './start-settings.ts';
+
+const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
+
+/** Prefers the host by which the `current` members know this server, then that in `--members`. */
+export function toAdvertisedAddress(
+  bound: string,
+  { id, members }: StartSettings,
+  current: readonly PeerAddress[],
+): string {
+  const { host, port } = parseAddress(bound) as HostPort;
+  const own = [...current, ...members].filter((member) => member.id === id);
+  const usable = [host, ...own.map(peerHostOf)].find((name) => name && !isWildcard(name));
+  return formatAddress({ host: usable ?? hostname(), port });
+}
+
+/** Sets the leader cookie, so that every member can show where the leader serves clients. */
+export function advertiseClientAddress(
+  replica: Replica,
+  bound: string,
+  settings: StartSettings,
+): void {
+  const update = (members: readonly PeerAddress[]): void =>
+    replica.setLeaderCookie(toAdvertisedAddress(bound, settings, members));
+  update(replica.status().members);
+  replica.on('configuration', ({ membership }) => update(membership.members));
+}

@@ -1,0 +1,14 @@
+/** Checks which replica a log belongs to, without reading its records. */
+import { readIdentity } from '../format/directory.ts';
+
+/**
+ * Throws RSL_WRONG_STORE if the log in `directory` belongs to another group or replica. Also throws
+ * if its identity file is missing or corrupt, or if a recovery has replaced the log. The log may be
+ * in use.
+ */
+export function checkLogOwner(
+  directory: string,
+  owner: { readonly group: string; readonly self: number },
+): void {
+  readIdentity(directory, owner);
+}
