@@ -35,7 +35,8 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
 function readUpTo(path: string, bytesMax: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
-    if (!fstatSync(descriptor).isFile()) pipesRead++;
+    // Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+    if (!fstatSync(descriptor, { bigint: true }).isFile()) pipesRead++;
     const chunks: Buffer[] = [];
     for (let bytesLeft = bytesMax; bytesLeft > 0; ) {
       const chunk = Buffer.allocUnsafe(Math.min(bytesLeft, chunkBytes));

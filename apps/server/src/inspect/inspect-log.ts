@@ -21,7 +21,7 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
   const visit = (writeGroup: InspectedWriteGroup): Promise<void> =>
     printRecords(writeGroup, options, output);
   // A bar would garble records that reach the terminal, directly or through a pipe.
-  const onProgress = process.stdout.isTTY || fstatSync(1).isFIFO() ? undefined : showLogProgress;
+  const onProgress = process.stdout.isTTY || isStdoutPipe() ? undefined : showLogProgress;
   const fullReport = await withProgress(() => inspectLog(directory, { visit, onProgress }));
   const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
@@ -82,3 +82,6 @@ function formatLine(file: string, entry: InspectedRecord, options: InspectLogOpt
   const suffix = copied ? ' (rewritten by compaction)' : '';
   return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }
+
+// Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+const isStdoutPipe = (): boolean => fstatSync(1, { bigint: true }).isFIFO();

@@ -63,6 +63,12 @@ test('long operations draw a bar on a terminal, and nowhere else', async ({ skip
   expect(piped).toMatchObject({ exitCode: 0, stderr: '' });
 });
 
+test('the config file may be a pipe', async () => {
+  const wrapper = ['sh', '-c', `echo 'client: ${await group.clientAddress(1)}' | "$@"`, 'sh'];
+  const command = new ServerProcess(wrapper, 'members', 'list', '--config', '/dev/stdin');
+  expect([await command.exitCode, await command.waitForStderr()]).toEqual([0, '']);
+});
+
 test('a command ignores a closed pipe, but fails if its output cannot be written', async () => {
   const args = ['members', 'list', '--client', await group.clientAddress(1)];
   const [closed, unwritable] = ['> >(:); wait $!', '1</dev/null'].map(
