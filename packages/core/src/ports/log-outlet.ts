@@ -32,7 +32,8 @@ const handleOf = (stream: unknown): StreamHandle | undefined =>
 
 /** Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
-  const stats = fs.fstatSync(fd);
+  // Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+  const stats = fs.fstatSync(fd, { bigint: true });
   // Windows has no non-blocking descriptors, and a device such as /dev/null never blocks.
   if (process.platform === 'win32' || (stats.isCharacterDevice() && !isatty(fd)))
     return { write: (line, offset) => writeNow(fd, line, offset) };
