@@ -49,6 +49,7 @@ export class DemoServer {
     // The replicas cannot check this, because they never see the browser's headers.
     const forgery = findForgery(request);
     if (forgery !== undefined) return reply(403, forgery);
+    if (!URL.canParse(request.url, 'http://localhost')) return reply(400, 'The URL is not valid.');
     const { pathname, search } = new URL(request.url, 'http://localhost');
     if (!pathname.startsWith('/')) return reply(400, 'The path must start with a slash.');
     if (request.method === 'POST') return await this.#post(request, pathname);
@@ -91,8 +92,10 @@ export class DemoServer {
       return reply(400, `Send JSON with an "id" from 1 to ${replicas.length}.`);
     if (name === 'restart') {
       if (!replica.hasExited) return reply(409, `Member ${id} is already running.`);
-      restart(id);
-      return reply(200, `Restarting member ${id}.`);
+      return await restart(id).then(
+        () => reply(200, `Restarted member ${id}.`),
+        (error) => reply(500, error.message),
+      );
     }
     if (replica.hasExited) return reply(409, `Member ${id} is not running.`);
     replica.child.kill('SIGKILL');
@@ -101,10 +104,11 @@ export class DemoServer {
   }
 
   async #poll(path) {
-    let data = { message: 'No replica responds. Restart one.' };
+    let data = { message: 'No replica is ready.' };
     for (const replica of this.#listReady()) {
-      const response = await forward(replica, path, readTimeoutMs).catch(() => undefined);
-      if (response?.status === 200) {
+      const response = await forward(replica, path, readTimeoutMs).catch((error) => ({ error }));
+      if (response.status === 400) return response;
+      if (response.status === 200) {
         data = JSON.parse(response.body);
         this.#source = replica;
         // A removed replica no longer follows the group.
@@ -112,6 +116,11 @@ export class DemoServer {
           break;
       }
       replica.usableSinceMs = performance.now();
+      // After a second timeout, the page would have given up. Its next poll asks another replica.
+      if (response.error?.name === 'TimeoutError') {
+        data = { message: `Member ${replica.id} is not responding.` };
+        break;
+      }
     }
     const { replicas, load } = this.#cluster;
     const states = replicas.map(({ id, hasExited }) => ({ id, isRunning: !hasExited }));

@@ -19,15 +19,21 @@ export interface LocalCluster {
 }
 
 /** Starts the cluster and waits until it reports that it is ready. */
-export function startCluster(data: string, print = console.log): Promise<LocalCluster> {
+export function startCluster(
+  data: string,
+  print = console.log,
+  extraArgs: readonly string[] = [],
+): Promise<LocalCluster> {
   const args = ['--data', data, '--client-port', `${firstPort}`];
   args.push('--peer-port', `${firstPort + 3}`, '--session-port', `${firstPort + 6}`);
-  const child = spawn(process.execPath, [main, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [main, ...args, ...extraArgs], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   // The replicas must not outlive a test that fails.
   process.once('exit', () => child.kill('SIGTERM'));
   return new Promise((resolve, reject) => {
     let dashboardUrl = '';
-    child.on('exit', (code) => reject(new Error(`the cluster exited with code ${code}`)));
+    child.on('close', (code) => reject(new Error(`the cluster exited with code ${code}`)));
     createInterface(child.stdout).on('line', (line) => {
       print(line);
       dashboardUrl = /^Dashboard: (.+)/.exec(line)?.[1] ?? dashboardUrl;

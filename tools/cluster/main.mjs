@@ -14,6 +14,7 @@ import { defaultDashboardPort, DemoServer } from './demo-server.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const main = join(root, 'apps/server/dist/production/main.js');
+const preload = new URL('./stop-with-parent.mjs', import.meta.url).href;
 const usage = `usage: npm start -- [options]
   --data <directory>       where the replicas store their data (default: ./data)
   --client-port <port>     first port for Redis clients (default: 6401)
@@ -48,6 +49,10 @@ async function run() {
     console.log(`Timed out after ${readyTimeoutMs / 1_000} s waiting for ${describePending()}.`);
     return await stop(1);
   }
+  // The dashboard forwards to the replica that has been usable for longest, which must be a member.
+  for (const replica of replicas) {
+    if (!isMember(status, replica.id)) replica.usableSinceMs = performance.now();
+  }
   let url;
   try {
     url = await new DemoServer({ replicas, load, restart }).start(settings.dashboardPort);
@@ -69,6 +74,15 @@ async function agreeOnLeader() {
   if (statuses.includes(undefined)) return false;
   // A replica that was removed in an earlier run never learns who leads.
   const [newest] = statuses.toSorted((a, b) => b.configuration - a.configuration);
+  const voters = newest.members.filter(({ role }) => role === 'voter');
+  const absent = voters.filter(({ id }) => id > settings.replicas);
+  if (absent.length > 0 && absent.length >= voters.length / 2) {
+    console.log(
+      `The group in ${settings.displayedData} has no quorum without ${formatReplicas(absent)}. ` +
+        'Raise --replicas, or choose another --data directory.',
+    );
+    await stop(1);
+  }
   const members = statuses.filter(({ self }) => isMember(newest, self));
   const leaders = new Set(members.map(({ leader }) => leader));
   return leaders.size === 1 && !leaders.has(undefined) && pWaitFor.resolveWith(members[0]);
@@ -102,11 +116,17 @@ function printSummary(status, url) {
   );
   for (const { id, clientPort, peerPort, sessionPort, adminUrl } of replicas) {
     const memberRole = id === leader ? 'leader  ' : 'follower';
-    const role = isMember(status, id) ? memberRole : 'removed ';
+    const role = isMember(status, id) ? memberRole : 'excluded';
     console.log(
       `  replica ${id}  ${role}  clients 127.0.0.1:${clientPort}  sessions :${sessionPort}` +
         `  peers :${peerPort}  admin :${adminUrl.port}` +
         `  data ${join(settings.displayedData, String(id))}`,
+    );
+  }
+  for (const { id } of replicas.filter((replica) => !isMember(status, replica.id))) {
+    console.log(
+      `Replica ${id} is not a member of the group in ${settings.displayedData}. ` +
+        `Add it in the dashboard, with the address ${formatAddress(id)}.`,
     );
   }
   const members = replicas.filter(({ id }) => isMember(status, id));
@@ -121,10 +141,14 @@ function printSummary(status, url) {
   console.log('Ctrl-C stops the cluster and keeps its data.');
 }
 
-function restart(id) {
-  if (isStopping) throw new Error('the cluster is stopping');
+/** Resolves once the replica is ready. Rejects if it exits first. */
+async function restart(id) {
+  if (isStopping) throw new Error('The cluster is stopping.');
   console.log(`Restarting replica ${id}...`);
-  replicas[id - 1] = startReplica(id);
+  const replica = startReplica(id);
+  replicas[id - 1] = replica;
+  await pWaitFor(() => replica.isReady || replica.hasExited, { timeout: readyTimeoutMs });
+  if (replica.hasExited) throw new Error(describeFailure(replica, await replica.exited));
 }
 
 function startReplica(id) {
@@ -132,25 +156,26 @@ function startReplica(id) {
   const peerPort = settings.peerPort + id - 1;
   const sessionPort = settings.sessionPort + id - 1;
   const data = join(settings.data, String(id));
-  const members = Array.from({ length: settings.replicas }, (_, i) => {
-    const host = '127.0.0.1';
-    return `${i + 1}=${host}:${settings.peerPort + i}/${host}:${settings.sessionPort + i}`;
-  }).join(',');
+  const members = Array.from(
+    { length: settings.replicas },
+    (_, i) => `${i + 1}=${formatAddress(i + 1)}`,
+  ).join(',');
   const args = ['start', '--id', String(id), '--members', members, '--data', data];
   args.push('--client', `127.0.0.1:${clientPort}`, ...(id === 1 ? ['--bootstrap'] : []));
   args.push('--session-listen', `127.0.0.1:${sessionPort}`);
   const adminPort = settings.adminPort === undefined ? 0 : settings.adminPort + id - 1;
   args.push('--admin', `127.0.0.1:${adminPort}`);
+  // `onLogLine` depends on these settings.
+  args.push(...settings.serverArgs, '--log-level', 'info', '--log-format', 'json');
   // `detached` creates a separate process group, so Ctrl-C reaches the server only through `stop`.
-  const child = spawn(process.execPath, [main, ...args, ...settings.serverArgs], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-  });
+  const child = spawn(process.execPath, ['--import', preload, main, ...args], { detached: true });
   const ports = { clientPort, peerPort, sessionPort };
   const replica = { id, ...ports, data, child, isReady: false, hasExited: false, lastError: '' };
   createInterface(child.stdout).on('line', (line) => onLogLine(replica, line));
   createInterface(child.stderr).on('line', (line) => {
-    replica.lastError = line;
+    // Node prints a stack trace and its version after an uncaught error.
+    if (replica.lastError === '' || /^rsl-server:|^[\w ]*error\b/i.test(line))
+      replica.lastError = line;
   });
   replica.exited = new Promise((settle) => {
     child.on('error', (error) => {
@@ -180,8 +205,7 @@ function onExit(replica, code) {
   replica.isReady = false;
   replica.hasExited = true;
   if (isStopping) return;
-  const reason = replica.lastError === '' ? '.' : `: ${replica.lastError}`;
-  console.log(`Replica ${replica.id} ${describeExit(code)}${reason}`);
+  console.log(describeFailure(replica, code));
   if (!isReady) return void stop(1);
   console.log('You can restart it from the dashboard.');
 }
@@ -210,9 +234,17 @@ async function stop(exitCode) {
   process.exit(exitCode);
 }
 
+function describeFailure({ id, lastError }, code) {
+  return `Replica ${id} ${describeExit(code)}${lastError === '' ? '.' : `: ${lastError}`}`;
+}
+
 function describeExit(codeOrSignal) {
   const verb = typeof codeOrSignal === 'number' ? 'exited with code' : 'was killed by';
   return `${verb} ${codeOrSignal}`;
+}
+
+function formatAddress(id) {
+  return `127.0.0.1:${settings.peerPort + id - 1}/127.0.0.1:${settings.sessionPort + id - 1}`;
 }
 
 function formatReplicas(subset) {
@@ -280,7 +312,7 @@ function parseSettings(args) {
   }
   return {
     data: resolve(values.data ?? 'data'),
-    displayedData: values.data ?? 'data',
+    displayedData: String(values.data ?? 'data'),
     clientPort: parsePort('--client-port', values['client-port'] ?? '6401', replicas),
     peerPort: parsePort('--peer-port', values['peer-port'] ?? '7401', replicas),
     sessionPort: parsePort('--session-port', values['session-port'] ?? '7501', replicas),

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { GroupOverview } from '../src/overview.ts';
 import { type Action, describeAction } from './actions.tsx';
 import { type Outcome, post } from './api.ts';
-import { Button, Notice } from './elements.tsx';
+import { Button, isRepeatedClick, Notice } from './elements.tsx';
 
 interface Props {
   readonly action: Action;
@@ -51,6 +51,9 @@ export function ActionDialog({ action, overview, onOutcome, onClose }: Props) {
           <button
             class={action.name === 'remove-member' ? 'danger' : 'primary'}
             aria-disabled={isPending}
+            onClick={(event) => {
+              if (isRepeatedClick(event)) event.preventDefault();
+            }}
           >
             {isPending ? 'Working…' : buttonText}
           </button>

@@ -96,6 +96,9 @@ function Addition({ overview }: { overview: GroupOverview }) {
           spellcheck={false}
         />
       </label>
+      <small>
+        If clients with sessions use another port, append it: <code>host:port/host:port</code>.
+      </small>
       <label>
         Role
         <select name="kind" onChange={(event) => setRole(event.currentTarget.value as typeof role)}>

@@ -73,6 +73,9 @@ interface ButtonProps {
   readonly children: ComponentChildren;
 }
 
+/** The second click of a double click may hit a button that has just appeared or changed. */
+export const isRepeatedClick = (event: MouseEvent): boolean => event.detail > 1;
+
 /** Uses `aria-disabled`, because `disabled` would take the focus away when the data changes. */
 export function Button({ label, isDisabled = false, onClick, ...rest }: ButtonProps) {
   return (
@@ -80,7 +83,9 @@ export function Button({ label, isDisabled = false, onClick, ...rest }: ButtonPr
       type="button"
       aria-label={label}
       aria-disabled={isDisabled}
-      onClick={isDisabled ? undefined : onClick}
+      onClick={(event) => {
+        if (!isDisabled && !isRepeatedClick(event)) onClick();
+      }}
       {...rest}
     />
   );

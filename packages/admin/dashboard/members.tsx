@@ -173,7 +173,7 @@ function Connectivity({ member, overview }: CellProps) {
       </>
     );
   }
-  const peers = overview.members.filter(({ id }) => id !== member.id);
+  const peers = overview.members.filter(({ id, role }) => id !== member.id && role !== 'joining');
   const linked = peers.filter(({ id }) => report.connectedTo.includes(id));
   return (
     <>

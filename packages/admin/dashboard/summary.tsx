@@ -52,7 +52,8 @@ function describeState({ data, error, receivedAtMs }: PollState): {
 }
 
 export function Summary({ data: { overview, samples } }: { data: DashboardData }) {
-  const { leader, quorum, members } = overview;
+  const { leader, quorum } = overview;
+  const members = overview.members.filter(({ role }) => role !== 'joining');
   const sample = samples.at(-1);
   const figures = [
     {

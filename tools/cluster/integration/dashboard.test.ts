@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { DashboardData, MemberOverview, MemberReport } from '@rsl/admin';
@@ -9,7 +10,7 @@ import pWaitFor from 'p-wait-for';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { waitOptions } from '../deadline.ts';
 import { localHosts } from '../hosts.ts';
-import { type LocalCluster, startCluster, stopCluster } from '../local-cluster.ts';
+import { clientPorts, type LocalCluster, startCluster, stopCluster } from '../local-cluster.ts';
 import { freePortRange } from '../ports.ts';
 import { createServers, portsPerServer, type ServerProcess } from '../servers.ts';
 import { createPage } from './browser.ts';
@@ -21,7 +22,7 @@ describe('npm start', () => {
   const ids = [1, 2, 3];
   let cluster: LocalCluster;
   const start = async (): Promise<void> => {
-    cluster = await startCluster(join(directory, 'demo'), () => {});
+    cluster = await startCluster(join(directory, 'demo'), () => {}, ['--', '--log-level', 'warn']);
   };
   beforeAll(start);
   afterAll(() => stopCluster(cluster));
@@ -47,6 +48,10 @@ describe('npm start', () => {
       expect(await post(path, {}, 'null')).toBe(400);
     },
   );
+
+  test.for(['/', 'api/dashboard?after=x'])('the URL /%s is a bad request', async (path) => {
+    expect((await fetch(cluster.dashboardUrl + path)).status).toBe(400);
+  });
 
   test('shows a failover, transfers leadership, and outlives all replicas', async (context) => {
     const ui = await createPage(context);
@@ -85,7 +90,7 @@ describe('npm start', () => {
     await ui.button(`Kill member ${second}`).click();
     await ui.waitForBanner('Stale data');
     await ui.page.reload();
-    for (const id of ids) await ui.button(`Restart member ${id}`).click();
+    for (const id of ids) await ui.button(`Restart member ${id}`).dblclick();
     await ui.waitForBanner('Healthy');
     expect(ui.errors).toEqual([]);
   });
@@ -109,6 +114,35 @@ describe('npm start', () => {
     await ui.confirm('Add member');
     await ui.page.getByText('3 of 3', { exact: true }).waitFor();
     expect(ui.errors).toEqual([]);
+  });
+
+  test('reports a restart that fails', async (context) => {
+    expect(await post('demo/kill', {})).toBe(200);
+    const blocker = createServer().listen(clientPorts[0], '127.0.0.1');
+    context.onTestFinished(() => void blocker.close());
+    await once(blocker, 'listening');
+    expect(await post('demo/restart', {})).toBe(500);
+  });
+
+  test('refuses to start too few replicas for the existing group', async () => {
+    await stopCluster(cluster);
+    const lines: string[] = [];
+    const started = startCluster(join(directory, 'demo'), (line: string) => void lines.push(line), [
+      '--replicas',
+      '1',
+    ]);
+    await expect(started).rejects.toThrow('code 1');
+    expect(lines.join()).toContain('Raise --replicas');
+  });
+
+  test('the replicas stop if the demo is killed', async () => {
+    await stopCluster(cluster);
+    const { child } = await startCluster(join(directory, 'killed'), () => {}, ['--replicas', '1']);
+    const socket = connect(clientPorts[0], '127.0.0.1');
+    socket.write('PING\r\n');
+    await once(socket, 'data');
+    child.kill('SIGKILL');
+    expect(await once(socket, 'close')).toEqual([false]);
   });
 });
 
@@ -198,6 +232,13 @@ describe('the admin port of a server', () => {
       6: { report: { ...report, alarms: [{ kind: 'disk-low', message: 'Free some space.' }] } },
       7: { report: { ...report, snapshotOperations: [copy] } },
       8: { executedThrough: 150, lagSlots: 50, catchUp: { fromSlot: 100, targetSlot: 200 } },
+      9: { role: 'joining' },
+      10: {
+        isReachable: false,
+        address: '<i>address</i>',
+        lastError: '<i>error</i>',
+        reportAgeMs: 0,
+      },
     };
     const members = ids.map((id) => ({ ...member, id, report, ...faults[id] }));
     const json = { ...data, overview: { ...data.overview, members }, actions: [] };
@@ -209,6 +250,8 @@ describe('the admin port of a server', () => {
     expect(await ui.rows(3).innerText()).toContain('No report');
     expect(await ui.rows(4).innerText()).toMatch(/Stale\s+Last report 1 min ago/);
     expect(await ui.rows(5).innerText()).toContain('Expired');
+    expect(await ui.rows(10).innerText()).toMatch(/<i>address.*<i>error/s);
+    expect(await ui.page.getByText('30 members, configuration').count()).toBe(1);
     expect(await ui.panel('Alarms').innerText()).toMatch(/Member 6: disk-low\s+Free some space/);
     expect(await ui.panel('In progress').innerText()).toMatch(
       /7 is copying.*25%.*8 is catching.*50%/s,
