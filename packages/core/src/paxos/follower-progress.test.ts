@@ -18,6 +18,16 @@ test('does not resend to a follower that has never replied', () => {
   expect(progress.rewindIfTimedOut(9_001)).toBe(true);
 });
 
+test('does not resend a slot that the follower has executed, unless it loses that slot', () => {
+  // A follower with a stalled disk executes decided slots, but cannot acknowledge them.
+  const progress = createResponsive();
+  progress.markSent(1, 0);
+  progress.executedThrough = 1;
+  expect(progress.rewindIfTimedOut(9_000)).toBe(false);
+  progress.executedThrough = 0; // The follower has crashed before its vote was durable.
+  expect(progress.rewindIfTimedOut(9_001)).toBe(true);
+});
+
 test('starts the watermark one slot below the base', () => {
   // Slots below the base are decided, so they are learned rather than proposed (P6).
   const progress = new FollowerProgress(2, 5, 200);

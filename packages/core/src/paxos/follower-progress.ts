@@ -120,6 +120,8 @@ export class FollowerProgress implements FollowerView {
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
+    // The follower has the slot, and its 2b is only waiting for its disk.
+    if (this.executedThrough > this.acceptedThrough) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
     if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');

@@ -26,8 +26,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   // Consensus.
   '1a': fromMembers,
   '1b': fromMembers,
-  // A new store cannot vote, so it would discard the value and then request it again.
-  '2a': { from: members, to: readers.filter((peerClass) => peerClass !== 'new-store') },
+  // Any other peer cannot vote, so it would discard the value and then request it again.
+  '2a': { from: members, to: members },
   '2b': fromMembers,
   nack: fromMembers,
   heartbeat: fromMembers,
