@@ -112,7 +112,9 @@ export class DemoServer {
         data = JSON.parse(response.body);
         this.#source = replica;
         // A removed replica no longer follows the group.
-        if (data.overview.members.some(({ id, role }) => id === replica.id && role !== 'joining'))
+        if (
+          data.overview.members.some(({ id, role }) => id === replica.id && role !== 'non-member')
+        )
           break;
       }
       replica.usableSinceMs = performance.now();

@@ -262,6 +262,10 @@ function fetchStatus(port) {
     const socket = connect({ port, host: '127.0.0.1', timeout: 30_000 });
     const end = () => {
       socket.destroy();
+      if (/^-(NOAUTH|ERR TLS)/.test(reply) && !isStopping) {
+        console.log('The demo has no credentials. To use TLS or users, run rsl-server directly.');
+        void stop(1);
+      }
       const status = parseJson(reply.slice(reply.indexOf('\n') + 1));
       settle(status.server === undefined ? undefined : status);
     };

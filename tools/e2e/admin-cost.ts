@@ -21,7 +21,7 @@ import { createServers, portsPerServer, ServerProcess, waitForLeader } from '../
 import * as suite from './suite.ts';
 
 const { values } = parseArgs({
-  options: { pairs: { type: 'string', default: '60' }, ...suite.checkSpeedOption },
+  options: { pairs: { type: 'string', default: '90' }, ...suite.checkSpeedOption },
 });
 const pairs = suite.parseIntegerOption('pairs', values.pairs, 2);
 const programs = { chromium: 'chromium', 'redis-benchmark': 'redis-tools' };
@@ -121,7 +121,8 @@ function report(alone: readonly number[], monitored: readonly number[]): void {
     pollsPerSecond: Number((polls / pairs / periodSeconds).toFixed(2)),
   };
   console.log(JSON.stringify(summary));
-  if (summary.pollsPerSecond < 0.8) throw new Error('the dashboard did not keep polling');
+  // The page polls a healthy group every two seconds.
+  if (summary.pollsPerSecond < 0.4) throw new Error('the dashboard did not keep polling');
   if (values['check-speed'] && summary.ratio <= ratioMin)
     suite.reportMissedSpeedTarget(`monitoring leaves ${summary.ratio} of the throughput`);
 }

@@ -64,7 +64,7 @@ export function describeAction(action: Action, overview: GroupOverview): Confirm
 }
 
 function Addition({ overview }: { overview: GroupOverview }) {
-  const configured = overview.members.filter(({ role }) => role !== 'joining');
+  const configured = overview.members.filter(({ role }) => role !== 'non-member');
   // The prediction must not count the new member twice once it appears in the overview.
   const [initialIds] = useState(configured.map(({ id }) => id));
   const [role, setRole] = useState<'voter' | 'observer'>('voter');

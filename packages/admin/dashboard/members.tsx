@@ -105,7 +105,7 @@ function RowActions(props: Props & { member: MemberOverview }) {
         {data.actions.includes('remove-member') && (
           <Button
             label={`Remove member ${id}`}
-            isDisabled={!canChangeGroup(props) || role === 'joining'}
+            isDisabled={!canChangeGroup(props) || role === 'non-member'}
             onClick={() => onAction({ name: 'remove-member', id })}
           >
             Remove
@@ -173,7 +173,9 @@ function Connectivity({ member, overview }: CellProps) {
       </>
     );
   }
-  const peers = overview.members.filter(({ id, role }) => id !== member.id && role !== 'joining');
+  const peers = overview.members.filter(
+    ({ id, role }) => id !== member.id && role !== 'non-member',
+  );
   const linked = peers.filter(({ id }) => report.connectedTo.includes(id));
   return (
     <>

@@ -15,7 +15,7 @@ export function currentReport(member: MemberOverview): MemberReport | undefined 
  */
 export function findBrokenLinks(member: MemberOverview, overview: GroupOverview): number[] {
   const report = currentReport(member);
-  if (report === undefined || member.role === 'joining') return [];
+  if (report === undefined || member.role === 'non-member') return [];
   return overview.members
     .filter(
       ({ id, role }) => role === 'voter' && id !== member.id && !report.connectedTo.includes(id),

@@ -5,6 +5,8 @@ import { get, RequestError } from './api.ts';
 import { mergeSamples } from './samples.ts';
 
 const intervalMs = 1_000;
+/** Drawing the page costs far more than answering it, and a healthy group needs less attention. */
+const healthyIntervalMs = 2_000;
 /** A response takes up to a second if the group has no quorum. */
 const staleAfterMs = 3_000;
 
@@ -39,14 +41,16 @@ async function pollWhilePageIsOpen(publish: (state: PollState) => void): Promise
     while (document.hidden) {
       await new Promise((resolve) => addEventListener('visibilitychange', resolve, { once: true }));
     }
-    const interval = new Promise((resolve) => setTimeout(resolve, intervalMs));
+    const startedAtMs = performance.now();
     const staleTimer = setTimeout(() => {
       publish({ ...state, error: new RequestError('The server is not responding.') });
     }, staleAfterMs);
     state = await poll(state);
     clearTimeout(staleTimer);
     publish(state);
-    await interval;
+    const isHealthy = state.error === undefined && state.data?.overview.health.kind === 'healthy';
+    const delayMs = isHealthy && state.demo === undefined ? healthyIntervalMs : intervalMs;
+    await new Promise((resolve) => setTimeout(resolve, startedAtMs + delayMs - performance.now()));
   }
 }
 

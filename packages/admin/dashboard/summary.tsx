@@ -53,7 +53,7 @@ function describeState({ data, error, receivedAtMs }: PollState): {
 
 export function Summary({ data: { overview, samples } }: { data: DashboardData }) {
   const { leader, quorum } = overview;
-  const members = overview.members.filter(({ role }) => role !== 'joining');
+  const members = overview.members.filter(({ role }) => role !== 'non-member');
   const sample = samples.at(-1);
   const figures = [
     {

@@ -46,8 +46,8 @@ export interface GroupHealth {
 /** One replica of the group. */
 export interface MemberOverview {
   readonly id: number;
-  /** A `joining` replica is not in the configuration yet. */
-  readonly role: 'voter' | 'observer' | 'joining';
+  /** A `non-member` has not been added yet, or has just been removed. */
+  readonly role: 'voter' | 'observer' | 'non-member';
   /** The address at which its peers reach it. */
   readonly address?: string | undefined;
   /** Whether it is connected to `self` and has replied recently. */

@@ -232,7 +232,7 @@ describe('the admin port of a server', () => {
       6: { report: { ...report, alarms: [{ kind: 'disk-low', message: 'Free some space.' }] } },
       7: { report: { ...report, snapshotOperations: [copy] } },
       8: { executedThrough: 150, lagSlots: 50, catchUp: { fromSlot: 100, targetSlot: 200 } },
-      9: { role: 'joining' },
+      9: { role: 'non-member' },
       10: {
         isReachable: false,
         address: '<i>address</i>',

@@ -160,7 +160,7 @@ export class GroupMonitor {
   }
 
   #describe(member: ListedReplica): MemberOverview {
-    const { addresses = {}, applicationVersion, connected, id, role = 'joining' } = member;
+    const { addresses = {}, applicationVersion, connected, id, role = 'non-member' } = member;
     const record = this.#records.get(id);
     const isReachable = this.#isReachable(member);
     const reportAgeMs =

@@ -48,7 +48,7 @@ function describeProblems(member: MemberOverview, _: number, all: readonly Membe
   if (!isReachable) return [`Member ${id} is unreachable${lastError ? `: ${lastError}` : ''}.`];
   if (isStale) return [`Member ${id} has stopped reporting; its main thread may be blocked.`];
   const problems = [...new Set(report?.alarms.map(({ kind }) => `has the alarm ${kind}`))];
-  if (role === 'joining') return problems.map((problem) => `Replica ${id} ${problem}.`);
+  if (role === 'non-member') return problems.map((problem) => `Replica ${id} ${problem}.`);
   if (catchUp !== undefined) problems.push('is catching up');
   if (role === 'voter' && (report?.state === 'non-voter' || report?.state === 'waiting'))
     problems.push('is not voting');
@@ -60,4 +60,4 @@ function describeProblems(member: MemberOverview, _: number, all: readonly Membe
 }
 
 const lacksLink = (from: MemberOverview, to: MemberOverview): boolean =>
-  from.role !== 'joining' && !from.isStale && from.report?.connectedTo.includes(to.id) === false;
+  from.role !== 'non-member' && !from.isStale && from.report?.connectedTo.includes(to.id) === false;
