@@ -353,7 +353,11 @@ describe('a small file system', () => {
 
   test('uses small segments, and leaves the space that snapshots need', async ({ skip }) => {
     const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
-    const { log } = await openAndRecover(mountPoint, { sync: 'inline' });
+    const context = { ...contextWithClock(() => 0) };
+    context.limits = { ...context.limits, logReserveBytes: 64 * KiB };
+    const log = await openFileLog(mountPoint, { sync: 'inline' }, undefined, context);
+    // A spare can count as used while it is being preallocated, so wait for the only one.
+    await eventually(() => log.info().bytesUsed === 2 * MiB);
     const volume = String(fs.statSync(mountPoint).dev);
     const before = log.info().bytesFree;
     expect(before).toBeGreaterThan(14 * MiB);
@@ -361,6 +365,13 @@ describe('a small file system', () => {
     expect(log.info().bytesFree).toBe(before);
     log.leaveFree(volume, 2 * MiB);
     expect(log.info().bytesFree).toBe(before - 2 * MiB);
+    await log.close();
+  });
+
+  test('deletes spares to make room for a large append', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
+    const { log } = await openAndRecover(mountPoint, { sync: 'inline' });
+    log.leaveFree(String(fs.statSync(mountPoint).dev), 2 * MiB);
     // This append is larger than a segment, and fits only if spares are deleted.
     await eventually(() => log.info().bytesUsed >= 12 * MiB);
     await append(log, [vote(1, 1, 6 * MiB)]);

@@ -60,8 +60,10 @@ describe('with openssl', () => {
     // A member is not a CA, so it cannot issue a certificate for another member.
     const forged = issue('forged', 'third', 4);
     const cert = forged.cert + read('third.crt') + ours;
-    (await openTestPeer(4, { tls: { ...forged, cert, ca: ours } })).setPeers(acceptor);
-    await untilLogged(acceptor.logLines, /"CN=forged" is neither signed/);
+    // The first acceptor still refuses member 2, and its log would suppress a similar refusal.
+    const other = await openTestPeer(1, { tls: { ...first, ca: ours } });
+    (await openTestPeer(4, { tls: { ...forged, cert, ca: ours } })).setPeers(other);
+    await untilLogged(other.logLines, /"CN=forged" is neither signed/);
   });
 
   test('s_client completes a verified handshake', async () => {
