@@ -16,6 +16,7 @@ export interface AdminTarget {
   readonly members?: Pick<Members, 'add' | 'remove'> | undefined;
   /** The users that may log in with HTTP Basic authentication. */
   readonly users?: Users | undefined;
+  /** Reports when the certificates expire. A node with TLS refuses anonymous requests. */
   readonly tlsStatus?: (() => TlsStatus | undefined) | undefined;
 }
 
