@@ -178,6 +178,8 @@ function checkToldOnlyThePast(from: ReplicaId, bytes: Uint8Array, latest: Member
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent a removed member frame ${frame.channel}/${frame.kind}`;
   if (frame.channel === channels.bootstrap) return;
+  // The member probes the link while it fetches those slots. An echo holds only its own timestamp.
+  if (readEngineMessage(frame)?.kind === 'link-echo') return;
   const message = readMessage(frame);
   if (message?.kind === 'learn-reply') {
     const end = message.fromSlot + message.values.length;
