@@ -15,6 +15,7 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
+  '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
   '@types/cli-progress': 3.11.6
   '@types/node': 20.19.43

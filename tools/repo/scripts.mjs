@@ -53,6 +53,10 @@ const checks = {
     description: 'the tests reach every contract; --write updates docs/internals/contracts.md',
     steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
   },
+  api: {
+    description: 'the API of each library matches its api-report.txt; --write updates the reports',
+    steps: (args) => [buildAll, onBuild('tools/repo/api-reports/main.ts', ...args)],
+  },
   coverage: {
     description: 'unit tests cover 95% of the branches in core/src/paxos',
     steps: () => [buildCode, node('tools/repo/coverage/main.mjs')],
