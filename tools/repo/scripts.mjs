@@ -87,6 +87,7 @@ function test(args) {
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
+  if (args[0] === 'chart') return [buildCode, onBuild('tools/compare/chart.ts')];
   // The message benchmark needs the test fakes of transport-rdma, which are not published either.
   if (args[0] === 'messages') {
     return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
