@@ -2,6 +2,7 @@ packages:
   - packages/*
   - apps/*
   - tools
+  - tools/docs
 
 # pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
@@ -18,7 +19,10 @@ catalog:
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
   '@types/cli-progress': 3.11.6
+  '@types/express': 5.0.6
+  '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
+  '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
   axe-core: 4.14.1
   birpc: 4.2.0
@@ -27,14 +31,19 @@ catalog:
   esbuild: 0.27.7
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
+  fastify: 5.12.10
   get-port: 7.2.0
   hdr-histogram-js: 3.0.1
+  htmlparser2: 10.1.0
   ioredis: 6.0.0
+  markdown-it: 14.3.3
+  mermaid: 11.17.2
   msgpackr: 2.1.3
   node-addon-api: 8.9.2
   node-api-headers: 1.9.0
   oxlint: 1.94.0
   oxlint-tsgolint: 7.0.2007
+  p-map: 7.1.2
   p-wait-for: 5.0.2
   pino: 10.4.0
   playwright-core: 1.66.1
@@ -44,14 +53,19 @@ catalog:
   publint: 0.3.25
   redis: 6.3.1
   reflect-metadata: 0.2.2
+  shell-quote: 1.12.0
   ts-blank-space: 0.10.1
   tsup: 8.5.1
+  tsx: 4.23.16
   turbo: 2.11.11
   typedoc: 0.28.20
+  typedoc-plugin-markdown: 4.14.1
   typescript: 6.0.3
   typescript7: npm:typescript@7.0.2
   uplot: 1.6.32
   valibot: 1.6.0
+  vitepress: 1.6.4
   vitest: 4.1.12
+  vue: 3.5.48
   yaml: 2.9.1
   zod: 4.6.7

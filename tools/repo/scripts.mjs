@@ -45,6 +45,16 @@ const checks = {
     description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
   },
+  'code-blocks': {
+    description: 'the code in the documents compiles and runs; takes the pages to check',
+    steps: (args) => [
+      {
+        setup: 'Building all packages for production',
+        command: turbo('build:production', 'build:native'),
+      },
+      onSources('tools/docs/code-blocks/main.ts', ...args),
+    ],
+  },
   'api-docs': {
     description: 'every export is documented; writes the API reference to docs/api',
     steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],

@@ -1,0 +1,36 @@
+/** The commands with which the conformance suite tests the machines in the pages and examples. */
+
+/**
+ * By the name of a machine's variable: the argument of each command in round `i`, counted from 1.
+ * A machine executes the commands that it defines, in this order. A byte-level one gets `bytes`.
+ */
+export const samples: Readonly<Record<string, (i: number) => Record<string, unknown>>> = {
+  bank: (i) => ({
+    open: `account ${i}`,
+    deposit: { id: `account ${i}`, amount: BigInt(i) },
+    transfer: { from: 'anna', to: 'ben', amount: i },
+  }),
+  counter: (i) => ({ reset: undefined, add: i }),
+  jobQueue: (i) => ({ put: `job ${i}`, claim: 1_000, acknowledge: { id: i, attempt: i % 2 } }),
+  leases: (i) => ({ acquire: `owner ${i}` }),
+  ledger: (i) => ({
+    deposit: { account: 'anna', amount: 3 * i },
+    withdraw: { account: 'anna', amount: i },
+    transfer: { account: 'anna', to: 'ben', amount: i },
+  }),
+  lockService: (i) => ({ acquire: `lock ${i}`, release: `lock ${i % 3}` }),
+  machine: () => ({ block: 0 }),
+  notebook: (i) => ({ append: `note ${i}` }),
+  registry: (i) => ({ register: `worker ${i}` }),
+  stateMachine: (i) => ({ bytes: Uint8Array.of(i) }),
+  stock: (i) => ({ add: { item: `item ${i % 3}`, count: i }, take: `item ${i % 4}` }),
+  store: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
+  storeIn: (i) => ({ put: { key: `key ${i % 13}`, value: `value ${i}` } }),
+  tally: (i) => ({ add: { amount: i } }),
+  tickets: () => ({ issue: undefined }),
+};
+
+/** By file: the machine that demonstrates a bug, and must therefore fail the suite. */
+export const brokenMachines: Readonly<Record<string, string>> = {
+  'examples/simulated/bug.test.ts': 'tickets',
+};
