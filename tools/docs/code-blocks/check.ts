@@ -41,7 +41,7 @@ export async function checkFiles(
     problems.push(...blocks.flatMap(checkText), ...compile(folder, scripts));
     const machines = await checkMachines(locations);
     const runs = await pMap(pages, ([page, own]) => runPage(join(folder, page), own), {
-      concurrency: 3,
+      concurrency: 2,
     });
     const summary =
       `${blocks.length} blocks, ${scripts.length} compiled, ` +

@@ -31,7 +31,7 @@ class Program {
   describeExit(): string {
     const { exitCode, killed, signalCode } = this.child;
     const end = killed ? `ran for ${timeoutMs} ms` : `exited with ${exitCode ?? signalCode}`;
-    return `${end}\n${this.stdout}${this.#stderr}`;
+    return `${end}\n${this.stdout}${this.#stderr.slice(-3_000)}`;
   }
 }
 

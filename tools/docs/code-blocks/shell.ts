@@ -49,6 +49,9 @@ function checkArguments(command: Command, [word, ...rest]: readonly string[]): v
   if (word === undefined || word === '--help') return;
   const subcommand = command.commands.find((candidate) => candidate.name() === word);
   if (subcommand !== undefined) return checkArguments(subcommand, rest);
+  // Commander has no public accessor for the default subcommand.
+  const defaultName = Reflect.get(command, '_defaultCommandName') as string | null;
+  if (defaultName !== null) return checkArguments(command, [defaultName, word, ...rest]);
   if (word.startsWith('-')) {
     const [flag, value] = word.split('=');
     const option = [command, command.parent, command.parent?.parent]
