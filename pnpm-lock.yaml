@@ -215,9 +215,6 @@ importers:
       turbo:
         specifier: 'catalog:'
         version: 2.11.11
-      typedoc:
-        specifier: 'catalog:'
-        version: 0.28.20(typescript@6.0.3)
       typescript:
         specifier: 'catalog:'
         version: 6.0.3
@@ -673,6 +670,9 @@ importers:
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
       htmlparser2:
         specifier: 'catalog:'
         version: 10.1.0
@@ -685,6 +685,9 @@ importers:
       p-map:
         specifier: 'catalog:'
         version: 7.1.2
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.1
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -712,6 +715,9 @@ importers:
       vue:
         specifier: 'catalog:'
         version: 3.5.48(typescript@6.0.3)
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -24,7 +24,9 @@ env = {
   TURBO_TELEMETRY_DISABLED: '1',
 };
 
-await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile']);
+// The documentation site has many dependencies, which the demo should not wait for.
+const filter = process.argv[2] === 'start' ? ['--filter=!@rsl/docs'] : [];
+await setUp('Installing dependencies', ['pnpm', 'install', '--frozen-lockfile', ...filter]);
 for (const { setup, command, env: extraEnv } of steps) {
   if (setup !== undefined) await setUp(setup, command);
   else exitOnFailure(await run(command, 'inherit', extraEnv));

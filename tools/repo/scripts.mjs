@@ -55,9 +55,9 @@ const checks = {
       onSources('tools/docs/code-blocks/main.ts', ...args),
     ],
   },
-  'api-docs': {
-    description: 'every export is documented; writes the API reference to docs/api',
-    steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
+  docs: {
+    description: 'the site builds, every export is documented, and links, search and diagrams work',
+    steps: (args) => [onSources('tools/docs/site/main.ts', '--check', ...args)],
   },
   contracts: {
     description: 'the tests reach every contract; --write updates docs/internals/contracts.md',
@@ -114,6 +114,7 @@ const scripts = {
   lint: (args) => [exec('oxlint', '--type-aware', '--deny-warnings', ...args)],
   format: (args) => [exec('biome', 'format', '--write', ...args)],
   check,
+  docs: (args) => [onSources('tools/docs/site/main.ts', ...args)],
   e2e: (args) => [buildCode, stripTypesForGuests, onBuild('tools/e2e/main.ts', ...args)],
   simulate: (args) => [
     ...(args.some((arg) => arg.startsWith('--build')) ? [buildCode] : []),

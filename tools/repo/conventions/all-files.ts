@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
-const generated = /(^|\/)(node_modules|dist|prebuilds|\.turbo)$|^(coverage|data|docs\/api|\.git)$/;
+const generated = /(^|\/)(node_modules|dist|prebuilds|\.temp|\.turbo)$|^(coverage|data|\.git)$/;
 
 /** Returns every file that is not generated, as a path relative to the repository root. */
 export function allFiles(folder = ''): string[] {

@@ -6,9 +6,6 @@ import { allFiles, read, root } from './source-files.ts';
 
 const documents = allFiles().filter((path) => path.endsWith('.md'));
 
-/** `npm run check -- api-docs` generates this folder, so it may not exist. */
-const apiReference = /^docs\/api(\/|$)/;
-
 const removeCodeBlocks = (markdown: string): string =>
   markdown.replace(/^ *(```|~~~)[\s\S]*?^ *\1/gm, '');
 
@@ -38,7 +35,6 @@ function findAnchors(markdown: string): string[] {
 function isBroken(document: string, link: string): boolean {
   const [path = '', fragment] = decodeURI(link).split('#');
   const target = path === '' ? document : join(dirname(document), path);
-  if (apiReference.test(target)) return false;
   if (!existsSync(join(root, target))) return true;
   if (fragment === undefined || !target.endsWith('.md')) return false;
   return !findAnchors(read(target)).includes(fragment);
