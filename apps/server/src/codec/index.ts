@@ -1,4 +1,8 @@
-/** Codecs for connecting to `rsl-server` with `connectClient` from `@rsl/core/client`. */
+/**
+ * Codecs for connecting to `rsl-server` with `connectClient` from `@rsl/core/client`.
+ *
+ * @module @rsl/server/codec
+ */
 export {
   bytesCodec,
   type Command,
