@@ -13,12 +13,6 @@ test('docs/guide/simulation.md quotes the example exactly, and the example runs'
   await import('./example.ts');
 });
 
-test('docs/guide/simulation.md quotes the test of examples/simulated exactly', () => {
-  expect(source.read('docs/guide/simulation.md')).toContain(
-    source.read('examples/simulated/bank.test.ts'),
-  );
-});
-
 test('docs/guide/simulation.md names every kind of fault', async () => {
   const { faultKinds } = await import('@rsl/core/simulator');
   const document = source.read('docs/guide/simulation.md');

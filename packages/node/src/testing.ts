@@ -26,7 +26,7 @@ export type { SeededRandom } from '@rsl/core/testing';
 /**
  * Runs a group of replicas of `machine` on random commands, in simulated time, under crashes,
  * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. See
- * docs/guide/simulation.md.
+ * docs/guide/testing.md.
  *
  * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
  * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.

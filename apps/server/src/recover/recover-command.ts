@@ -1,4 +1,4 @@
-/** Defines the `recover` subcommand. docs/guide/operations.md explains its risks. */
+/** Defines the `recover` subcommand. docs/guide/backup.md explains its risks. */
 import type { Command } from 'commander';
 import { collectSkipSlot, parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
 
