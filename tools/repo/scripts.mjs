@@ -45,6 +45,16 @@ const checks = {
     description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],
   },
+  'code-blocks': {
+    description: 'the code in the documents compiles and runs; takes the pages to check',
+    steps: (args) => [
+      {
+        setup: 'Building all packages for production',
+        command: turbo('build:production', 'build:native'),
+      },
+      onSources('tools/docs/code-blocks/main.ts', ...args),
+    ],
+  },
   'api-docs': {
     description: 'every export is documented; writes the API reference to docs/api',
     steps: (args) => [exec('typedoc', '--options', 'tools/repo/api-docs/typedoc.json', ...args)],
@@ -52,6 +62,10 @@ const checks = {
   contracts: {
     description: 'the tests reach every contract; --write updates docs/internals/contracts.md',
     steps: (args) => [onSources('tools/repo/contracts/main.ts', ...args)],
+  },
+  api: {
+    description: 'the API of each library matches its api-report.txt; --write updates the reports',
+    steps: (args) => [buildAll, onBuild('tools/repo/api-reports/main.ts', ...args)],
   },
   coverage: {
     description: 'unit tests cover 95% of the branches in core/src/paxos',
@@ -83,6 +97,7 @@ function test(args) {
 function bench(args) {
   // The comparison builds other systems from sources in this repository, so it is not published.
   if (args[0] === 'peers') return [buildCode, onBuild('tools/compare/main.ts', ...args.slice(1))];
+  if (args[0] === 'chart') return [buildCode, onBuild('tools/compare/chart.ts')];
   // The message benchmark needs the test fakes of transport-rdma, which are not published either.
   if (args[0] === 'messages') {
     return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
