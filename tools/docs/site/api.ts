@@ -27,6 +27,8 @@ const options: TypeDocOptions & PluginOptions = {
   packagesRequiringDocumentation: entryPoints.map(({ packageName }) => packageName),
   requiredToBeDocumented: ['Class', 'Function', 'Interface', 'TypeAlias', 'Variable'],
   groupOrder: ['Functions', 'Variables', 'Interfaces', 'Classes', '*'],
+  sort: ['required-first', 'alphabetical'],
+  useCustomAnchors: true,
   router: 'module',
   entryFileName: 'index',
   flattenOutputFiles: true,
@@ -44,9 +46,8 @@ const options: TypeDocOptions & PluginOptions = {
   tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
 };
 
-/** As headings, these labels would each become a search result. */
-const label =
-  /^#{4,} (Parameters|Returns|Overrides|(Type |Inherited |Extend|Implement).*|\w+ Signature)$/gm;
+/** As headings, labels such as "Parameters" would each become a search result. */
+const label = /^#{4,} ([A-Z][\w ]*)$/gm;
 
 export async function writeApiReference(): Promise<void> {
   const files = [join(root, 'tools/repo/globals.d.ts'), ...sources];

@@ -22,6 +22,12 @@ export async function collectPages(): Promise<void> {
   for (const image of site.images) {
     cpSync(join(root, image), join(site.markdownFolder, site.sitePathOf(image)));
   }
+  // Mermaid's own bundle is served as it is, because bundling it again is slow.
+  for (const path of ['mermaid.esm.min.mjs', 'chunks/mermaid.esm.min']) {
+    const from = new URL(path, import.meta.resolve('mermaid'));
+    const to = join(site.markdownFolder, 'public/mermaid', path);
+    cpSync(from, to, { recursive: true, filter: (file) => !file.endsWith('.map') });
+  }
   write('index.md', createHome());
   await writeApiReference();
 }

@@ -3,7 +3,7 @@ layout: home
 hero:
   name: RSL
   text: Replicated state machines for Node.js
-  tagline: Write a state and the functions that change it. RSL keeps it identical on several servers, with multi-Paxos.
+  tagline: Write a state and the functions that change it. RSL uses Paxos to keep it identical on several servers.
   actions:
     - { theme: brand, text: Start the tutorial, link: /tutorial }
     - { theme: alt, text: 'What is RSL?', link: /overview }

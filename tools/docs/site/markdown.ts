@@ -13,6 +13,16 @@ export function adaptMarkdown(markdown: MarkdownRenderer): void {
     for (const token of tokens) token.children &&= rewriteLinks(page, token.children);
   });
 
+  // The API reference names its anchors, as in `### Heading {#anchor}`.
+  markdown.core.ruler.before('inline', 'named-anchors', ({ tokens }) => {
+    for (const [i, token] of tokens.entries()) {
+      const [, text = '', anchor] = /^(.*) \{#(.+)\}$/.exec(token.content) ?? [];
+      if (anchor === undefined || tokens[i - 1]?.type !== 'heading_open') continue;
+      tokens[i - 1]?.attrSet('id', anchor);
+      token.content = text;
+    }
+  });
+
   const { rules } = markdown.renderer;
   // Vue would evaluate the text between double braces.
   for (const type of ['text', 'code_inline']) {

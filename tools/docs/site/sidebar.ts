@@ -11,7 +11,7 @@ import { markdownFolder, pages, sitePathOf } from './pages.ts';
  */
 const sections = {
   'Getting started': 'overview tutorial comparison contents',
-  Concepts: 'concepts/',
+  Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
   'Building a service': `guide/machines guide/locks guide/queues guide/large-state guide/testing
     guide/simulation guide/tls`,
   'Running in production': `guide/deployment guide/security security guide/monitoring

@@ -45,9 +45,11 @@ export default defineConfig({
         miniSearch: {
           searchOptions: {
             combineWith: 'AND',
+            fuzzy: 0.1,
             boostDocument: (id: string) => {
               if (/\/(decisions|internals)\//.test(id)) return 0.3;
-              return id.includes('/api/') ? 0.5 : 1;
+              if (/\/(api|examples|deploy)\//.test(id)) return 0.6;
+              return /\/(guide|concepts|tutorial)/.test(id) ? 1.5 : 1;
             },
           },
         },

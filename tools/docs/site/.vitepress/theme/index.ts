@@ -1,5 +1,6 @@
 /** The default theme of VitePress, with a component that draws Mermaid diagrams. */
-import { type Theme, useData } from 'vitepress';
+import type { Mermaid } from 'mermaid';
+import { type Theme, useData, withBase } from 'vitepress';
 import DefaultTheme from 'vitepress/theme';
 import { defineComponent, h, onMounted, ref, watch } from 'vue';
 import './style.css';
@@ -12,7 +13,8 @@ const MermaidDiagram = defineComponent(
     const attributes = ref({});
     const draw = async (): Promise<void> => {
       // Only the pages that have a diagram download Mermaid.
-      const { default: mermaid } = await import('mermaid');
+      const url = withBase('/mermaid/mermaid.esm.min.mjs');
+      const { default: mermaid } = (await import(/* @vite-ignore */ url)) as { default: Mermaid };
       const theme = isDark.value ? 'dark' : 'default';
       mermaid.initialize({ startOnLoad: false, suppressErrorRendering: true, theme });
       renderCount += 1;
