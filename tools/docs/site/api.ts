@@ -6,7 +6,7 @@ import { Application, type TypeDocOptions } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
 import { root } from '../../repo/conventions/all-files.ts';
 import { entryPoints } from './entry-points.ts';
-import { markdownFolder } from './pages.ts';
+import { markdownFolder, slugify } from './pages.ts';
 
 const tsconfig = join(dirname(markdownFolder), 'tsconfig.api.json');
 const sources = entryPoints.map(({ source }) => source);
@@ -63,6 +63,10 @@ export async function writeApiReference(): Promise<void> {
   }
   for (const { page } of entryPoints) {
     const path = join(markdownFolder, page);
-    writeFileSync(path, readFileSync(path, 'utf8').replace(label, '**$1**'));
+    const text = readFileSync(path, 'utf8')
+      .replace(label, '**$1**')
+      // A title or a group, such as "Classes", must not take the anchor of a type with that name.
+      .replace(/^##? (.+)$/gm, (line, group: string) => `${line} {#all-${slugify(group)}}`);
+    writeFileSync(path, text);
   }
 }
