@@ -26,7 +26,7 @@ export const samples: Readonly<Record<string, (i: number) => Record<string, unkn
   }),
   locks: (i) => ({ request: `lock ${i % 3}` }),
   lockService: (i) => ({ acquire: `lock ${i}`, release: `lock ${i % 3}` }),
-  machine: () => ({ block: 0 }),
+  machine: () => ({ add: 1, block: 0 }),
   notebook: (i) => ({ append: `note ${i}` }),
   registry: (i) => ({ register: `worker ${i}` }),
   savings: (i) => ({ deposit: { id: i % 7, amount: i } }),

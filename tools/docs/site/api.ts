@@ -64,6 +64,9 @@ export async function writeApiReference(): Promise<void> {
   for (const { page } of entryPoints) {
     const path = join(markdownFolder, page);
     const text = readFileSync(path, 'utf8')
+      // TypeDoc links to constructors, but gives them no anchors.
+      .replace(/\[(`constructor`)\]\(.*?\)/g, '$1')
+      .replace(/^#+ Constructors\n/gm, '')
       .replace(label, '**$1**')
       // A title or a group, such as "Classes", must not take the anchor of a type with that name.
       .replace(/^##? (.+)$/gm, (line, group: string) => `${line} {#all-${slugify(group)}}`);
