@@ -1,6 +1,6 @@
 /** A LogStore that stores each log record as one row of a SQLite table. */
 import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { LogTruncatedError, type RslError, StorageError } from '@rsl/core';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
@@ -19,6 +19,7 @@ const promiseOf = (record: LogRecord) =>
   record.kind === 'vote' ? record.vote.ballot : 'ballot' in record ? record.ballot : zeroBallot;
 
 export const sqliteLog = (directory: string): Factory<LogStore> => ({
+  location: resolve(directory),
   async open({ group, self }) {
     const table = new ItemTable(join(directory, 'log.db'));
     try {

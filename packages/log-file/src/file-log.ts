@@ -1,4 +1,5 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
+import { resolve } from 'node:path';
 import type { Factory, LogStore } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
@@ -22,6 +23,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);
     },
+    location: resolve(directory),
     remote: {
       module: new URL(entryPoint, import.meta.url).href,
       name: 'remoteFileLog',

@@ -14,5 +14,5 @@
 export { type FileLogArguments, fileLog, remoteFileLog } from './file-log.ts';
 export { type LockedLog, lockLog } from './write/lock-log.ts';
 export type { FileLogOptions } from './options.ts';
-export type { Successor } from './format/successor.ts';
+export type { Successor } from '@rsl/storage/inspect';
 export { sharedFileLog, type SharedFileLog } from './shared/shared-file-log.ts';

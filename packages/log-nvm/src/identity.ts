@@ -1,6 +1,7 @@
 /** The record that ties a log on persistent memory to its group, replica and physical file. */
 import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol';
 import type { FileId } from '@rsl/storage';
+import type { Successor } from '@rsl/storage/inspect';
 
 /** What the log must not forget if it loses the records before `position`. */
 export interface EndMarker {
@@ -33,6 +34,8 @@ export interface NvmIdentity {
   readonly gaps?: readonly Gap[] | undefined;
   /** See `LogInfo.lostTail`. */
   readonly lostTail?: VoteBounds | undefined;
+  /** Describes the new group if disaster recovery replaced this one. The log then cannot open. */
+  readonly successor?: Successor;
 }
 
 export const createIdentity = (

@@ -11,6 +11,7 @@
  *
  * @module @rsl/log-nvm
  */
+export { type LockedNvmLog, lockNvmLog } from './inspect.ts';
 export { type NvmLogArguments, nvmLog, remoteNvmLog } from './nvm-log.ts';
 export {
   growNvmLog,

@@ -1,6 +1,6 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
 import { type Stats, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import type { Factory, LogStore } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
@@ -26,6 +26,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: (context) => NvmLogStore.open(path, resolved, context),
+    location: resolve(path),
     remote: {
       module: new URL(file, import.meta.url).href,
       name: 'remoteNvmLog',

@@ -136,17 +136,24 @@ function copyRecords(
 
 type LogCallback<T> = (log: NativeLog, state: CommittedState, area: MetadataArea) => T;
 
-function withLog<T>(path: string, use: LogCallback<T>): T {
+/** Takes the log's lock. The caller must close the log. */
+export function openExistingLog(path: string): NativeLog {
   let log: NativeLog;
   try {
     log = openFile(path);
   } catch (error) {
     throw toStorageError(path, error);
   }
+  const status = log.open();
+  if (status === 'ok') return log;
+  log.close();
+  throw openFailedError(path, status);
+}
+
+function withLog<T>(path: string, use: LogCallback<T>): T {
+  const log = openExistingLog(path);
   let isAsync = false;
   try {
-    const status = log.open();
-    if (status !== 'ok') throw openFailedError(path, status);
     const result = use(log, log.readState(), readMetadataArea(log, path));
     if (!(result instanceof Promise)) return result;
     isAsync = true;

@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus, warnNotMoved } from '@rsl/storage';
+import { abandonedStoreError } from '@rsl/storage/inspect';
 import { createLog } from './create.ts';
 import { discardDamagedHead } from './damaged-head.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
@@ -144,7 +145,12 @@ function checkRingSize(ringBytes: number, { limits }: OpenContext): void {
   throw new InvalidOptionError('bytes', `expected ${expected}, got ${ringBytes}`);
 }
 
-function checkIdentity(path: string, identity: NvmIdentity, { group, self }: OpenContext): void {
+export function checkIdentity(
+  path: string,
+  identity: NvmIdentity,
+  { group, self }: Pick<OpenContext, 'group' | 'self'>,
+): void {
+  if (identity.successor !== undefined) throw abandonedStoreError(path, identity.successor);
   const mismatchError = (field: string, actual: unknown, expected: unknown) =>
     new StorageError(
       'RSL_WRONG_STORE',

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
-import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import { decodeMigration, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
@@ -26,6 +26,7 @@ const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'skipped-slots',
   'identity',
   'divergence',
+  'migration',
 ];
 const voteKind = 2;
 const decidedKind = 3;
@@ -191,6 +192,8 @@ export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | 
     }
     case 'divergence':
       return decodeDivergence(bytes);
+    case 'migration':
+      return decodeMigration(bytes);
     default:
       return undefined;
   }

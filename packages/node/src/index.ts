@@ -31,5 +31,6 @@ export type {
   MembersChangeResult,
   NodeMember,
 } from './members.ts';
+export { type MigrateLogOptions, migrateLog } from './migrate-log.ts';
 export { defaultGroup } from './options.ts';
 export { startNode } from './start-node.ts';

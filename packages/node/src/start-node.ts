@@ -12,6 +12,7 @@ import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
+import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfOtherMembers } from './membership-warnings.ts';
 import { controlTls, type Network, resolveNetwork } from './network.ts';
 import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
@@ -25,13 +26,13 @@ import { resolveStorage } from './storage.ts';
  * background, and commands and queries wait for that for up to their timeout.
  *
  * Rejects with RSL_INVALID_OPTION before anything is created, with RSL_WRONG_STORE if `dataDir`
- * belongs to another ID or group, with RSL_STORAGE_LOCKED if it is in use, or with
- * RSL_LISTEN_FAILED. A failed start leaves nothing open.
+ * belongs to another ID or group or `log` was changed without `migrateLog`, with RSL_STORAGE_LOCKED
+ * if `dataDir` is in use, or with RSL_LISTEN_FAILED. A failed start leaves nothing open.
  */
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
-  const { bootstrap, group = defaultGroup, id } = options;
+  const { bootstrap, dataDir, group = defaultGroup, id, limits, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const own = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
@@ -44,6 +45,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     onRetired = resolve;
   });
   const changes = configChange({ renewsLostStores: options.renewsLostStores ?? true, onRetired });
+  if (dataDir !== undefined)
+    await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   const replica = await startReplica<Invocation, unknown>({
     ...sharedOptionsOf(options),
     logger,
@@ -70,10 +73,10 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
+    if (dataDir !== undefined) recordLogLocation(dataDir, log);
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   finder.start();
-  const { dataDir, listen } = options;
   new OwnAddressUpdater(replica, changes, { members, listen, dataDir, logger }).start();
   return node;
 }

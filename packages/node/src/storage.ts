@@ -15,21 +15,24 @@ export interface Storage {
 
 /** Opens nothing. Throws RSL_INVALID_OPTION. */
 export function resolveStorage(options: NodeOptions): Storage {
-  return { log: resolveLog(options), snapshots: resolveSnapshots(options) };
+  return { log: resolveLog(options, 'log'), snapshots: resolveSnapshots(options) };
 }
 
-function directoryOf({ dataDir }: NodeOptions, name: string): string {
+function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): string {
   // An absolute path stays valid if the process changes its working directory.
   if (dataDir !== undefined) return resolve(join(dataDir, name));
   const reason = `is required, because this node stores its ${name} there; give each node its own`;
   throw new InvalidOptionError('dataDir', reason);
 }
 
-function resolveLog(options: NodeOptions): Factory<LogStore> {
+export function resolveLog(
+  options: Pick<NodeOptions, 'dataDir' | 'log'>,
+  optionName: string,
+): Factory<LogStore> {
   const { log = {} } = options;
   if (hasMethod(log, 'open')) return log as Factory<LogStore>;
   const directory = directoryOf(options, 'log');
-  return withOptionPrefix('log', () => fileLog(directory, log as FileLogOptions));
+  return withOptionPrefix(optionName, () => fileLog(directory, log as FileLogOptions));
 }
 
 function resolveSnapshots(options: NodeOptions): Snapshots {

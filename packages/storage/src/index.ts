@@ -9,6 +9,7 @@ export { decodeDivergence } from './divergence-codec.ts';
 export { type LogRecordVisitor, trackBallots, valueBytesOf } from './log-records.ts';
 export { LostValues } from './lost-values.ts';
 export { MetadataRecords } from './metadata-records.ts';
+export { decodeMigration } from './migration-codec.ts';
 export { getUint53, type ByteView, byteViewOf, roundUp, setUint53 } from './byte-view.ts';
 export {
   compareFileIds,

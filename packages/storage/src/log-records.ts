@@ -1,6 +1,7 @@
 /** Record encoding and replay logic that does not depend on a log's on-disk format. */
 import { type Ballot, compareBallots, type LogRecord, membershipToJson } from '@rsl/core/protocol';
 import { encodeDivergence } from './divergence-codec.ts';
+import { encodeMigration } from './migration-codec.ts';
 import { encodeSkippedSlots } from './skipped-slots-codec.ts';
 import { encodeStoreVersions } from './store-versions-codec.ts';
 
@@ -25,6 +26,8 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
       return encodeSkippedSlots(record.slots);
     case 'divergence':
       return encodeDivergence(record);
+    case 'migration':
+      return encodeMigration(record.migration);
     default:
       return noBytes;
   }

@@ -13,6 +13,7 @@ export class MetadataRecords {
   #lease: RecordOf<'lease'> | undefined;
   #skippedSlots: RecordOf<'skipped-slots'> | undefined;
   #divergence: RecordOf<'divergence'> | undefined;
+  #migration: RecordOf<'migration'> | undefined;
 
   /** The highest ballot that the replica has promised or voted in. */
   get promise(): Ballot | undefined {
@@ -66,6 +67,9 @@ export class MetadataRecords {
       case 'divergence':
         this.#divergence = record;
         break;
+      case 'migration':
+        this.#migration = record;
+        break;
       default:
     }
   }
@@ -82,6 +86,7 @@ export class MetadataRecords {
     if (this.#lease !== undefined) records.push(this.#lease);
     if (this.#skippedSlots !== undefined) records.push(this.#skippedSlots);
     if (this.#divergence !== undefined) records.push(this.#divergence);
+    if (this.#migration !== undefined) records.push(this.#migration);
     return records;
   }
 }

@@ -32,6 +32,7 @@ import { admissionMutants } from './admission.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
+import { migrationMutants } from './migration.ts';
 import { nodeMutants } from './node.ts';
 import { operationsMutants } from './operations.ts';
 import { phase1Mutants } from './phase1.ts';
@@ -86,6 +87,7 @@ export const mutants: readonly Mutant[] = [
   ...bootstrapMutants,
   ...diskSpaceMutants,
   ...nodeMutants,
+  ...migrationMutants,
   ...operationsMutants,
   ...codecMutants,
   ...logFileMutants,

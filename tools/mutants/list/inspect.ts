@@ -74,7 +74,7 @@ export const inspectMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/log-file/src/inspect/store-summary.ts',
+    'packages/storage/src/inspect/store-summary.ts',
     [logInspectTest],
     [
       {

@@ -9,7 +9,7 @@ const recoveredGroupTest = 'apps/server/test/integration/recovered-group.test.ts
 
 export const quorumLossMutants: readonly Mutant[] = [
   ...inFile(
-    'packages/log-file/src/inspect/tail-votes.ts',
+    'packages/storage/src/inspect/tail-votes.ts',
     [survivingLogTest],
     [
       {
@@ -35,7 +35,7 @@ export const quorumLossMutants: readonly Mutant[] = [
   {
     name: 'drops a survivor’s last votes',
     rule: 'P4, S9',
-    file: 'packages/log-file/src/inspect/survivor-log.ts',
+    file: 'packages/storage/src/inspect/survivor-log.ts',
     find: 'const assumedThrough = votes.findLastContiguousSlot(knownThrough);',
     replace: 'const assumedThrough = knownThrough;',
     killers: [survivingLogTest],
@@ -51,7 +51,7 @@ export const quorumLossMutants: readonly Mutant[] = [
   {
     name: 'recovers a group from an abandoned store',
     rule: 'S9',
-    file: 'packages/log-file/src/inspect/survivor-log.ts',
+    file: 'packages/storage/src/inspect/survivor-log.ts',
     find: 'if (identity?.successor !== undefined) throw',
     replace: 'if (identity === null) throw',
     killers: [lockLogTest],

@@ -144,11 +144,12 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     metrics: coreBase,
     proposals: coreBase,
     lanes: coreBase,
+    migration: coreBase,
     values: ['codec', 'errors'],
     machine: [...coreBase, 'values'],
     client: [...coreBase, 'machine', 'proposals', 'raw-codec.ts'],
     // The engine and the application know each other only through boundary.ts.
-    engine: [...coreBase, 'boundary.ts', 'metrics'],
+    engine: [...coreBase, 'boundary.ts', 'metrics', 'migration'],
     application: [...coreBase, 'boundary.ts', 'metrics', 'proposals', 'values'],
     worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics', 'running-replica.ts'],
     conformance: [...coreBase, 'application'],

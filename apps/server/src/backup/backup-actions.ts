@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { openDecidedLog } from '@rsl/log-file/inspect';
 import { findExistingFile, replay, restoreBackup } from '@rsl/snapshot/offline';
+import { type LogReader, logPathOf, withLogReader } from '../cli-common/offline-log.ts';
 import { printJson, stderrLogger } from '../cli-common/output.ts';
 import { showLogProgress, showOfflineProgress, withProgress } from '../cli-common/progress.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { recover } from '../recover/recover.ts';
 import { snapshotActions } from '../snapshots/snapshot-actions.ts';
-import type { BackupActions } from './backup-command.ts';
+import type { BackupActions, ReplayOptions } from './backup-command.ts';
 
 export const backupActions: BackupActions = {
   recover: (options) => withProgress(() => recover(options)),
@@ -31,27 +31,30 @@ export const backupActions: BackupActions = {
     printJson({ ...initialState, bytes, location });
   },
 
-  async replay({ data, skipSlot: skip, through, to }) {
-    const log = await withProgress(() =>
-      openDecidedLog(join(data, 'log'), { onProgress: showLogProgress }),
-    );
-    const snapshots = join(data, 'snapshots');
-    const stateMachine = new KeyValueMachine(0);
-    const { baseSnapshot, saved, slot, timeMs } = await withProgress(() =>
-      replay({
-        log,
-        stateMachine,
-        skip,
-        logger: stderrLogger,
-        onProgress: showOfflineProgress,
-        ...(existsSync(snapshots) ? { snapshots } : {}),
-        ...(through === undefined ? {} : { through }),
-        ...(to === undefined ? {} : { to }),
-      }),
-    );
-    const { size: keys } = stateMachine.keyspace;
-    const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
-    const time = new Date(timeMs).toISOString();
-    printJson({ slot, time, keys, from: baseSnapshot?.slot ?? 0, ...savedFields });
-  },
+  replay: (options) => withLogReader(logPathOf(options), (log) => replayLog(log, options)),
 };
+
+async function replayLog(
+  reader: LogReader,
+  { data, skipSlot: skip, through, to }: ReplayOptions,
+): Promise<void> {
+  const log = await withProgress(() => reader.openDecidedLog({ onProgress: showLogProgress }));
+  const snapshots = join(data, 'snapshots');
+  const stateMachine = new KeyValueMachine(0);
+  const { baseSnapshot, saved, slot, timeMs } = await withProgress(() =>
+    replay({
+      log,
+      stateMachine,
+      skip,
+      logger: stderrLogger,
+      onProgress: showOfflineProgress,
+      ...(existsSync(snapshots) ? { snapshots } : {}),
+      ...(through === undefined ? {} : { through }),
+      ...(to === undefined ? {} : { to }),
+    }),
+  );
+  const { size: keys } = stateMachine.keyspace;
+  const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
+  const time = new Date(timeMs).toISOString();
+  printJson({ slot, time, keys, from: baseSnapshot?.slot ?? 0, ...savedFields });
+}

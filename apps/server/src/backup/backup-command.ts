@@ -5,6 +5,7 @@ import {
   clientOption,
   collectSkipSlot,
   parseGroupName,
+  parseNvmLogPath,
   parseSlot,
 } from '../cli-common/option-parsers.ts';
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
@@ -26,6 +27,8 @@ export interface RestoreOptions {
 export interface ReplayOptions {
   /** The replica's data directory. Replay does not modify it. */
   readonly data: string;
+  /** The file of a log on persistent memory. Defaults to the file log in `data`. */
+  readonly log?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
   /** Slots to skip in addition to those that the log records. */
@@ -61,6 +64,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .command('replay')
     .description('Executes the log of a stopped replica without modifying its data.')
     .requiredOption('--data <directory>', 'data directory of the replica')
+    .option('--log <nvm:path>', 'its log, if that is on persistent memory', parseNvmLogPath)
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
     .option('--skip-slot <n>', 'skip this slot and the recorded ones', collectSkipSlot, [])
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')

@@ -54,3 +54,9 @@ export function parseGroupName(text: string): string {
   if (bytes >= 1 && bytes <= 128) return text;
   throw new InvalidArgumentError(`Expected 1 to 128 bytes, got ${bytes}.`);
 }
+
+export function parseNvmLogPath(text: string): string {
+  const [, path] = /^nvm:(.+)$/.exec(text) ?? [];
+  if (path !== undefined) return path;
+  throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
+}

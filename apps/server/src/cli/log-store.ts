@@ -4,14 +4,7 @@ import { join } from 'node:path';
 import type { Factory, LogStore } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
-import { InvalidArgumentError } from 'commander';
 import type { StartSettings } from './start-settings.ts';
-
-export function parseNvmLogPath(text: string): string {
-  const [, path] = /^nvm:(.+)$/.exec(text) ?? [];
-  if (path !== undefined) return path;
-  throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
-}
 
 /** Returns the `log` option of `startNode`. */
 export function selectLog(settings: StartSettings): FileLogOptions | Factory<LogStore> {

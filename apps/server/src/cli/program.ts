@@ -12,6 +12,7 @@ import {
   parseBoundedInteger,
   parseGroupName,
   parseHostPort,
+  parseNvmLogPath,
   parsePriority,
   parseReplicaId,
 } from '../cli-common/option-parsers.ts';
@@ -20,6 +21,7 @@ import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.
 import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
+import { addMigrateCommand } from '../migrate/migrate-command.ts';
 import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
 import { ConfigurableProgram } from '../settings/configurable-program.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
@@ -27,7 +29,6 @@ import { applicationVersion } from '../state/application-version.ts';
 import { addStatusCommand, type StatusActions } from '../status/status-command.ts';
 import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
-import { parseNvmLogPath } from './log-store.ts';
 import { printFailure } from './logger.ts';
 import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
@@ -89,6 +90,7 @@ export function createProgram(actions: CliActions): Command {
   addLeaderCommands(root, actions);
   addSnapshotCommands(root, actions);
   addBackupCommands(root, actions);
+  addMigrateCommand(root, start);
   addInspectCommands(root, actions);
   addCertsCommands(root);
   addUsersCommands(root);

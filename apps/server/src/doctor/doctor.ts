@@ -1,16 +1,16 @@
 /** `rsl-server doctor`: checks whether this machine and its settings are fit to run a member. */
-import { join } from 'node:path';
 import { defaultTimings, silentLogger } from '@rsl/core';
 import { checkLease } from '@rsl/core/protocol';
-import { checkLogOwner } from '@rsl/log-file/inspect';
 import { findIgnoredFlags } from '../cli/ignored-flags.ts';
 import { hasLog } from '../cli/log-store.ts';
 import { createTransportFactory } from '../cli/replica-transport.ts';
 import type { StartSettings } from '../cli/start-settings.ts';
 import { scaleTimings } from '../cli/timings.ts';
 import { formatTable, toPrintable } from '../cli-common/format.ts';
+import { logPathOf, withLogReader } from '../cli-common/offline-log.ts';
 import { printLine } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
+import { isRslError } from '../is-rsl-error.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { toFlagError } from '../security/tls-files.ts';
 import { checkFreeSpace, checkFsync } from './disk-checks.ts';
@@ -77,7 +77,10 @@ async function runChecks(
   return results;
 }
 
-function checkSettings(given: DoctorSettings, resolve: ResolveSettings): readonly Finding[] {
+async function checkSettings(
+  given: DoctorSettings,
+  resolve: ResolveSettings,
+): Promise<readonly Finding[]> {
   const { client, data, id, listen, members } = given;
   const missing = Object.entries({ id, client, data, members: members ?? listen })
     .filter(([, value]) => value === undefined)
@@ -86,11 +89,9 @@ function checkSettings(given: DoctorSettings, resolve: ResolveSettings): readonl
     return [skipped(`\`start\` also needs ${missing.join(', ')}`, 'pass its flags or --config')];
   }
   const settings = resolve();
-  const { electionTimeoutMs, group, lease, log } = settings;
+  const { electionTimeoutMs, group, lease } = settings;
   if (lease) checkLease(lease, { ...defaultTimings, ...scaleTimings(electionTimeoutMs) });
-  if (log === undefined && hasLog(settings)) {
-    checkLogOwner(join(settings.data, 'log'), { group, self: settings.id });
-  }
+  if (hasLog(settings)) await checkLogOwner(settings);
   // These read and validate the files that the settings name, but open no port.
   const security = new ServerSecurity(settings, silentLogger);
   security.acceptor?.close();
@@ -99,4 +100,14 @@ function checkSettings(given: DoctorSettings, resolve: ResolveSettings): readonl
     warn(`${option} is ignored: ${reason}`, 'remove it'),
   );
   return warnings.length > 0 ? warnings : [ok(`member ${id} of group ${group}`)];
+}
+
+async function checkLogOwner(settings: StartSettings): Promise<void> {
+  const owner = { group: settings.group, self: settings.id };
+  try {
+    await withLogReader(logPathOf(settings), async (log) => log.checkLogOwner(owner));
+  } catch (error) {
+    // A log on persistent memory cannot be read while its server runs.
+    if (!isRslError(error) || error.code !== 'RSL_STORAGE_LOCKED') throw error;
+  }
 }

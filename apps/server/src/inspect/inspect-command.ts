@@ -36,7 +36,7 @@ export function addInspectCommands(root: Command, actions: InspectActions): void
   inspect
     .command('log')
     .description('Prints and verifies a log. Exits with 1 if it is damaged.')
-    .argument('<directory>', "the log directory: 'log' in the server's --data directory")
+    .argument('<directory>', "'log' in the server's --data directory, or nvm:PATH")
     .option('--json', jsonHelp, false)
     .option('--group <name>', 'if several groups share the log, print only this one')
     .addOption(slotOption('--from <slot>', 'first slot whose records are printed', 0))

@@ -2,12 +2,8 @@
 import { fstatSync } from 'node:fs';
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import {
-  type InspectedWriteGroup,
-  type InspectedRecord,
-  inspectLog,
-  type LogReport,
-} from '@rsl/log-file/inspect';
+import type { InspectedWriteGroup, InspectedRecord, LogReport } from '@rsl/log-file/inspect';
+import { type LogPath, withLogReader } from '../cli-common/offline-log.ts';
 import { showLogProgress, withProgress } from '../cli-common/progress.ts';
 import { formatLogReport } from './format-log.ts';
 import { formatRecord, recordToJson } from './format-record.ts';
@@ -22,12 +18,19 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
     printRecords(writeGroup, options, output);
   // A bar would garble records that reach the terminal, directly or through a pipe.
   const onProgress = process.stdout.isTTY || isStdoutPipe() ? undefined : showLogProgress;
-  const fullReport = await withProgress(() => inspectLog(directory, { visit, onProgress }));
+  const fullReport = await withProgress(() =>
+    withLogReader(parseLogPath(directory), (log) => log.inspectLog({ visit, onProgress })),
+  );
   const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
   else for (const line of formatLogReport(report)) await output.writeLine(line);
   return report;
 }
+
+const parseLogPath = (text: string): LogPath =>
+  text.startsWith('nvm:')
+    ? { kind: 'nvm', path: text.slice('nvm:'.length) }
+    : { kind: 'file', path: text };
 
 function filterByGroup(report: LogReport, group: string): LogReport {
   const stores = report.stores.filter((store) => store.group === group);

@@ -1,10 +1,17 @@
 /** Defines the `recover` subcommand. docs/guide/backup.md explains its risks. */
 import type { Command } from 'commander';
-import { collectSkipSlot, parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
+import {
+  collectSkipSlot,
+  parseGroupName,
+  parseNvmLogPath,
+  parseReplicaId,
+} from '../cli-common/option-parsers.ts';
 
 export interface RecoverOptions {
   /** The data directory of the surviving replica. */
   readonly data: string;
+  /** The file of a log on persistent memory. Defaults to the file log in `data`. */
+  readonly log?: string;
   /** The data directory for the new group's first replica. Must be empty or missing. */
   readonly to: string;
   /** `id` and `group` default to those of the surviving replica. */
@@ -25,6 +32,7 @@ export function addRecoverCommand(root: Command, actions: RecoverActions): void 
     .command('recover')
     .description('Creates a new group from one survivor after the permanent loss of a majority.')
     .requiredOption('--data <directory>', 'data directory of the survivor, which must be stopped')
+    .option('--log <nvm:path>', 'its log, if that is on persistent memory', parseNvmLogPath)
     .requiredOption('--to <directory>', 'data directory of the new replica (empty or missing)')
     .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
     .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)

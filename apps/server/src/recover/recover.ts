@@ -2,8 +2,13 @@
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
-import { type LockedLog, lockLog } from '@rsl/log-file';
 import { findExistingFile } from '@rsl/snapshot/offline';
+import {
+  type LockedLog,
+  logPathOf,
+  withLockedLog,
+  withLogReader,
+} from '../cli-common/offline-log.ts';
 import { printJson, printToStderr } from '../cli-common/output.ts';
 import { formatNextSteps, formatSurvivorSummary } from './messages.ts';
 import type { RecoverOptions } from './recover-command.ts';
@@ -24,23 +29,21 @@ export async function recover(
   options: RecoverOptions,
   operator: OperatorConsole = createOperatorConsole(),
 ): Promise<void> {
-  const { data, to, yes } = options;
+  const { to, yes } = options;
   if ((await findExistingFile(to)) !== undefined) {
     throw new InvalidOptionError('to', `${to} is not empty; recover into an empty directory`);
   }
   if (!yes && operator.prompt === undefined) {
-    operator.print(formatSurvivorSummary(await loadSurvivor(options), Date.now()));
+    const survivor = await withLogReader(logPathOf(options), (log) => loadSurvivor(log, options));
+    operator.print(formatSurvivorSummary(survivor, Date.now()));
     throw notConfirmedError('confirmation needs a terminal; rerun with --yes to proceed');
   }
-  const lockedLog = await lockLog(join(data, 'log'));
-  try {
-    const survivor = await loadSurvivor(options);
+  await withLockedLog(logPathOf(options), async (lockedLog) => {
+    const survivor = await loadSurvivor(lockedLog, options);
     operator.print(formatSurvivorSummary(survivor, Date.now()));
     if (!yes) await confirm(survivor.log.name, operator);
     await createNewGroup(options, survivor, lockedLog, operator);
-  } finally {
-    await lockedLog.release();
-  }
+  });
 }
 
 async function confirm(groupName: string, { prompt }: OperatorConsole): Promise<void> {

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import type { Membership } from '@rsl/core/protocol';
-import { type SurvivorLog, openSurvivorLog } from '@rsl/log-file/inspect';
+import type { SurvivorLog } from '@rsl/log-file/inspect';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { type ReplayResult, replay } from '@rsl/snapshot/offline';
+import type { LogReader } from '../cli-common/offline-log.ts';
 import { stderrLogger } from '../cli-common/output.ts';
 import { showLogProgress, showOfflineProgress } from '../cli-common/progress.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
@@ -19,12 +20,15 @@ export interface Survivor {
   readonly keyCount: number;
 }
 
-export async function loadSurvivor({ data, skipSlot: skip }: RecoverOptions): Promise<Survivor> {
+export async function loadSurvivor(
+  reader: LogReader,
+  { data, skipSlot: skip }: RecoverOptions,
+): Promise<Survivor> {
   const directory = join(data, 'snapshots');
   const snapshots = existsSync(directory) ? directory : undefined;
   const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
   const newestSnapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
-  const log = await openSurvivorLog(join(data, 'log'), {
+  const log = await reader.openSurvivorLog({
     snapshot: newestSnapshot,
     onProgress: showLogProgress,
   });

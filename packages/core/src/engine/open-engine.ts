@@ -2,6 +2,7 @@
 import type { LeaseOptions } from '../api.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import type { Timings } from '../limits.ts';
+import { claimLog, withMigration } from '../migration/migrated-log.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
@@ -69,9 +70,13 @@ async function openLog(
   factory: Factory<LogStore>,
   context: OpenContext,
 ): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
-  const log = await factory.open(context);
+  let log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
+    if (recovered.migration !== undefined) {
+      await claimLog(log, recovered.migration);
+      log = withMigration(log, recovered.migration);
+    }
     const { copyStatus, store } = recovered.info; // `store` is the store ID, the log's random ID.
     if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');

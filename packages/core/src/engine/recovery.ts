@@ -1,9 +1,15 @@
 /** Scans the log at startup and rebuilds the state that the protocol resumes from. */
 import { copyBytes } from '../codec/bytes.ts';
 import { CorruptionError } from '../errors/errors.ts';
+import { applyMigration } from '../migration/migrated-log.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type { LogRecord, RecordedDifference, StoreVersion } from '../paxos/log-record.ts';
+import type {
+  LogRecord,
+  Migration,
+  RecordedDifference,
+  StoreVersion,
+} from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -27,6 +33,8 @@ export interface RecoveredState {
   readonly skippedSlots: readonly Slot[];
   /** The difference from another member that was unresolved when the replica last ran. */
   readonly difference: RecordedDifference | undefined;
+  /** Set if the log was ever the source or target of `migrateLog`. `info` reflects it. */
+  readonly migration?: Migration | undefined;
 }
 
 /** Decided values that are more than this many slots past the decided prefix stay in the log. */
@@ -41,7 +49,8 @@ const lostTailSlotsMax = 1_000_000;
  */
 export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
-  const info = await log.recover((record) => scan.visit(record));
+  const ownInfo = await log.recover((record) => scan.visit(record));
+  const info = applyMigration(ownInfo, scan.migration, scan.startCount);
   // A group that was bootstrapped from a backup has no log for the slots in that backup.
   const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
   // Truncated slots were decided, even if the record that marked them so never became durable.
@@ -67,6 +76,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     storeVersions,
     skippedSlots: scan.skippedSlots,
     difference: scan.difference,
+    migration: scan.migration,
   };
 }
 
@@ -109,6 +119,7 @@ class RecoveryScan {
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
   difference: RecordedDifference | undefined;
+  migration: Migration | undefined;
 
   visit(record: LogRecord): void {
     switch (record.kind) {
@@ -143,6 +154,9 @@ class RecoveryScan {
         return;
       case 'divergence':
         this.difference = record.difference;
+        return;
+      case 'migration':
+        this.migration = record.migration;
         return;
       default:
         unreachable(record);

@@ -267,8 +267,9 @@ export const errorCodes = {
     outcome: 'none',
     meaning:
       'The data directory belongs to another group or replica, has a different format version, ' +
-      'or is left over from a group that disaster recovery has replaced with a new one.',
-    action: 'Give each replica its own directory, and never copy one between replicas.',
+      'or is left over from a group that disaster recovery has replaced with a new one. ' +
+      'Or the log was migrated to another store, or replaced without a migration.',
+    action: 'Give each replica its own directory and its current log, and never copy them.',
   },
   RSL_STORE_ROLLBACK: {
     class: 'StoreRollbackError',

@@ -25,7 +25,33 @@ export type LogRecord =
   /** The slots that are not executed, ascending. Supersedes earlier records of this kind. */
   | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] }
   /** Why the state may be wrong; undefined if it no longer is. Supersedes earlier such records. */
-  | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined };
+  | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined }
+  /** Written by `migrateLog`. Supersedes earlier records of this kind. */
+  | { readonly kind: 'migration'; readonly migration: Migration };
+
+/** A log's part in its latest move between stores. It is plain JSON, which a store only retains. */
+export interface Migration {
+  /**
+   * A replica may use an `active` log, and never a `retired` one. Of an `outgoing` source and its
+   * `incoming` target, it may use the one that `commitFile` selects.
+   */
+  readonly phase: 'incoming' | 'outgoing' | 'active' | 'retired';
+  /** An absolute path without its extension, `.source` or `.target`. Unique to the migration. */
+  readonly commitFile: string;
+  /** The locations of the two logs, for messages. */
+  readonly from: string;
+  readonly to: string;
+  /** The store ID that peers know. It applies for as long as the store reports `ownStore`. */
+  readonly store: StoreId;
+  readonly ownStore: StoreId;
+  /** The source's `LogInfo.lostTail`. It applies for as long as `store` does. */
+  readonly lostTail?: { readonly through: Slot; readonly ballot: Ballot };
+  /** The source's position and number of starts before the migration. */
+  readonly position: number;
+  readonly startCount: number;
+  /** Added to the position that the store reports, so that peers never see it decrease. */
+  readonly positionOffset: number;
+}
 
 /** This replica differed from another member, and no quorum has agreed with it since. */
 export interface RecordedDifference {

@@ -35,6 +35,11 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**
+   * Where a log store keeps its data: an absolute path or a URL. It appears in messages, and lets
+   * `startNode` notice that the store was replaced without a migration. It must hold no secret.
+   */
+  readonly location?: string;
+  /**
    * How to recreate the factory on a worker thread: import `module` and call its export `name` with
    * `options`. Absent if the factory cannot be used on another thread.
    */

@@ -107,9 +107,10 @@ export interface LogStore {
   /**
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
-   * `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots` and `divergence`
-   * records. The truncation must become durable before or with the next append. Otherwise a crash
-   * could leave a `decided-through` record that covers slots that are neither stored nor truncated.
+   * `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`, `divergence` and
+   * `migration` records. The truncation must become durable before or with the next append.
+   * Otherwise a crash could leave a `decided-through` record that covers slots that are neither
+   * stored nor truncated.
    */
   truncate(before: Slot): void;
   /**

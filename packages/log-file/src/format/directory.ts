@@ -16,7 +16,7 @@ import { CorruptionError, StorageError } from '@rsl/core';
 import type { OpenContext, ReplicaId, StoreId } from '@rsl/core/protocol';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
-import { abandonedStoreError, type Successor, parseSuccessor } from './successor.ts';
+import { abandonedStoreError, type StoreIdentity, parseSuccessor } from '@rsl/storage/inspect';
 
 const segmentName = /^([0-9]{10})\.log$/;
 const spareName = /^spare-[0-9]{1,10}$/;
@@ -123,17 +123,7 @@ export function toStorageError(directory: string, cause: unknown): unknown {
 export const isDiskFullCode = (code: string | undefined): boolean =>
   code === 'ENOSPC' || code === 'EDQUOT';
 
-/** The contents of the identity file. */
-export interface StoreIdentity {
-  readonly format: number;
-  readonly group: string;
-  readonly replica: ReplicaId;
-  readonly store: StoreId;
-  /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
-  readonly formerly: readonly StoreId[];
-  /** Describes the new group if disaster recovery replaced this one. The log then cannot open. */
-  readonly successor?: Successor;
-}
+export type { StoreIdentity };
 
 /** Reads the identity. Throws unless the directory belongs to this group and replica. */
 export function readIdentity(

@@ -31,7 +31,8 @@ import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
-import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import { decodeMigration, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import type { LostTailRecord } from '@rsl/storage/inspect';
 import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
 /** Writes are aligned and padded to whole blocks, so a synced block is never rewritten. */
@@ -44,11 +45,6 @@ const writeGroupMagic = 0x67_4c_53_52;
 const carryOverFlag = 1;
 const relocatedFlag = 1;
 const twoTo32 = 2 ** 32;
-
-/** Says that votes up to this slot and ballot may be missing, because the log lost its tail. */
-export interface LostTailRecord extends VoteBounds {
-  readonly kind: 'lost-tail';
-}
 
 export type FileRecord = LogRecord | SharedRecord | LostTailRecord;
 
@@ -70,6 +66,7 @@ const kinds: readonly FileRecord['kind'][] = [
   'lost-decided',
   'lost-tail',
   'divergence',
+  'migration',
 ];
 
 export const lostTailKind = kinds.indexOf('lost-tail') + 1;
@@ -384,6 +381,8 @@ export function decodeRecord(
     }
     case 'divergence':
       return decodeDivergence(value);
+    case 'migration':
+      return decodeMigration(value);
     default:
       return undefined;
   }

@@ -1,28 +1,10 @@
 /** The bookkeeping records that occur only in a log shared by the replicas of several groups. */
-import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
+import type { OwnerEntry, SharedRecord } from '@rsl/storage/inspect';
 
 /** A shared log's identity file holds these placeholders instead of a group name and replica ID. */
 export const sharedIdentity = { group: 'many groups', self: 0 };
 
-/** Describes an owner: a replica that has records in the log. The keys are stored as JSON. */
-export interface OwnerEntry {
-  readonly group: string;
-  readonly replica: ReplicaId;
-  /** The random ID of one incarnation of the owner's log. A new ID takes effect at this record. */
-  readonly store: StoreId;
-  readonly firstSlot: Slot;
-  /** The number of the owner's last write group (atomic append). Used to detect rollbacks. */
-  readonly position: number;
-  /** True if the log's files were copied or restored since the owner got this store ID. */
-  readonly copied: boolean;
-}
-
-export type SharedRecord =
-  | { readonly kind: 'owner'; readonly owner: OwnerEntry }
-  | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Written when compaction finds a vote's value corrupt, to preserve the slot and ballot. */
-  | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
-  | { readonly kind: 'lost-decided'; readonly slot: Slot };
+export type { OwnerEntry, SharedRecord };
 
 export const ownerKind = 11;
 export const firstSlotKind = 12;

@@ -1,215 +1,35 @@
-/**
- * Reads a log's decided values in slot order, without modifying the log. A first scan locates the
- * values and a second scan streams them, so that only their locations have to stay in memory.
- */
-import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
-import {
-  checkOptionNames,
-  type OptionNames,
-  type DecidedLog,
-  type Slot,
-  type Value,
-} from '@rsl/core/protocol';
-import { SlotLocations } from './slot-locations.ts';
+/** Reads the decided values of a log directory in slot order, without modifying the log. */
+import type { DecidedLog } from '@rsl/core/protocol';
+import type { DecidedLogOptions, SurvivorLog, SurvivorLogOptions } from '@rsl/storage/inspect';
+import { type InspectableLog, readDecidedLog, readSurvivorLog } from '@rsl/storage/inspect';
 import { inspectLog } from './inspect-log.ts';
-import type {
-  InspectedWriteGroup,
-  InspectedRecord,
-  InspectedValue,
-  InspectedStore,
-  LogReport,
-} from './report.ts';
 
-/** Limits the values that are buffered because they are stored before those of earlier slots. */
-const reorderBytesMax = 256 * 1024 * 1024;
-
-/** Options for `openDecidedLog`. */
-export interface DecidedLogOptions {
-  /** The group to read. Required if the log holds several groups (else `RSL_INVALID_OPTION`). */
-  readonly group?: string;
-  /** Called as the segment files are read, until the log is open. */
-  readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
-}
-
-type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
-
-const optionNames: OptionNames<DecidedLogOptions> = { group: true, onProgress: true };
+const logIn = (directory: string): InspectableLog => ({
+  location: directory,
+  inspect: (options) => inspectLog(directory, options),
+});
 
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
  * damage other than a lost tail, because an unreadable record might supersede an earlier vote.
+ * Rejects with `RSL_WRONG_STORE` if the log was migrated away, or a migration is unfinished.
  */
 export async function openDecidedLog(
   directory: string,
   options: DecidedLogOptions = {},
 ): Promise<DecidedLog> {
-  checkOptionNames(options, optionNames);
-  const { knownThrough, locations, store } = await scanValues(directory, options);
-  return new FileDecidedLog(directory, store, locations, knownThrough);
+  return readDecidedLog(logIn(directory), options);
 }
 
-export interface ValueScanResult {
-  readonly identity: LogReport['identity'];
-  readonly store: InspectedStore;
-  readonly locations: SlotLocations;
-  /** Every slot up to this one is known to be decided. */
-  readonly knownThrough: Slot;
-}
-
-export async function scanValues(
+/**
+ * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
+ * the group will never have a majority again. Any decision that is missing from this log is lost.
+ * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
+ */
+export async function openSurvivorLog(
   directory: string,
-  { group, onProgress }: DecidedLogOptions,
-  visit: (record: InspectedRecord['record']) => void = () => {},
-): Promise<ValueScanResult> {
-  const locations = new SlotLocations();
-  const { damage, identity, stores } = await inspectLog(directory, {
-    onProgress,
-    visit: (writeGroup) => {
-      forEachSlotValue(writeGroup, group, ({ kind, slot }, offset) =>
-        locations.add(slot, writeGroup.file, offset, kind === 'decided'),
-      );
-      for (const entry of writeGroup.records) {
-        if (group === undefined || entry.group === group) visit(entry.record);
-      }
-    },
-  });
-  // A lost tail leaves a shorter log, whose decided prefix is still correct.
-  const firstDamage = damage.find(({ isAtTail }) => !isAtTail);
-  if (firstDamage !== undefined) {
-    throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
-  }
-  const store = selectStore(directory, stores, group);
-  let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
-  while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
-  return { identity, store, locations, knownThrough };
-}
-
-function selectStore(
-  directory: string,
-  stores: readonly InspectedStore[],
-  group: string | undefined,
-): InspectedStore {
-  const [store, other] = stores.filter((entry) => group === undefined || entry.group === group);
-  if (store !== undefined && other === undefined) return store;
-  const names = stores.map((entry) => entry.group).join(', ');
-  throw new InvalidOptionError('group', `specify one of the groups in ${directory}: ${names}`);
-}
-
-/** Visits the votes and decided values of `replicaGroup`, or of all groups if it is undefined. */
-function forEachSlotValue(
-  { records }: InspectedWriteGroup,
-  replicaGroup: string | undefined,
-  visit: (value: InspectedValue, offset: number) => void,
-): void {
-  for (const { group, offset, record } of records) {
-    if (replicaGroup !== undefined && group !== replicaGroup) continue;
-    if (record.kind === 'vote' || record.kind === 'decided') {
-      if ('bytes' in record) visit(record, offset);
-    }
-  }
-}
-
-export class FileDecidedLog implements DecidedLog {
-  readonly location: string;
-  readonly decidedThrough: Slot;
-  readonly #store: InspectedStore;
-  readonly #locations: SlotLocations;
-
-  constructor(
-    directory: string,
-    store: InspectedStore,
-    locations: SlotLocations,
-    decidedThrough: Slot,
-  ) {
-    this.location = directory;
-    this.#store = store;
-    this.#locations = locations;
-    this.decidedThrough = decidedThrough;
-  }
-
-  /** The group's name, as given in the replica's options. */
-  get name(): string {
-    return this.#store.group;
-  }
-
-  get replica(): number {
-    return this.#store.replica;
-  }
-
-  get membership() {
-    return this.#store.configuration;
-  }
-
-  /** The group's ID, as recorded in its membership. */
-  get group(): string | undefined {
-    return (this.#store.configuration ?? this.#store.bootstrap)?.group;
-  }
-
-  get firstSlot(): Slot {
-    return this.#store.firstSlot;
-  }
-
-  get skippedSlots(): readonly Slot[] {
-    return this.#store.skippedSlots;
-  }
-
-  async read(from: Slot, to: Slot, consume: ValueConsumer): Promise<void> {
-    if (from < this.firstSlot) throw new LogTruncatedError(from, this.firstSlot);
-    if (to > this.decidedThrough) {
-      const problem = `slot ${to} is not known to be decided in ${this.location}`;
-      throw new InvalidOptionError('to', problem);
-    }
-    const buffer = new ReorderBuffer(from, to, consume);
-    await inspectLog(this.location, {
-      visit: async (writeGroup) => {
-        forEachSlotValue(writeGroup, this.name, (value, offset) => {
-          const { slot } = value;
-          if (slot < from || slot > to) return;
-          if (this.#locations.isLocatedAt(slot, writeGroup.file, offset))
-            buffer.add(value, writeGroup.file, offset);
-        });
-        await buffer.flush();
-      },
-    });
-    // The first scan found `buffer.nextSlot`, so a running replica must have truncated it since.
-    if (buffer.nextSlot <= to) throw new LogTruncatedError(buffer.nextSlot, buffer.nextSlot + 1);
-  }
-}
-
-/** Accepts values in log order and emits them in slot order. */
-class ReorderBuffer {
-  nextSlot: Slot;
-  readonly #to: Slot;
-  readonly #consume: ValueConsumer;
-  readonly #buffered = new Map<Slot, Value>();
-  #bytes = 0;
-
-  constructor(from: Slot, to: Slot, consume: ValueConsumer) {
-    this.nextSlot = from;
-    this.#to = to;
-    this.#consume = consume;
-  }
-
-  add({ checksum, slot, value }: InspectedValue, file: string, offset: number): void {
-    if (value === undefined) {
-      throw new CorruptionError(file, offset, `the value of slot ${slot} fails its checksum`);
-    }
-    this.#bytes += value.length;
-    if (this.#bytes > reorderBytesMax) {
-      const problem = `buffered over ${reorderBytesMax} bytes before finding slot ${this.nextSlot}`;
-      throw new OverloadedError('reorderBytesMax', problem);
-    }
-    this.#buffered.set(slot, { bytes: Uint8Array.from(value), checksum });
-  }
-
-  async flush(): Promise<void> {
-    for (; this.nextSlot <= this.#to; this.nextSlot += 1) {
-      const value = this.#buffered.get(this.nextSlot);
-      if (value === undefined) return;
-      this.#buffered.delete(this.nextSlot);
-      this.#bytes -= value.bytes.length;
-      await this.#consume(this.nextSlot, value);
-    }
-  }
+  options: SurvivorLogOptions = {},
+): Promise<SurvivorLog> {
+  return readSurvivorLog(logIn(directory), options);
 }

@@ -10,11 +10,11 @@
  * @module @rsl/log-file/inspect
  */
 export { checkLogOwner } from './check-log-owner.ts';
-export { type DecidedLogOptions, openDecidedLog } from './decided-log.ts';
+export { openDecidedLog, openSurvivorLog } from './decided-log.ts';
 export { inspectLog } from './inspect-log.ts';
-export { type SurvivorLog, type SurvivorLogOptions, openSurvivorLog } from './survivor-log.ts';
 export type {
   Damage,
+  DecidedLogOptions,
   InspectedWriteGroup,
   InspectedRecord,
   InspectedValue,
@@ -23,4 +23,6 @@ export type {
   InspectLogOptions,
   LogReport,
   LogTail,
-} from './report.ts';
+  SurvivorLog,
+  SurvivorLogOptions,
+} from '@rsl/storage/inspect';

@@ -20,7 +20,7 @@ import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { formatVersion } from '../format/segment-header.ts';
 import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
-import type { Damage, InspectLogOptions, LogReport } from './report.ts';
+import type { Damage, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
@@ -118,7 +118,7 @@ function listLog(directory: string): DirectoryListing {
   }
   const { hasIdentity, segments } = listing;
   if (hasIdentity || segments.length > 0) return listing;
-  const advice = "pass the log's directory (for rsl-server, DATA/log)";
+  const advice = "pass the log's directory (for rsl-server, DATA/log), or check --log";
   throw new InvalidOptionError('directory', `no log in ${directory}; ${advice}`);
 }
 

@@ -29,8 +29,8 @@ import {
   sharedIdentity,
   type SharedRecord,
 } from '../format/shared-record.ts';
-import { StoreSummary, type LostSlots } from './store-summary.ts';
-import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from './report.ts';
+import { StoreSummary, type LostSlots } from '@rsl/storage/inspect';
+import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from '@rsl/storage/inspect';
 
 /** By owner ID, the slots whose values an earlier scan found to be lost (corrupt), if any. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;

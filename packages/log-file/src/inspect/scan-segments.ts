@@ -8,7 +8,12 @@ import { blockBytes } from '../format/record.ts';
 import { Segment } from '../read/segment.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import type { WriteGroupVisitor } from '../read/segment-reader.ts';
-import type { InspectedSegment, InspectedStore, InspectLogOptions, LogTail } from './report.ts';
+import type {
+  InspectedSegment,
+  InspectedStore,
+  InspectLogOptions,
+  LogTail,
+} from '@rsl/storage/inspect';
 import { RecordCollector, type LostSlotsByOwner } from './record-collector.ts';
 import { recordReadError, walkSegment } from './walk-segment.ts';
 

@@ -1,4 +1,5 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
+import { resolve } from 'node:path';
 import type { LogStore, Factory, OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
@@ -38,7 +39,7 @@ export function sharedFileLog(directory: string, options: FileLogOptions = {}): 
     checkReserveFits(context.limits, resolved);
     return shared.group().open(context);
   };
-  return { group: () => ({ open }) };
+  return { group: () => ({ open, location: resolve(directory) }) };
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {

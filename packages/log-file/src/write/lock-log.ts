@@ -13,7 +13,7 @@ import {
 import { createFileSystem } from '../format/file-system.ts';
 import { formatVersion } from '../format/segment-header.ts';
 import { sharedIdentity } from '../format/shared-record.ts';
-import type { Successor } from '../format/successor.ts';
+import type { Successor } from '@rsl/storage/inspect';
 
 /** A locked log. No replica can open the log until the lock is released. */
 export interface LockedLog {

@@ -3,15 +3,14 @@ import type {
   Ballot,
   LogRecord,
   Membership,
+  Migration,
   ReplicaId,
   Slot,
   StoreVersion,
   StoreId,
   VoteBounds,
 } from '@rsl/core/protocol';
-import type { StoreIdentity } from '../format/directory.ts';
-import type { LostTailRecord } from '../format/record.ts';
-import type { SharedRecord } from '../format/shared-record.ts';
+import type { LostTailRecord, SharedRecord, StoreIdentity } from './stored-types.ts';
 
 /** A part of the log that is corrupt, unreadable or missing. */
 export interface Damage {
@@ -67,7 +66,7 @@ export interface InspectedStore {
   readonly skippedSlots: readonly Slot[];
   /** The number of this replica's last write group. Write groups are numbered from 1. */
   readonly position: number;
-  /** True if the files were copied since the replica got this store ID. Shared logs only. */
+  /** True if the files were copied since the replica got this store ID. Shared and NVM logs. */
   readonly copied: boolean;
   /** `votes` and `decided` count the records of each kind, including those of truncated slots. */
   readonly votes: number;
@@ -76,6 +75,8 @@ export interface InspectedStore {
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
   /** Bounds the votes that were missing when the log was last opened with a lost tail. */
   readonly lostTail: VoteBounds | undefined;
+  /** The latest migration, which `store`, `position` and `lostTail` reflect. */
+  readonly migration?: Migration;
 }
 
 /** The end of the log, where the next write goes. */
@@ -91,6 +92,7 @@ export interface LogTail {
 
 /** Describes a log, except for its individual records. */
 export interface LogReport {
+  /** For an NVM log, its file. Such a log has no segments or spares. */
   readonly directory: string;
   /** Describes the process that has the log open, and so may be writing to it, if there is one. */
   readonly usedBy: string | undefined;
@@ -158,4 +160,10 @@ export interface InspectLogOptions {
   readonly visit?: (group: InspectedWriteGroup) => void | Promise<void>;
   /** Called as the segment files are read. A log with corrupt values is read twice. */
   readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
+}
+
+/** A log in any format. `inspect` scans it from the start. */
+export interface InspectableLog {
+  readonly location: string;
+  inspect(options: InspectLogOptions): Promise<LogReport>;
 }

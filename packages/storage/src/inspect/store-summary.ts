@@ -1,7 +1,9 @@
 /** Summarizes one replica's records for inspection. Unlike LogState, it builds no slot index. */
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
-import { MetadataRecords, LostValues } from '@rsl/storage';
-import type { OwnerEntry } from '../format/shared-record.ts';
+import { applyMigration } from '@rsl/core/protocol';
+import { LostValues } from '../lost-values.ts';
+import { MetadataRecords } from '../metadata-records.ts';
+import type { OwnerEntry } from './stored-types.ts';
 import type { InspectedStore } from './report.ts';
 
 /** When the log is scanned a second time: the slots whose value was lost (corrupt) in the first. */
@@ -111,7 +113,9 @@ export class StoreSummary {
     const findRecord = <K extends LogRecord['kind']>(kind: K) =>
       metadata.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
     const start = findRecord('start');
-    return {
+    const migration = findRecord('migration')?.migration;
+    const report = {
+      ...(migration && { migration }),
       group,
       replica,
       store,
@@ -132,6 +136,7 @@ export class StoreSummary {
       lostTail: this.lostTail,
       lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
+    return applyMigration(report, migration, start?.count ?? 0);
   }
 }
 

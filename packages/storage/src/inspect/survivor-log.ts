@@ -6,8 +6,9 @@ import {
   type Slot,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
-import { abandonedStoreError } from '../format/successor.ts';
-import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-log.ts';
+import { abandonedStoreError } from './successor.ts';
+import type { InspectableLog } from './report.ts';
+import { type DecidedLogOptions, ScannedLog, scanValues } from './decided-log.ts';
 import { TailVotes } from './tail-votes.ts';
 
 /** The log of a surviving member of a group that has permanently lost its majority. */
@@ -33,27 +34,24 @@ const optionNames: OptionNames<SurvivorLogOptions> = {
   onProgress: true,
 };
 
-/**
- * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
- * the group will never have a majority again. Any decision that is missing from this log is lost.
- * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
- */
-export async function openSurvivorLog(
-  directory: string,
-  options: SurvivorLogOptions = {},
+/** Safe only if the group will never have a majority again. */
+export async function readSurvivorLog(
+  source: InspectableLog,
+  options: SurvivorLogOptions,
 ): Promise<SurvivorLog> {
   checkOptionNames(options, optionNames);
+  const { location } = source;
   const { snapshot } = options;
   const votes = new TailVotes();
-  const scan = await scanValues(directory, options, (record) => votes.apply(record));
+  const scan = await scanValues(source, options, (record) => votes.apply(record));
   const { identity, knownThrough: logKnownThrough, locations, store } = scan;
-  if (identity?.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
+  if (identity?.successor !== undefined) throw abandonedStoreError(location, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);
   const knownThrough = Math.max(logKnownThrough, snapshot?.slot ?? 0);
   const assumedThrough = votes.findLastContiguousSlot(knownThrough);
   const omittedSlots = votes.countAfter(assumedThrough);
   // If the snapshot is ahead of the log, skip the slots that it covers: their votes may be stale.
   const firstSlot = knownThrough > logKnownThrough ? knownThrough + 1 : store.firstSlot;
-  const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, assumedThrough);
+  const log = new ScannedLog(source, { ...store, firstSlot }, locations, assumedThrough);
   return Object.assign(log, { knownThrough, omittedSlots });
 }

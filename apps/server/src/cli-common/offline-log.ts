@@ -1,0 +1,43 @@
+/** Gives the offline commands one interface to a file log and to a log on persistent memory. */
+import { join } from 'node:path';
+import { lockLog } from '@rsl/log-file';
+import { checkLogOwner, inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
+import { type LockedNvmLog, lockNvmLog } from '@rsl/log-nvm';
+
+export type LockedLog = LockedNvmLog;
+export type LogReader = Omit<LockedLog, 'abandon' | 'release'>;
+
+export interface LogPath {
+  readonly kind: 'file' | 'nvm';
+  readonly path: string;
+}
+
+/** Takes the values of `--data` and `--log`. */
+export const logPathOf = (flags: { data: string; log?: string | undefined }): LogPath =>
+  flags.log === undefined
+    ? { kind: 'file', path: join(flags.data, 'log') }
+    : { kind: 'nvm', path: flags.log };
+
+const fileLogReader = (directory: string): LogReader => ({
+  inspectLog: (options) => inspectLog(directory, options),
+  openDecidedLog: (options) => openDecidedLog(directory, options),
+  openSurvivorLog: (options) => openSurvivorLog(directory, options),
+  checkLogOwner: (owner) => checkLogOwner(directory, owner),
+});
+
+/** A file log may be in use. A log on persistent memory can be read only with its lock. */
+export const withLogReader = <T>(log: LogPath, use: (log: LogReader) => Promise<T>): Promise<T> =>
+  log.kind === 'file' ? use(fileLogReader(log.path)) : withLockedLog(log, use);
+
+export async function withLockedLog<T>(
+  { kind, path }: LogPath,
+  use: (log: LockedLog) => Promise<T>,
+): Promise<T> {
+  const log =
+    kind === 'nvm' ? await lockNvmLog(path) : { ...fileLogReader(path), ...(await lockLog(path)) };
+  try {
+    return await use(log);
+  } finally {
+    await log.release();
+  }
+}

@@ -1,0 +1,70 @@
+/** `rsl-server migrate`: moves the log of a stopped server to another store. */
+import { resolve } from 'node:path';
+import { InvalidOptionError } from '@rsl/core';
+import { nvmLog } from '@rsl/log-nvm';
+import { migrateLog } from '@rsl/node';
+import { type Command, InvalidArgumentError, type Option } from 'commander';
+import { hasLog } from '../cli/log-store.ts';
+import { logPathOf } from '../cli-common/offline-log.ts';
+import { parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
+import { printJson, printToStderr, stderrLogger } from '../cli-common/output.ts';
+import { showProgress, withProgress } from '../cli-common/progress.ts';
+
+/** `log` is the path that `--log` gives for this store, and is absent for the file log. */
+interface Store {
+  readonly log?: string;
+}
+
+interface MigrateOptions {
+  readonly id: number;
+  readonly group: string;
+  readonly data: string;
+  readonly from: Store;
+  readonly to: Store;
+  readonly logBytes: number;
+}
+
+/** `start` is the command whose `--log-bytes` this one shares. */
+export function addMigrateCommand(root: Command, start: Command): void {
+  root
+    .command('migrate')
+    .description('Moves the log of a stopped replica to another store. Rerun it if interrupted.')
+    .requiredOption('--id <n>', 'ID of the replica', parseReplicaId)
+    .requiredOption('--data <directory>', 'data directory of the replica')
+    .option('--group <name>', 'name of its group', parseGroupName, 'default')
+    .requiredOption('--from <store>', "current store: 'file' (in --data) or nvm:PATH", parseStore)
+    .requiredOption('--to <store>', "new store: 'file' (in --data) or nvm:PATH", parseStore)
+    .addOption(start.options.find(({ long }) => long === '--log-bytes') as Option)
+    .action((options: MigrateOptions) => withProgress(() => migrate(options)));
+}
+
+function parseStore(text: string): Store {
+  if (text === 'file') return {};
+  if (/^nvm:./.test(text)) return { log: resolve(text.slice('nvm:'.length)) };
+  throw new InvalidArgumentError("Expected 'file' or nvm:PATH.");
+}
+
+async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions): Promise<void> {
+  const source = logPathOf({ data, ...from }).path;
+  if (!hasLog({ data, ...from }))
+    throw new InvalidOptionError('from', `no log in ${source}; check --data and --from`);
+  const result = await migrateLog({
+    id,
+    group,
+    dataDir: data,
+    from: from.log === undefined ? {} : nvmLog(from.log),
+    to: to.log === undefined ? {} : nvmLog(to.log, { bytes: logBytes }),
+    logger: { ...stderrLogger, warn: warnOnce(new Set()) },
+    onProgress: ({ firstSlot, lastSlot, slot, step }) => showProgress({ label: `${step} the log`, done: slot - firstSlot + 1, total: lastSlot - firstSlot + 1, unit: 'slots' }),
+  });
+  const flag = to.log === undefined ? 'without --log' : `with --log nvm:${to.log}`;
+  printToStderr(`Migrated the log. Start the server ${flag}. You can delete ${source}.`);
+  printJson(result);
+}
+
+/** A migration opens each store twice, so a store repeats its warnings. */
+const warnOnce = (printed: Set<string>) => (fields: object, message: string) => {
+  const line = `rsl-server: ${message} ${JSON.stringify(fields)}`;
+  if (!printed.has(line)) printToStderr(line);
+  printed.add(line);
+};

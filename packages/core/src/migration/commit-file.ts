@@ -1,0 +1,65 @@
+/**
+ * The commit point of a migration. Two logs cannot be written atomically, so an empty file decides
+ * between them: while it is named `….source`, the source is usable, and once it has been renamed to
+ * `….target`, the target is. A missing file never makes a log usable.
+ */
+import fs from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { StorageError } from '../errors/errors.ts';
+
+type Side = 'source' | 'target';
+
+export class CommitFile {
+  readonly #path: string;
+
+  /** `path` lacks the extension. */
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  create(): Promise<void> {
+    return this.#translateErrors(async () => {
+      await fs.writeFile(`${this.#path}.source`, '', { flag: 'wx', flush: true });
+      await this.#syncDirectory();
+    });
+  }
+
+  /** The caller must hold the locks of both logs. */
+  commit(): Promise<void> {
+    return this.#translateErrors(async () => {
+      await fs.rename(`${this.#path}.source`, `${this.#path}.target`);
+      await this.#syncDirectory();
+    });
+  }
+
+  selects(side: Side): Promise<boolean> {
+    return this.#translateErrors(async () => {
+      try {
+        await fs.access(`${this.#path}.${side}`);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
+        throw error;
+      }
+      // The process that renamed the file may have crashed before the new name was durable.
+      await this.#syncDirectory();
+      return true;
+    });
+  }
+
+  remove(side: Side): Promise<void> {
+    return this.#translateErrors(() => fs.rm(`${this.#path}.${side}`, { force: true }));
+  }
+
+  async #syncDirectory(): Promise<void> {
+    const handle = await fs.open(dirname(this.#path), 'r');
+    await handle.sync().finally(() => handle.close());
+  }
+
+  #translateErrors<T>(run: () => Promise<T>): Promise<T> {
+    return run().catch((cause: unknown) => {
+      const problem = `cannot use the commit file of a migration (${String(cause)})`;
+      const advice = `check that ${dirname(this.#path)} is a writable directory with free space`;
+      throw new StorageError('RSL_STORAGE_UNUSABLE', `${problem}; ${advice}`, { cause });
+    });
+  }
+}

@@ -1,0 +1,51 @@
+/** Scans a log for everything except its values, which a migration reads in batches afterwards. */
+import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
+import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
+import type { LogRecord, LogRecordKind, Migration } from '../paxos/log-record.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { LogInfo, LogStore } from '../ports/log-store.ts';
+import { applyMigration } from './migrated-log.ts';
+
+export interface LogSummary {
+  readonly log: LogStore;
+  readonly location: string;
+  /** As a replica would see it, with `migration` applied. */
+  readonly info: LogInfo;
+  readonly migration: Migration | undefined;
+  readonly isEmpty: boolean;
+  readonly promised: Ballot;
+  readonly decidedThrough: Slot;
+  readonly startCount: number;
+  /** The slots that have a value. */
+  readonly slots: SlotRanges;
+  /** The record in effect for each remaining kind, such as `configuration` and `lease`. */
+  readonly metadata: ReadonlyMap<LogRecordKind, LogRecord>;
+}
+
+export async function summarizeLog(log: LogStore, location: string): Promise<LogSummary> {
+  const slots = new SlotRanges();
+  const metadata = new Map<LogRecordKind, LogRecord>();
+  const totals = { isEmpty: true, promised: zeroBallot, decidedThrough: 0 };
+  let migration: Migration | undefined;
+  const ownInfo = await log.recover((record) => {
+    totals.isEmpty = false;
+    if (record.kind === 'vote') totals.promised = higherBallot(totals.promised, record.vote.ballot);
+    if (record.kind === 'vote' || record.kind === 'decided') slots.add(record.slot);
+    else if (record.kind === 'promise')
+      totals.promised = higherBallot(totals.promised, record.ballot);
+    else if (record.kind === 'decided-through')
+      totals.decidedThrough = Math.max(totals.decidedThrough, record.slot);
+    else if (record.kind === 'migration') migration = record.migration;
+    else if (rankOf(record) >= rankOf(metadata.get(record.kind))) metadata.set(record.kind, record);
+  });
+  const startCount = rankOf(metadata.get('start'));
+  const info = applyMigration(ownInfo, migration, startCount);
+  return { log, location, info, migration, startCount, slots, metadata, ...totals };
+}
+
+/** Among the records of one kind, the newest of those with the highest rank is in effect. */
+function rankOf(record: LogRecord | undefined): number {
+  if (record?.kind === 'configuration') return record.membership.number;
+  if (record?.kind === 'lease') return record.leaseMs;
+  return record?.kind === 'start' ? record.count : 0;
+}

@@ -1,0 +1,105 @@
+/** The options and the result of `migrateLog`. */
+import { statSync } from 'node:fs';
+import { InvalidOptionError } from '../errors/errors.ts';
+import type { PrimaryLimits } from '../limits.ts';
+import { resolveLimits } from '../options.ts';
+import type { ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Factory, OpenContext } from '../ports/factory.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { Logger } from '../ports/logger.ts';
+import { resolveLogger } from '../ports/stderr-logger.ts';
+import { systemClock } from '../ports/system-clock.ts';
+import { systemRandom } from '../ports/system-random.ts';
+import { checkOptionNames, type OptionNames } from '../suggest.ts';
+
+/** Options for `migrateLog`. */
+export interface MigrateLogOptions {
+  /** The replica's current `log` option. */
+  readonly from: Factory<LogStore>;
+  /** Its new `log` option: an empty store, or one that this replica was migrated from. */
+  readonly to: Factory<LogStore>;
+  /** The replica's `group` option. */
+  readonly group: string;
+  /** The replica's ID. */
+  readonly self: ReplicaId;
+  /**
+   * An existing, durable directory that the replica can write to, such as its data directory.
+   * During the migration, an empty file in it records which of the two logs is usable.
+   */
+  readonly directory: string;
+  /** The replica's `limits` option, which determines how much free space `to` needs. */
+  readonly limits?: Partial<PrimaryLimits> | undefined;
+  /** Receives the warnings of the two stores. Defaults to stderr. */
+  readonly logger?: Logger | undefined;
+  /** Called after each batch of slots. */
+  readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
+}
+
+/** A migration passes twice from `firstSlot` to `lastSlot`, and has reached `slot`. */
+export interface MigrationProgress {
+  readonly step: 'copying' | 'verifying';
+  readonly slot: Slot;
+  readonly firstSlot: Slot;
+  readonly lastSlot: Slot;
+}
+
+/** Describes the new log. */
+export interface MigrationResult {
+  /** The store ID by which the group knows the replica. */
+  readonly store: StoreId;
+  readonly firstSlot: Slot;
+  /** 0 if the log holds no slot. */
+  readonly lastSlot: Slot;
+}
+
+export interface MigrationSettings extends MigrateLogOptions {
+  readonly context: OpenContext;
+}
+
+const optionNames: OptionNames<MigrateLogOptions> = {
+  from: true,
+  to: true,
+  group: true,
+  self: true,
+  directory: true,
+  limits: true,
+  logger: true,
+  onProgress: true,
+};
+
+export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSettings {
+  checkOptionNames(options, optionNames);
+  const { directory, from, group, self, to } = options;
+  for (const name of ['from', 'to'] as const) {
+    if (typeof options[name]?.open === 'function') continue;
+    throw new InvalidOptionError(name, 'expected a log store, such as fileLog(directory)');
+  }
+  if (from === to || (to.location !== undefined && to.location === from.location))
+    throw new InvalidOptionError('to', 'is the same store as `from`; pass another one');
+  if (typeof group !== 'string' || group === '')
+    throw new InvalidOptionError('group', `expected a name, got ${JSON.stringify(group)}`);
+  if (!Number.isInteger(self) || self < 1)
+    throw new InvalidOptionError('self', `expected a replica ID, got ${String(self)}`);
+  if (
+    typeof directory !== 'string' ||
+    !statSync(directory, { throwIfNoEntry: false })?.isDirectory()
+  )
+    throw new InvalidOptionError('directory', `expected an existing directory, got ${directory}`);
+  return { ...options, context: createOpenContext(options) };
+}
+
+/** Returns a context in which a tool can open the stores of a stopped replica. */
+export const createOpenContext = ({
+  group,
+  limits,
+  logger,
+  self,
+}: Pick<MigrateLogOptions, 'group' | 'limits' | 'logger' | 'self'>): OpenContext => ({
+  group,
+  self,
+  limits: resolveLimits(limits),
+  logger: resolveLogger(logger, group, self),
+  clock: systemClock,
+  random: systemRandom,
+});

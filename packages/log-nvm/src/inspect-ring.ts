@@ -1,0 +1,137 @@
+/** Reads an NVM log into the same report as a file log. The scan continues past any damage. */
+import { checkOptionNames, type LogRecord } from '@rsl/core/protocol';
+import { type ByteView, compareFileIds, DamageList } from '@rsl/storage';
+import type { InspectedRecord, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
+import { type LostSlots, StoreSummary } from '@rsl/storage/inspect';
+import { type MetadataArea, readMetadataArea } from './metadata-area.ts';
+import type { NativeLog } from './native-log.ts';
+import { ballotOf, isSlotRecord, type RecordHeader, readRecord, valueAt } from './record.ts';
+import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
+import { fileIdOfPath } from './temp-file.ts';
+
+export async function inspectRing(
+  path: string,
+  log: NativeLog,
+  options: InspectLogOptions,
+): Promise<LogReport> {
+  checkOptionNames(options, { visit: true, onProgress: true });
+  const report = await new RingInspector(path, log, options, new Set()).run();
+  const lostSlots = new Set(report.stores.flatMap(({ lost }) => lost.map(({ slot }) => slot)));
+  // An earlier record may hold an intact copy of a corrupt value.
+  return lostSlots.size === 0 ? report : new RingInspector(path, log, {}, lostSlots).run();
+}
+
+class RingInspector {
+  readonly #path: string;
+  readonly #log: NativeLog;
+  readonly #options: InspectLogOptions;
+  readonly #area: MetadataArea;
+  readonly #summary: StoreSummary;
+  readonly #damage = new DamageList();
+  #batch: InspectedRecord[] = [];
+  #batchCount = 0;
+  /** The start of the unreadable range that the scan is in, if it is in one. */
+  #unreadableFrom: number | undefined;
+
+  constructor(path: string, log: NativeLog, options: InspectLogOptions, lostSlots: LostSlots) {
+    this.#path = path;
+    this.#log = log;
+    this.#options = options;
+    this.#area = readMetadataArea(log, path);
+    const { identity } = this.#area;
+    const { firstSlot, tail: position } = log.readState();
+    const copied = compareFileIds(identity.origin, fileIdOfPath(path)) === 'files';
+    this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
+    this.#summary.lostTail = identity.lostTail;
+  }
+
+  async run(): Promise<LogReport> {
+    const { head, tail } = this.#log.readState();
+    const onRecord = this.#onRecord.bind(this);
+    for (const record of this.#area.records) this.#addMetadata(record, head);
+    await this.#flush(head);
+    for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#area.identity.gaps)) {
+      if (gap !== undefined) {
+        forEachRestoredRecord(gap, onRecord);
+        await this.#flush(from);
+        continue;
+      }
+      for (const { memory, bytes, position } of readChunks(this.#log, from, to)) {
+        if (memory === undefined) {
+          this.#unreadableFrom ??= position;
+          continue;
+        }
+        forEachRecord(memory, bytes, position, onRecord);
+        await this.#flush(position);
+        this.#options.onProgress?.(position + bytes - head, tail - head);
+      }
+    }
+    return this.#toReport(tail);
+  }
+
+  #onRecord(memory: ByteView, header: RecordHeader, position: number): void {
+    if (this.#unreadableFrom !== undefined)
+      this.#damage.add(this.#path, this.#unreadableFrom, `unreadable up to position ${position}`);
+    this.#unreadableFrom = undefined;
+    if (isSlotRecord(header)) return this.#addValue(memory, header, position);
+    const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
+    if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
+    // A promise made under an earlier store ID is not binding.
+    if (record.kind !== 'promise' || position >= this.#area.identity.lifeFrom)
+      this.#addMetadata(record, position);
+  }
+
+  #addMetadata(record: LogRecord, position: number): void {
+    if (record.kind === 'vote' || record.kind === 'decided') return;
+    this.#summary.applyMetadataRecord(record);
+    this.#add(record, position);
+  }
+
+  #addValue(memory: ByteView, header: RecordHeader, position: number): void {
+    const { checksum, isValueCorrupt, length: bytes, slot } = header;
+    const { formerThrough, lifeFrom } = this.#area.identity;
+    const ballot = ballotOf(memory, header);
+    // A vote under an earlier store ID counts only if it was decided, and implies no promise.
+    const isFormerVote = ballot !== undefined && position < lifeFrom;
+    if (!isFormerVote || slot <= formerThrough)
+      this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
+    if (isValueCorrupt)
+      this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`);
+    const kind = ballot === undefined ? 'decided' : 'vote';
+    const value = isValueCorrupt ? undefined : valueAt(memory, header);
+    this.#add({ kind, slot, ballot, bytes, checksum, value }, position);
+  }
+
+  #add(record: InspectedRecord['record'], offset: number): void {
+    this.#batch.push({ record, offset, group: this.#area.identity.group, copied: false });
+  }
+
+  /** The ring does not record where an append ends, so the visitor receives one chunk at a time. */
+  async #flush(offset: number): Promise<void> {
+    const records = this.#batch;
+    if (records.length === 0) return;
+    this.#batch = [];
+    this.#batchCount += 1;
+    await this.#options.visit?.({ file: this.#path, offset, number: this.#batchCount, records });
+  }
+
+  #toReport(tail: number): LogReport {
+    const { group, replica, store, successor } = this.#area.identity;
+    const [file, offset] = [this.#path, this.#unreadableFrom];
+    const problem = `the log has lost its tail: it was durable through position ${tail}`;
+    const tailDamage = offset === undefined ? [] : [{ file, offset, problem, isAtTail: true }];
+    return {
+      directory: file,
+      usedBy: undefined,
+      mayHaveLostWrites: false,
+      identity: { format: 1, group, replica, store, formerly: [], ...(successor && { successor }) },
+      isShared: false,
+      segments: [],
+      spares: { files: 0, bytes: 0 },
+      tail: { file, offset: offset ?? tail, torn: false },
+      stores: [this.#summary.toReport()],
+      damage: [...this.#damage.list, ...tailDamage],
+      damageCount: this.#damage.count + tailDamage.length,
+    };
+  }
+}

@@ -1,0 +1,58 @@
+/** Lets the offline tools (inspect, replay and recover) read the NVM log of a stopped replica. */
+import fs from 'node:fs';
+import { ClosedError, InvalidOptionError } from '@rsl/core';
+import type { DecidedLog, ReplicaId } from '@rsl/core/protocol';
+import type { DecidedLogOptions, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
+import type { Successor, SurvivorLog, SurvivorLogOptions } from '@rsl/storage/inspect';
+import { readDecidedLog, readSurvivorLog } from '@rsl/storage/inspect';
+import { inspectRing } from './inspect-ring.ts';
+import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
+import { openExistingLog } from './offline.ts';
+import { checkIdentity } from './open-log.ts';
+
+/** A locked log. Each method works like the function of the same name in @rsl/log-file. */
+export interface LockedNvmLog {
+  /** Reports the stored state and any damage. Offsets are positions in the ring buffer. */
+  inspectLog(options?: InspectLogOptions): Promise<LogReport>;
+  /** Opens the decided prefix for `replay`. It can be read until the lock is released. */
+  openDecidedLog(options?: DecidedLogOptions): Promise<DecidedLog>;
+  /** Treats the last votes as decided. Safe only if the group has lost its majority for good. */
+  openSurvivorLog(options?: SurvivorLogOptions): Promise<SurvivorLog>;
+  /** Throws RSL_WRONG_STORE if the log belongs to another group or replica, or was abandoned. */
+  checkLogOwner(owner: { readonly group: string; readonly self: ReplicaId }): void;
+  /** Permanently marks the log as replaced by a new group, so that no replica can open it. */
+  abandon(successor: Successor): void;
+  /** Releases the lock. */
+  release(): Promise<void>;
+}
+
+/**
+ * Locks the log in the file `path`, so that it can be read without changing its records. Rejects
+ * with RSL_INVALID_OPTION if there is no such file, or with the errors of `verifyNvmLog`.
+ */
+export async function lockNvmLog(path: string): Promise<LockedNvmLog> {
+  if (!fs.existsSync(path))
+    throw new InvalidOptionError('path', `no log at ${path}; pass the log's file`);
+  const native = openExistingLog(path);
+  let isReleased = false;
+  const log = () => {
+    if (isReleased) throw new ClosedError(`the lock of ${path} was released; lock the log again`);
+    return native;
+  };
+  const inspect = async (options: InspectLogOptions = {}) => inspectRing(path, log(), options);
+  return {
+    inspectLog: inspect,
+    openDecidedLog: (options = {}) => readDecidedLog({ location: path, inspect }, options),
+    openSurvivorLog: (options = {}) => readSurvivorLog({ location: path, inspect }, options),
+    checkLogOwner: (owner) => checkIdentity(path, readMetadataArea(log(), path).identity, owner),
+    abandon(successor) {
+      const { identity, records } = readMetadataArea(log(), path);
+      const area = { identity: { ...identity, successor }, records };
+      writeMetadataArea(log(), path, area, log().readState());
+    },
+    release: async () => {
+if (!isReleased) native.close();
+isReleased = true;
+},
+  };
+}

@@ -1,0 +1,76 @@
+/**
+ * Remembers in `dataDir` where a node's log is. If the `log` option were changed without a
+ * migration, the node would otherwise start with an empty log, as if it had lost its disk.
+ */
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { isAbsolute, join, resolve, sep } from 'node:path';
+import { type Factory, type OpenContext, StorageError } from '@rsl/core';
+import { createOpenContext, type LogStore } from '@rsl/core/protocol';
+
+const defaultLocation = 'log';
+const unknownLocation = 'a custom store';
+
+const fileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
+
+/** A path within `dataDir` is relative, so that it stays valid if the directory is moved. */
+function locationOf(dataDir: string, { location = unknownLocation }: Factory<LogStore>): string {
+  const prefix = resolve(dataDir) + sep;
+  return location.startsWith(prefix) ? location.slice(prefix.length) : location;
+}
+
+function readLocation(dataDir: string): string | undefined {
+  if (existsSync(fileOf(dataDir))) return readFileSync(fileOf(dataDir), 'utf8').trimEnd();
+  return existsSync(join(dataDir, defaultLocation, 'identity')) ? defaultLocation : undefined;
+}
+
+/** Rejects with RSL_WRONG_STORE if `log` is empty, and the node last ran with another log. */
+export async function checkLogLocation(
+  dataDir: string,
+  log: Factory<LogStore>,
+  replica: Parameters<typeof createOpenContext>[0],
+): Promise<void> {
+  const previous = readLocation(dataDir);
+  if (previous === undefined || previous === locationOf(dataDir, log)) return;
+  if (!(await isEmpty(log, createOpenContext(replica)))) return;
+  const defaultLog = resolve(dataDir, defaultLocation);
+  throw new StorageError(
+    'RSL_WRONG_STORE',
+    `this node's log is in ${previous === defaultLocation ? defaultLog : previous}, and ` +
+      `${log.location ?? 'the given store'} is empty; start with the existing log, or move it ` +
+      'with migrateLog or `rsl-server migrate`; if it is lost, start with an empty data directory',
+  );
+}
+
+async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promise<boolean> {
+  const { location = '' } = factory;
+  // Opening the store would create it.
+  if (isAbsolute(location) && !existsSync(location)) return true;
+  let log: LogStore | undefined;
+  let recordCount = 0;
+  try {
+    log = await factory.open(context);
+    await log.recover(() => void (recordCount += 1));
+    return recordCount === 0;
+  } catch (error) {
+    // The replica may be able to repair the log with a snapshot.
+    if ((error as { code?: unknown }).code === 'RSL_LOG_CORRUPT') return false;
+    throw error;
+  } finally {
+    await log?.close();
+  }
+}
+
+/** Writes nothing for a node that has only ever used the default log. */
+export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void {
+  const location = locationOf(dataDir, log);
+  const file = fileOf(dataDir);
+  try {
+    if (readLocation(dataDir) === location) return;
+    mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+    writeFileSync(`${file}.new`, `${location}\n`, { flush: true, mode: 0o600 });
+    renameSync(`${file}.new`, file);
+  } catch (cause) {
+    const message = `cannot write ${file} (${String(cause)}); check its directory and the disk`;
+    throw new StorageError('RSL_STORAGE_UNUSABLE', message, { cause });
+  }
+}

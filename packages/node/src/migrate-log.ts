@@ -1,0 +1,42 @@
+/** Moves the log of a stopped node to another store. */
+import { existsSync } from 'node:fs';
+import * as core from '@rsl/core';
+import { describe } from './addresses.ts';
+import type { NodeOptions } from './api.ts';
+import { recordLogLocation } from './log-location.ts';
+import { defaultGroup } from './options.ts';
+import { resolveLog } from './storage.ts';
+
+/** Options for `migrateLog`. `id`, `dataDir`, `group` and `limits` are those of `startNode`. */
+export interface MigrateLogOptions
+  extends Pick<core.MigrateLogOptions, 'limits' | 'logger' | 'onProgress'> {
+  readonly id: number;
+  readonly dataDir: string;
+  readonly group?: string;
+  /** The node's current `log` option. Defaults to the file log in `dataDir`. */
+  readonly from?: NodeOptions['log'];
+  /** The node's new `log` option. Defaults to the file log in `dataDir`. */
+  readonly to?: NodeOptions['log'];
+}
+
+/**
+ * Moves the log of a stopped node to another store. Afterwards, start the node with `to` as its
+ * `log` option; it is still a voter. If the migration is interrupted, call this function again.
+ * See `migrateLog` in @rsl/core for the guarantees and errors.
+ */
+export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
+  const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = options;
+  if (typeof dataDir !== 'string' || !existsSync(dataDir)) {
+    const reason = `expected the node's existing directory, got ${describe(dataDir)}`;
+    throw new core.InvalidOptionError('dataDir', reason);
+  }
+  if (!Number.isInteger(id) || id < 1)
+    throw new core.InvalidOptionError('id', `expected the node's ID, got ${describe(id)}`);
+  const logs = {
+    from: resolveLog({ dataDir, log: from }, 'from'),
+    to: resolveLog({ dataDir, log: to }, 'to'),
+  };
+  const result = await core.migrateLog({ ...rest, ...logs, group, self: id, directory: dataDir });
+  recordLogLocation(dataDir, logs.to);
+  return result;
+}
