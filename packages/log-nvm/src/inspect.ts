@@ -51,8 +51,8 @@ export async function lockNvmLog(path: string): Promise<LockedNvmLog> {
       writeMetadataArea(log(), path, area, log().readState());
     },
     release: async () => {
-if (!isReleased) native.close();
-isReleased = true;
-},
+      if (!isReleased) native.close();
+      isReleased = true;
+    },
   };
 }

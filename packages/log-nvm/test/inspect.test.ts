@@ -21,7 +21,11 @@ test('reads the newest values in slot order, while no replica can open the log',
   const { file, locked } = await lockSample();
   const log = await locked.openDecidedLog();
   const lengths: number[] = [];
-  await log.read(log.firstSlot, log.decidedThrough, (_, { bytes }) => void lengths.push(bytes.length));
+  await log.read(
+    log.firstSlot,
+    log.decidedThrough,
+    (_, { bytes }) => void lengths.push(bytes.length),
+  );
   expect(lengths).toEqual([20, 30]);
   expect(await locked.openSurvivorLog()).toMatchObject({ knownThrough: 3, decidedThrough: 4 });
   expect(() => locked.checkLogOwner({ group: 'test', self: 2 })).toThrow('belongs to replica 1');
@@ -35,7 +39,10 @@ test.each([
   ['header', -60, []],
 ])('reports a corrupt %s, and refuses to replay it', async (_, offset, lost) => {
   const { locked } = await lockSample((file) => flipBit(file, findValueOffset(file, 2) + offset));
-  expect(await locked.inspectLog()).toMatchObject({ damageCount: 1, stores: [{ lastSlot: 4, lost }] });
+  expect(await locked.inspectLog()).toMatchObject({
+    damageCount: 1,
+    stores: [{ lastSlot: 4, lost }],
+  });
   await expect(locked.openDecidedLog()).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
 

@@ -55,7 +55,13 @@ async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions):
     from: from.log === undefined ? {} : nvmLog(from.log),
     to: to.log === undefined ? {} : nvmLog(to.log, { bytes: logBytes }),
     logger: { ...stderrLogger, warn: warnOnce(new Set()) },
-    onProgress: ({ firstSlot, lastSlot, slot, step }) => showProgress({ label: `${step} the log`, done: slot - firstSlot + 1, total: lastSlot - firstSlot + 1, unit: 'slots' }),
+    onProgress: ({ firstSlot, lastSlot, slot, step }) =>
+      showProgress({
+        label: `${step} the log`,
+        done: slot - firstSlot + 1,
+        total: lastSlot - firstSlot + 1,
+        unit: 'slots',
+      }),
   });
   const flag = to.log === undefined ? 'without --log' : `with --log nvm:${to.log}`;
   printToStderr(`Migrated the log. Start the server ${flag}. You can delete ${source}.`);

@@ -49,7 +49,9 @@ test('an unusable log says where to continue', async () => {
 test('only one of two targets becomes usable', async () => {
   const { expected, pair, to } = await setUp();
   await interrupt(pair, reopenStep);
-  await checkRerun({ ...pair, to: memoryLog() }, expected);
+  const other = { ...pair, to: memoryLog() };
+  await interrupt(other, 'outgoing');
+  await checkRerun(other, expected);
   await expect(migrate(pair)).rejects.toThrow('was migrated to');
   await expect(migrate({ ...pair, from: to, to: memoryLog() })).rejects.toThrow('did not finish');
   expect(await stateOf(to)).toBeUndefined();

@@ -9,7 +9,8 @@ import type { Factory, LogRecord, LogStore, Transport } from '../../src/protocol
 export type Log = Factory<LogStore>;
 export type Pair = Pick<MigrateLogOptions, 'directory' | 'from' | 'to'>;
 
-const replica = { group: 'test', self: 1, logger: silentLogger };
+const limits = { commandBytesMax: 4096, batchBytesMax: 4096 }; // Lets a log of 1 MiB open.
+const replica = { group: 'test', self: 1, limits, logger: silentLogger };
 export const context = createOpenContext(replica);
 export const migrate = (pair: Pair) => migrateLog({ ...replica, ...pair });
 

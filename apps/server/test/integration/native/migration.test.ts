@@ -11,8 +11,10 @@ import { freePort } from '../../free-port.ts';
 import { ServerProcess } from '../../server-process.ts';
 import { pairIn, storeNames } from './migration-stores.ts';
 
-function temporaryFolder(): string {
-  const folder = fs.mkdtempSync(join(os.tmpdir(), 'rsl-migration-'));
+const fastRoot = fs.existsSync('/dev/shm') ? '/dev/shm' : os.tmpdir();
+
+function temporaryFolder(root = os.tmpdir()): string {
+  const folder = fs.mkdtempSync(join(root, 'rsl-migration-'));
   onTestFinished(() => fs.rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
@@ -20,7 +22,7 @@ function temporaryFolder(): string {
 test.each(storeNames.flatMap((from) => storeNames.map((to) => [from, to] as const)))(
   'exactly one log is usable if a migration from %s to %s stops at any step',
   async (from, to) => {
-    const createPair = () => pairIn(temporaryFolder(), from, to);
+    const createPair = () => pairIn(temporaryFolder(fastRoot), from, to);
     expect(await scenario.checkEveryStep(createPair, 'forth')).toBe(12);
   },
 );
