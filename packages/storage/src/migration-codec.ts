@@ -1,13 +1,13 @@
 /** Encodes the value of a `migration` record, which is JSON. */
-import type { LogRecord, Migration } from '@rsl/core/protocol';
+import type { LogRecord, LogMigration } from '@rsl/core/protocol';
 
-export const encodeMigration = (migration: Migration): Uint8Array =>
+export const encodeMigration = (migration: LogMigration): Uint8Array =>
   Buffer.from(JSON.stringify(migration));
 
 /** Returns undefined if `bytes` are malformed. */
 export function decodeMigration(bytes: Uint8Array): LogRecord | undefined {
   try {
-    const migration = JSON.parse(new TextDecoder().decode(bytes)) as Migration;
+    const migration = JSON.parse(new TextDecoder().decode(bytes)) as LogMigration;
     const { commitFile, from, ownStore, phase, store, to } = migration;
     const { position, positionOffset, startCount } = migration;
     const isValid =

@@ -31,6 +31,8 @@ function configureDeclarations({ entry }: PackageBuildOptions): Options {
   const compilerOptions = {
     // Read other packages' declarations instead of checking their sources again.
     customConditions: [],
+    // This package is not published, so the types that others re-export from it must be inlined.
+    paths: { '@rsl/storage/inspect': ['../storage/src/inspect/index.ts'] },
     // TypeScript 6 warns about the baseUrl that tsup sets.
     ignoreDeprecations: '6.0',
   };

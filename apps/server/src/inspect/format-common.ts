@@ -1,5 +1,5 @@
 /** Text formatting shared by the log and snapshot reports. */
-import type { Member, Membership, Migration } from '@rsl/core/protocol';
+import type { Member, Membership, LogMigration } from '@rsl/core/protocol';
 
 interface DamageReport {
   readonly damage: readonly {
@@ -19,7 +19,7 @@ export function* formatDamage({ damage, damageCount }: DamageReport): Generator<
 export const formatInUseWarning = (usedBy: string): string =>
   `in use by ${usedBy}: the files may have changed while they were read`;
 
-export const formatMigration = ({ from, phase, to }: Migration): string =>
+export const formatMigration = ({ from, phase, to }: LogMigration): string =>
   `migration from ${from} to ${to}: this log is ${phase}`;
 
 /** A group has an `initialState` if it was created from another group's snapshot. */

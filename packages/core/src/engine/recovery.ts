@@ -6,7 +6,7 @@ import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
 import type {
   LogRecord,
-  Migration,
+  LogMigration,
   RecordedDifference,
   StoreVersion,
 } from '../paxos/log-record.ts';
@@ -34,7 +34,7 @@ export interface RecoveredState {
   /** The difference from another member that was unresolved when the replica last ran. */
   readonly difference: RecordedDifference | undefined;
   /** Set if the log was ever the source or target of `migrateLog`. `info` reflects it. */
-  readonly migration?: Migration | undefined;
+  readonly migration?: LogMigration | undefined;
 }
 
 /** Decided values that are more than this many slots past the decided prefix stay in the log. */
@@ -119,7 +119,7 @@ class RecoveryScan {
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
   difference: RecordedDifference | undefined;
-  migration: Migration | undefined;
+  migration: LogMigration | undefined;
 
   visit(record: LogRecord): void {
     switch (record.kind) {

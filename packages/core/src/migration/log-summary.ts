@@ -1,7 +1,7 @@
 /** Scans a log for everything except its values, which a migration reads in batches afterwards. */
 import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
-import type { LogRecord, LogRecordKind, Migration } from '../paxos/log-record.ts';
+import type { LogRecord, LogRecordKind, LogMigration } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { applyMigration } from './migrated-log.ts';
@@ -11,7 +11,7 @@ export interface LogSummary {
   readonly location: string;
   /** As a replica would see it, with `migration` applied. */
   readonly info: LogInfo;
-  readonly migration: Migration | undefined;
+  readonly migration: LogMigration | undefined;
   readonly isEmpty: boolean;
   readonly promised: Ballot;
   readonly decidedThrough: Slot;
@@ -26,7 +26,7 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
   const slots = new SlotRanges();
   const metadata = new Map<LogRecordKind, LogRecord>();
   const totals = { isEmpty: true, promised: zeroBallot, decidedThrough: 0 };
-  let migration: Migration | undefined;
+  let migration: LogMigration | undefined;
   const ownInfo = await log.recover((record) => {
     totals.isEmpty = false;
     if (record.kind === 'vote') totals.promised = higherBallot(totals.promised, record.vote.ballot);

@@ -11,7 +11,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { CorruptionError, RslError, StorageError } from '../errors/errors.ts';
-import type { Migration } from '../paxos/log-record.ts';
+import type { LogMigration } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { CommitFile } from './commit-file.ts';
 import { copyLog, findDifference } from './copy-log.ts';
@@ -89,7 +89,7 @@ async function prepare(
   };
   const ownStore = target.log.info().store;
   try {
-    const incoming: Migration = {
+    const incoming: LogMigration = {
       ...common,
       phase: 'incoming',
       ownStore,

@@ -4,7 +4,7 @@
  */
 import { StorageError } from '../errors/errors.ts';
 import { higherBallot } from '../paxos/ballot.ts';
-import type { LogRecord, Migration } from '../paxos/log-record.ts';
+import type { LogRecord, LogMigration } from '../paxos/log-record.ts';
 import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
 import { CommitFile } from './commit-file.ts';
 
@@ -14,7 +14,7 @@ import { CommitFile } from './commit-file.ts';
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
-  migration: Migration | undefined,
+  migration: LogMigration | undefined,
   startCount?: number,
 ): T {
   if (migration === undefined) return info;
@@ -34,7 +34,7 @@ function mergeBounds(a: VoteBounds | undefined, b: VoteBounds | undefined): Vote
 }
 
 /** Wraps a log that has been recovered, so that `info` reflects `migration`. */
-export const withMigration = (log: LogStore, migration: Migration): LogStore => ({
+export const withMigration = (log: LogStore, migration: LogMigration): LogStore => ({
   recover: (visit) => log.recover(visit),
   append: (records, done) => log.append(records, done),
   read: (from, to, bytesMax) => log.read(from, to, bytesMax),
@@ -45,9 +45,9 @@ export const withMigration = (log: LogStore, migration: Migration): LogStore => 
   close: () => log.close(),
 });
 
-const sideOf = ({ phase }: Migration) => (phase === 'incoming' ? 'target' : 'source');
+const sideOf = ({ phase }: LogMigration) => (phase === 'incoming' ? 'target' : 'source');
 
-export async function isUsable(migration: Migration): Promise<boolean> {
+export async function isUsable(migration: LogMigration): Promise<boolean> {
   if (migration.phase === 'active') return true;
   if (migration.phase === 'retired') return false;
   return new CommitFile(migration.commitFile).selects(sideOf(migration));
@@ -57,7 +57,7 @@ export async function isUsable(migration: Migration): Promise<boolean> {
  * Rejects with RSL_WRONG_STORE unless the log is usable. If its migration was interrupted, records
  * the outcome in the log, so that a rerun cannot commit a copy that has become stale.
  */
-export async function claimLog(log: LogStore, migration: Migration): Promise<void> {
+export async function claimLog(log: LogStore, migration: LogMigration): Promise<void> {
   if (!(await isUsable(migration))) throw migratedLogError(migration);
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
@@ -67,7 +67,7 @@ export async function claimLog(log: LogStore, migration: Migration): Promise<voi
 }
 
 /** Explains why a log whose `migration` is not in the phase `active` cannot be used. */
-export function migratedLogError({ from, phase, to }: Migration): StorageError {
+export function migratedLogError({ from, phase, to }: LogMigration): StorageError {
   const other = phase === 'incoming' ? from : to;
   const message =
     phase === 'retired'
@@ -77,7 +77,7 @@ export function migratedLogError({ from, phase, to }: Migration): StorageError {
   return new StorageError('RSL_WRONG_STORE', message);
 }
 
-export const recordMigration = (log: LogStore, migration: Migration): Promise<void> =>
+export const recordMigration = (log: LogStore, migration: LogMigration): Promise<void> =>
   appendDurably(log, [{ kind: 'migration', migration }]);
 
 export const appendDurably = (log: LogStore, records: readonly LogRecord[]): Promise<void> =>

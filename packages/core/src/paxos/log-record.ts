@@ -27,10 +27,10 @@ export type LogRecord =
   /** Why the state may be wrong; undefined if it no longer is. Supersedes earlier such records. */
   | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined }
   /** Written by `migrateLog`. Supersedes earlier records of this kind. */
-  | { readonly kind: 'migration'; readonly migration: Migration };
+  | { readonly kind: 'migration'; readonly migration: LogMigration };
 
 /** A log's part in its latest move between stores. It is plain JSON, which a store only retains. */
-export interface Migration {
+export interface LogMigration {
   /**
    * A replica may use an `active` log, and never a `retired` one. Of an `outgoing` source and its
    * `incoming` target, it may use the one that `commitFile` selects.

@@ -3,7 +3,7 @@ import type {
   Ballot,
   LogRecord,
   Membership,
-  Migration,
+  LogMigration,
   ReplicaId,
   Slot,
   StoreVersion,
@@ -76,7 +76,7 @@ export interface InspectedStore {
   /** Bounds the votes that were missing when the log was last opened with a lost tail. */
   readonly lostTail: VoteBounds | undefined;
   /** The latest migration, which `store`, `position` and `lostTail` reflect. */
-  readonly migration?: Migration;
+  readonly migration?: LogMigration;
 }
 
 /** The end of the log, where the next write goes. */
