@@ -52,7 +52,11 @@ export class CommitFile {
 
   async #syncDirectory(): Promise<void> {
     const handle = await fs.open(dirname(this.#path), 'r');
-    await handle.sync().finally(() => handle.close());
+    try {
+      await handle.sync();
+    } finally {
+      await handle.close();
+    }
   }
 
   #translateErrors<T>(run: () => Promise<T>): Promise<T> {

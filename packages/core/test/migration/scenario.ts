@@ -36,7 +36,9 @@ export async function fill(log: Log): Promise<void> {
   const records: LogRecord[] = [
     { kind: 'lease', leaseMs: 100 },
     { kind: 'divergence', difference: { after: 1, slot: 2, of: 'state' } },
-    ...[fixture.voteRecord(4, 7), fixture.voteRecord(4, 8), fixture.decidedRecord(9)],
+    fixture.voteRecord(4, 7),
+    fixture.voteRecord(4, 8),
+    fixture.decidedRecord(9),
     { kind: 'decided-through', slot: 3 },
     { kind: 'promise', ballot: fixture.ballotOf(9) },
   ];
