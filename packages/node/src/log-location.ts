@@ -2,7 +2,7 @@
  * Remembers in `dataDir` where a node's log is. If the `log` option were changed without a
  * migration, the node would otherwise start with an empty log, as if it had lost its disk.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, type OpenContext, StorageError } from '@rsl/core';
 import { createOpenContext, type LogStore } from '@rsl/core/protocol';
@@ -65,8 +65,8 @@ export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void
   const location = locationOf(dataDir, log);
   const file = fileOf(dataDir);
   try {
-    if (readLocation(dataDir) === location) return;
-    mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+    // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
+    if (!existsSync(dataDir) || readLocation(dataDir) === location) return;
     writeFileSync(`${file}.new`, `${location}\n`, { flush: true, mode: 0o600 });
     renameSync(`${file}.new`, file);
   } catch (cause) {
