@@ -13,7 +13,8 @@ test('a server is migrated to persistent memory, where the offline commands work
   const data = ['--data', join(folder, 'data')];
   const nvm = `nvm:${join(folder, 'log.nvm')}`;
   const members = ['--members', `1=127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
-  const start = ['start', '--id', '1', '--bootstrap', ...members];
+  // With a window of 1, the log marks each slot as decided at once, so that `replay` executes it.
+  const start = ['start', '--id', '1', '--bootstrap', '--window', '1', ...members];
   const migrate = ['migrate', '--id', '1', ...data, '--from', 'file', '--to', nvm];
   const spawn = (args: string[]) => {
     const child = new ServerProcess(...args);
