@@ -3,6 +3,7 @@ packages:
   - apps/*
   - tools
   - tools/docs
+  - tools/repo/changeset
 
 # pnpm refuses to install unless every dependency with an install script is allowed or denied here.
 allowBuilds:
@@ -37,6 +38,7 @@ catalog:
   htmlparser2: 10.1.0
   ioredis: 6.0.0
   markdown-it: 14.3.3
+  mdast-util-from-markdown: 2.1.0
   mermaid: 11.17.2
   msgpackr: 2.1.3
   node-addon-api: 8.9.2

@@ -34,12 +34,12 @@ const checks = {
     steps: () => [
       buildAll,
       node('tools/repo/packages/no-contracts.mjs'),
-      node('tools/repo/packages/lint-tarballs.mjs'),
+      onBuild('tools/repo/release/check-packages.ts'),
     ],
   },
-  'quick-start': {
-    description: 'the programs in the READMEs run against packed tarballs',
-    steps: () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
+  release: {
+    description: 'releases to a local registry can be installed, run and upgraded',
+    steps: () => [buildAll, onBuild('tools/repo/release/rehearsal/main.ts')],
   },
   examples: {
     description: 'the examples compile and run against packed tarballs',
@@ -105,6 +105,12 @@ function bench(args) {
   return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
 }
 
+function release(args) {
+  // In `npm run release --dry-run`, which lacks the `--`, npm takes the flag for itself.
+  const dryRun = process.env.npm_config_dry_run === 'true' ? ['--dry-run'] : [];
+  return [onSources('tools/repo/release/main.ts', ...dryRun, ...args)];
+}
+
 const scripts = {
   start: (args) => [buildServer, node('tools/cluster/main.mjs', ...args)],
   build: (args) => [exec(...turbo('build', ...args))],
@@ -123,6 +129,7 @@ const scripts = {
   mutants: (args) => [onSources('tools/mutants/main.ts', ...args)],
   bench,
   changeset: (args) => [exec('changeset', ...args)],
+  release,
 };
 
 /** Returns the steps of a script. Throws a UsageError if the script or check does not exist. */

@@ -1,6 +1,7 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
 import {
+  coreUrl,
   checkOptionNames,
   type OptionNames,
   type ApplicationLayer,
@@ -89,6 +90,7 @@ export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
 
 /** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */
 export const configChangeWorkerEntry = (options: ChangeEngineOptions): Factory<EngineLayer> => ({
+  coreUrl,
   open: async () => createChangeEngineLayer(options),
 });
 

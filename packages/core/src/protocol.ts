@@ -62,3 +62,4 @@ export { advanceToSnapshot } from './engine/recovery.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf } from './worker/worker-entry.ts';
 export { checkLease } from './options.ts';
+export { checkSameCore, coreUrl } from './errors/duplicate-core.ts';

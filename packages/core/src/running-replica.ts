@@ -1,4 +1,5 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
+import { coreUrl } from './errors/duplicate-core.ts';
 import type {
   CallOptions,
   CloseOptions,
@@ -86,6 +87,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
 }
 
 export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
+  readonly coreUrl = coreUrl;
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;

@@ -1,4 +1,5 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
+import { checkSameCore, coreUrl } from './errors/duplicate-core.ts';
 import type { CloseOptions, Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
@@ -62,6 +63,8 @@ export function openRuntime<T extends Transport>(options: RuntimeOptions<T>): Pr
 export class Runtime<T extends Transport = Transport> {
   /** The shared transport, for diagnostics such as TCP's `counters()`. The runtime closes it. */
   readonly transport: T;
+  /** Identifies the copy of `@rsl/core` that opened the runtime. */
+  readonly coreUrl = coreUrl;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;
   /** Groups whose replica is using the shared transport or is about to. */
@@ -77,6 +80,7 @@ export class Runtime<T extends Transport = Transport> {
 
   static async open<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
     checkOptionNames(options, optionNames);
+    checkSameCore({ transport: options.transport });
     const { transport, clock = systemClock, random = systemRandom } = options;
     if (typeof transport !== 'object' || transport === null) {
       throw new InvalidOptionError('transport', 'is required');

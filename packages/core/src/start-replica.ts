@@ -2,6 +2,7 @@
  * Assembles and starts the two sides of a replica: the application, which runs the state machine,
  * and the engine, which runs the protocol, log and transport, optionally on a worker thread.
  */
+import { checkSameCore } from './errors/duplicate-core.ts';
 import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
 import { ReplicaEventQueue } from './events.ts';
@@ -41,6 +42,7 @@ export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   checkOptionNames(options, replicaOptionNames);
+  checkSameCore({ ...options });
   if (options.runtime !== undefined) return options.runtime.addReplica(options, startWithIsolation);
   return startWithIsolation(options);
 }
@@ -61,6 +63,7 @@ export async function startReplicaWith<C, R>(
   options: ReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
+  for (const layer of options.layers ?? []) checkSameCore({ [layer.name]: layer.engine });
   const { limits } = resolved;
   const { group, self, stateMachine } = options;
   const clock = options.clock ?? systemClock;

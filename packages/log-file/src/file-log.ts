@@ -1,5 +1,5 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
-import type { Factory, LogStore } from '@rsl/core/protocol';
+import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
@@ -18,6 +18,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
   const resolved = resolveOptions(directory, options);
   const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
+    coreUrl,
     open: async (context) => {
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);

@@ -2,7 +2,7 @@
 import { type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import type { Factory, LogStore } from '@rsl/core/protocol';
+import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -25,6 +25,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
   }
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
+    coreUrl,
     open: (context) => NvmLogStore.open(path, resolved, context),
     remote: {
       module: new URL(file, import.meta.url).href,

@@ -17,7 +17,7 @@ import {
   machineCalls,
   machineCodec,
 } from '@rsl/core/client';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkSameCore, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import {
   type AddressResolver,
   type TcpClientOptions,
@@ -94,6 +94,7 @@ const optionNames: OptionNames<ConnectOptions> = {
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);
+  checkSameCore({ ...options });
   const { classes, group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');

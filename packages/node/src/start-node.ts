@@ -7,7 +7,7 @@ import {
   type ServeClientsOptions,
   serveClients,
 } from '@rsl/core/client';
-import { resolveLogger } from '@rsl/core/protocol';
+import { checkSameCore, resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
@@ -31,6 +31,7 @@ import { resolveStorage } from './storage.ts';
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
+  checkSameCore({ ...options });
   const { bootstrap, group = defaultGroup, id } = options;
   const logger = resolveLogger(options.logger, group, id);
   const own = members.find((member) => member.id === id);

@@ -1,6 +1,8 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
 import {
+  checkSameCore,
+  coreUrl,
   checkOptionNames,
   type ApplicationLayer,
   type EngineLayer,
@@ -84,6 +86,7 @@ export function snapshots(allOptions: SnapshotsOptions): Snapshots {
   const saveOptions = resolveSaveOptions(save);
   const impliedOptions = saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {};
   const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...protocol });
+  checkSameCore({ store });
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
@@ -98,6 +101,7 @@ const leaderDownloadOptions = ({
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
 export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<EngineLayer> => ({
+  coreUrl,
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 

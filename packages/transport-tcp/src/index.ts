@@ -11,7 +11,7 @@ import type {
   ProcessContext,
 } from '@rsl/core';
 import { InvalidOptionError } from '@rsl/core';
-import type { Transport } from '@rsl/core/protocol';
+import { coreUrl, type Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import {
   parseListenerOptions,
@@ -116,6 +116,7 @@ export function tcpListener(
   const source = new SecurityOptions({ tls }, 'member');
   return {
     ...source.control,
+    coreUrl,
     open: (context) =>
       listener.TcpClientListener.open(settings, context, (clients) =>
         openWithSecurity(source, context, (security) =>
@@ -157,6 +158,7 @@ export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
       remote: { module: import.meta.url, name: 'remoteTcp', options: remote },
     },
     clients: {
+      coreUrl,
       open: (context) =>
         listener.TcpClientListener.open(clientSettings, context, (opened) =>
           port.attach(opened, peerOptions.listen),
@@ -184,6 +186,7 @@ function transportFactory(
   port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
   return {
+    coreUrl,
     open: (context) =>
       openWithSecurity(source, context, async (security) => {
         const backend = createTcpBackend(security, port && ((c) => new SharedPortRoute(port, c)));

@@ -8,7 +8,7 @@ import {
   InvalidOptionError,
   stderrLogger,
 } from '@rsl/core';
-import { guardLogger } from '@rsl/core/protocol';
+import { coreUrl, guardLogger } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
   isLoopback,
@@ -30,6 +30,7 @@ interface DialEvents extends ClientConnectionEvents {
 }
 
 export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
+  readonly coreUrl = coreUrl;
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly reloadTls: TlsControl['reloadTls'];

@@ -56,6 +56,7 @@ function configureJavaScript(
     format: ['esm'],
     platform: 'node',
     target: 'node20',
+    sourcemap: true,
     // esbuild inlines the empty contracts after dropping unused code, so a second pass is needed.
     treeshake: name === 'production',
     clean: true,

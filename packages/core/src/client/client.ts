@@ -1,4 +1,5 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
+import { checkSameCore } from '../errors/duplicate-core.ts';
 import type { CallOptions, ProposeOptions, ResultListener, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { systemClock } from '../ports/system-clock.ts';
@@ -84,6 +85,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
 export function connectClient<C = Uint8Array, R = Uint8Array>(
   options: ClientOptions<C, R>,
 ): Client<C, R> {
+  checkSameCore({ ...options });
   return new RunningClient(options);
 }
 

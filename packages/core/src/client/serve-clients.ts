@@ -1,4 +1,5 @@
 /** Accepts client connections on behalf of a replica. */
+import { checkSameCore } from '../errors/duplicate-core.ts';
 import type { Replica, ReplicaStatus } from '../api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
@@ -76,6 +77,7 @@ export async function serveClients<C, R>(
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
   checkOptionNames(options, optionNames);
+  checkSameCore({ replica, ...options });
   if (typeof options.listen?.open !== 'function') {
     throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
   }

@@ -346,6 +346,12 @@ export const errorCodes = {
     meaning: 'A required device or native addon is not available.',
     action: 'Install the component named in the message.',
   },
+  RSL_DUPLICATE_CORE: {
+    class: 'RslError',
+    outcome: 'none',
+    meaning: 'An object made with one installed copy of `@rsl/core` was passed to another copy.',
+    action: 'The message names both copies. Upgrade what needs the older one; run `npm dedupe`.',
+  },
   RSL_INVALID_OPTION: {
     class: 'InvalidOptionError',
     outcome: 'not-executed',

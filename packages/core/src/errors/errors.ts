@@ -565,3 +565,23 @@ export class RetiredError extends RslError {
     this.members = members;
   }
 }
+
+/**
+ * Makes `instanceof` recognize the errors of another copy of this module. Otherwise a transport
+ * that uses another copy would treat a FrameError as a bug, and crash the process.
+ */
+function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: symbol): void {
+  Object.defineProperty(baseClass.prototype, key, { value: baseClass });
+  Object.defineProperty(baseClass, Symbol.hasInstance, {
+    value(this: typeof Error, error: unknown): boolean {
+      if (typeof error !== 'object' || error === null) return false;
+      if (Object.prototype.isPrototypeOf.call(this.prototype, error)) return true;
+      const otherClass: unknown = Reflect.get(error, key);
+      if (otherClass === undefined || otherClass === baseClass) return false;
+      return this === baseClass || errorCodes[(error as RslError).code]?.class === this.name;
+    },
+  });
+}
+
+recognizeOtherCopies(RslError, Symbol.for('rsl.RslError'));
+recognizeOtherCopies(ApplicationError, Symbol.for('rsl.ApplicationError'));

@@ -1,4 +1,5 @@
 /** Combines two transports into one, so that votes never queue behind bulk data. */
+import { checkSameCore, coreUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
@@ -45,9 +46,11 @@ export function lanes<Votes extends Transport, Bulk extends Transport>(
 ): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
   checkOptionNames(lanesOptions, { votes: true, bulk: true });
   const { votes, bulk } = lanesOptions;
+  checkSameCore({ votes, bulk });
   for (const [name, transport] of Object.entries({ votes, bulk }))
     if (typeof transport?.open !== 'function') throw new InvalidOptionError(name, 'is required');
   const factory: Factory<LanesTransport<Votes, Bulk>, ProcessContext> = {
+    coreUrl,
     open: async (context) => {
       const votesTransport = await votes.open(context);
       try {

@@ -1,4 +1,5 @@
 /** Runs a machine's definition as the byte-level `StateMachine` of one replica. */
+import { coreUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
 import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
@@ -39,6 +40,7 @@ const emptyBytes = new Uint8Array(0);
 const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
+  readonly coreUrl = coreUrl;
   readonly version: number;
   readonly codec: MachineCodec;
   /** Exists only if the definition has `open`: a replica then assumes that the state is on disk. */

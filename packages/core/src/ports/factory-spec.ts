@@ -1,4 +1,5 @@
 /** Recreates the factory for a store, transport or middleware on a worker thread. */
+import { checkSameCore } from '../errors/duplicate-core.ts';
 import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 
 /** Describes a factory as plain data: the function that creates it, and that function's options. */
@@ -14,7 +15,9 @@ export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>
     open: async (context) => {
       const createFactory = ((await import(module)) as Record<string, CreateFactory>)[name];
       if (createFactory === undefined) throw new TypeError(`${module} exports no function ${name}`);
-      return createFactory(options).open(context);
+      const factory = createFactory(options);
+      checkSameCore({ [name]: factory });
+      return factory.open(context);
     },
   };
 }

@@ -35,6 +35,11 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**
+   * The `coreUrl` that the factory's package imports from `@rsl/core/protocol`. If it is set, any
+   * other copy of `@rsl/core` refuses the factory with RSL_DUPLICATE_CORE instead of opening it.
+   */
+  readonly coreUrl?: string;
+  /**
    * How to recreate the factory on a worker thread: import `module` and call its export `name` with
    * `options`. Absent if the factory cannot be used on another thread.
    */

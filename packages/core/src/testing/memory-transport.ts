@@ -2,6 +2,7 @@
  * The in-memory Transport. Each replica opens an endpoint, and a link connects two endpoints.
  * Each link has two send queues, called lanes: `votes` for small messages and `bulk` for the rest.
  */
+import { coreUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -145,6 +146,7 @@ export function memoryTransport(
   address: string,
 ): Factory<Transport, ProcessContext> {
   return {
+    coreUrl,
     open: async ({ clock, limits }) => {
       const transport = new MemoryTransport(network, address, clock, limits);
       network.transports.set(address, transport);

@@ -1,5 +1,5 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
-import type { LogStore, Factory, OpenContext } from '@rsl/core/protocol';
+import { coreUrl, type LogStore, type Factory, type OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';
@@ -38,7 +38,7 @@ export function sharedFileLog(directory: string, options: FileLogOptions = {}): 
     checkReserveFits(context.limits, resolved);
     return shared.group().open(context);
   };
-  return { group: () => ({ open }) };
+  return { group: () => ({ coreUrl, open }) };
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {

@@ -6,17 +6,18 @@ import {
   SnapshotGoneError,
   StorageError,
 } from '@rsl/core';
-import type {
-  Factory,
-  OpenContext,
-  Slot,
-  SnapshotDescriptor,
-  SnapshotFootprint,
-  SnapshotMeta,
-  SnapshotKey,
-  SnapshotReader,
-  SnapshotStore,
-  SnapshotWriter,
+import {
+  coreUrl,
+  type Factory,
+  type OpenContext,
+  type Slot,
+  type SnapshotDescriptor,
+  type SnapshotFootprint,
+  type SnapshotMeta,
+  type SnapshotKey,
+  type SnapshotReader,
+  type SnapshotStore,
+  type SnapshotWriter,
 } from '@rsl/core/protocol';
 import type { DirectoryLock } from '@rsl/storage/directory-lock';
 import { withStorageErrors } from '../errors.ts';
@@ -49,6 +50,7 @@ export function fileSnapshots(
 ): Factory<SnapshotStore> {
   const resolved = resolveStoreOptions(directory, options);
   return {
+    coreUrl,
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
   };
 }

@@ -1,0 +1,79 @@
+# After CI has passed on main, opens a pull request that applies the changesets. If there are no
+# changesets, publishes the versions that npm lacks. See "Releasing" in CONTRIBUTING.md.
+name: Release
+
+on:
+  workflow_run:
+    workflows: [CI]
+    types: [completed]
+    branches: [main]
+
+permissions:
+  contents: read
+
+env:
+  # Fail if an addon cannot be built.
+  RSL_REQUIRE_ALL: '1'
+
+jobs:
+  prebuild:
+    name: Addons for ${{ matrix.arch }}
+    # The jobs check out the head of main, so that must be the commit that CI tested.
+    if: >-
+      github.event.workflow_run.conclusion == 'success' &&
+      github.event.workflow_run.event == 'push' &&
+      github.event.workflow_run.head_sha == github.sha
+    strategy:
+      matrix:
+        include:
+          - { arch: x64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    # The image determines the oldest C library that the addons can run with.
+    container: node:24-bookworm
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: apt-get update && apt-get install --yes libibverbs-dev librdmacm-dev
+      - run: npm run build -- --filter=@rsl/log-nvm --filter=@rsl/transport-rdma
+      - name: Load the addons
+        run: for addon in packages/*/prebuilds/*.node; do node --require "./$addon" --eval 0; done
+      - uses: actions/upload-artifact@v4
+        with:
+          name: prebuilds-${{ matrix.arch }}
+          path: packages/*/prebuilds/*
+          if-no-files-found: error
+
+  release:
+    needs: prebuild
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container: node:24-bookworm
+    concurrency: release
+    permissions:
+      contents: write
+      pull-requests: write
+      # For provenance and trusted publishing.
+      id-token: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: apt-get update && apt-get install --yes libibverbs-dev librdmacm-dev
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: prebuilds-*
+          merge-multiple: true
+          path: packages
+      - uses: changesets/action@v1
+        with:
+          version: npm run changeset -- version
+          publish: npm run release -- --provenance
+          title: Update the package versions
+          commit: Update the package versions
+        env:
+          GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}

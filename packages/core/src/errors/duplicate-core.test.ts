@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import { lanes } from '../lanes/lanes.ts';
+import { defineMachine } from '../machine/define-machine.ts';
+import { factoryFromSpec } from '../ports/factory-spec.ts';
+import type { OpenContext } from '../ports/factory.ts';
+import { openRuntime } from '../runtime.ts';
+import { startReplica } from '../start-replica.ts';
+import { checkSameCore } from './duplicate-core.ts';
+import { ApplicationError, FrameError, NotLeaderError, RslError } from './errors.ts';
+import type * as detection from './duplicate-core.ts';
+import type * as errors from './errors.ts';
+
+/** The query makes this a separate instance of the module. */
+const reload = <T>(path: string): Promise<T> =>
+  import(`${new URL(path, import.meta.url).href}?copy=2.ts`);
+
+const own = { open: () => Promise.reject(new Error('opened')) };
+const foreign = { ...own, coreUrl: 'file:///other/core.js' };
+const stateMachine = defineMachine({ state: () => ({}), commands: { noop() {} } }).create();
+const options = { group: 'g', self: 1, stateMachine, log: own, transport: own };
+const layer = { name: 'layer', channel: 16, engine: foreign, application: own };
+const module = `data:text/javascript,export const make = () => (${JSON.stringify(foreign)})`;
+
+test.each(
+  Object.entries<() => Promise<unknown>>({
+    'a log': () => startReplica({ ...options, log: foreign }),
+    'a transport': () => startReplica({ ...options, transport: foreign, isolation: 'thread' }),
+    'a layer': () => startReplica({ ...options, layers: [layer] }),
+    'a lane': async () => lanes({ votes: own, bulk: foreign }),
+    "a runtime's transport": () => openRuntime({ transport: foreign }),
+    'a factory recreated for a worker': () =>
+      factoryFromSpec({ module, name: 'make', options: {} }).open({} as OpenContext),
+  }),
+)('refuses %s from another copy of core before opening anything', async (_, start) => {
+  await expect(start()).rejects.toMatchObject({
+    code: 'RSL_DUPLICATE_CORE',
+    message: expect.stringMatching(/other\/core\.js.* version \d\S+ in .*core.*npm dedupe/),
+  });
+});
+
+test('accepts an object that was made after a test runner reloaded the modules', async () => {
+  const reloaded = await reload<typeof detection>('./duplicate-core.ts');
+  expect(reloaded.checkSameCore).not.toBe(checkSameCore);
+  expect(() => checkSameCore({ log: { coreUrl: reloaded.coreUrl } })).not.toThrow();
+});
+
+test('instanceof recognizes the errors of another copy', async () => {
+  const other = await reload<typeof errors>('./errors.ts');
+  expect(other.FrameError).not.toBe(FrameError);
+  class SoldOutError extends ApplicationError {}
+  const classes = [RslError, FrameError, NotLeaderError, ApplicationError, SoldOutError];
+  const classesOf = (error: unknown) => classes.filter((type) => error instanceof type);
+  expect(classesOf(new other.FrameError('bad'))).toEqual([RslError, FrameError]);
+  expect(classesOf(new other.ApplicationError('a', 'b'))).toEqual([ApplicationError]);
+  expect(classesOf({ code: 'RSL_FRAME_INVALID' })).toEqual([]);
+  expect(classesOf(undefined)).toEqual([]);
+});

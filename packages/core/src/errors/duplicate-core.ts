@@ -1,0 +1,43 @@
+/**
+ * Detects an object that was made with another installed copy of @rsl/core. Each copy has its own
+ * classes, so their objects cannot work together. Copies that exchange no objects may coexist.
+ */
+import { readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { RslError } from './errors.ts';
+
+/**
+ * Identifies this copy of @rsl/core by its location, so it stays the same when a test runner
+ * reloads the module. Use it as the `coreUrl` property of a factory.
+ */
+export const coreUrl: string = import.meta.url.replace(/\?.*/, '');
+
+/**
+ * Throws RSL_DUPLICATE_CORE if the `coreUrl` of one of `objects` names another copy of @rsl/core.
+ * The keys are option names, for the message. A value without a `coreUrl` is accepted.
+ */
+export function checkSameCore(objects: Readonly<Record<string, unknown>>): void {
+  for (const [option, object] of Object.entries(objects)) {
+    const otherUrl = (object as { coreUrl?: unknown } | null | undefined)?.coreUrl;
+    if (typeof otherUrl !== 'string' || otherUrl === coreUrl) continue;
+    const message =
+      `two copies of @rsl/core are in use: \`${option}\` was made with ${describe(otherUrl)}, ` +
+      `but was passed to ${describe(coreUrl)}. Run "npm explain @rsl/core" or ` +
+      '"pnpm why @rsl/core" to see what requires each copy, upgrade those packages, and then run ' +
+      '"npm dedupe" or "pnpm dedupe"';
+    throw new RslError('RSL_DUPLICATE_CORE', 'none', message);
+  }
+}
+
+function describe(url: string): string {
+  try {
+    // This module is two folders deep, both in the sources and in the builds.
+    const path = fileURLToPath(new URL('../../package.json', url));
+    const { name, version } = JSON.parse(readFileSync(path, 'utf8')) as Record<string, string>;
+    if (name === '@rsl/core') return `version ${version} in ${dirname(path)}`;
+  } catch {
+    // A bundled copy has no package.json.
+  }
+  return `an unknown version in ${url}`;
+}

@@ -1,0 +1,84 @@
+/** Packs the built packages, with the manifests, READMEs and changelogs that users get. */
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { run, withTempDir } from '../packages/tarballs.ts';
+import { rewriteLinks } from './links.ts';
+import { listPackages, type Manifest, readManifest, readRepositoryUrl } from './workspace.ts';
+
+export interface Tarball {
+  readonly name: string;
+  readonly version: string;
+  readonly path: string;
+}
+
+/** Writes the tarballs to dist/packages in `root`, and returns them in dependency order. */
+export async function packAll(root: string, commit = 'HEAD'): Promise<Tarball[]> {
+  const destination = join(root, 'dist/packages');
+  rmSync(destination, { recursive: true, force: true });
+  mkdirSync(destination, { recursive: true });
+  const repositoryUrl = readRepositoryUrl(root);
+  const packages = listPackages(root);
+  const versions = new Map(packages.map(({ manifest }) => [manifest.name, manifest.version]));
+  const tarballs: Tarball[] = [];
+  for (const {
+    directory,
+    manifest: { name, version },
+  } of packages) {
+    await withTempDir('pack', (temp) => {
+      // pnpm selects the files, adds the license, and applies the catalog and `publishConfig`.
+      const folder = extract(pack(join(root, directory), temp), temp);
+      const manifest = {
+        ...publishedManifest(readManifest(folder), versions),
+        ...(repositoryUrl === undefined ? {} : repositoryFields(repositoryUrl, directory)),
+      };
+      writeFileSync(join(folder, 'package.json'), JSON.stringify(manifest, undefined, 2));
+      for (const document of ['README.md', 'CHANGELOG.md']) {
+        const file = `${directory}/${document}`;
+        if (!existsSync(join(root, file))) continue;
+        const text = readFileSync(join(root, file), 'utf8');
+        const options = { root, file, repositoryUrl, commit };
+        writeFileSync(join(folder, document), rewriteLinks(text, options));
+      }
+      tarballs.push({ name, version, path: pack(folder, destination) });
+    });
+  }
+  return tarballs;
+}
+
+/** Returns the folder, inside `parent`, that holds the contents of the tarball. */
+export function extract(tarball: string, parent: string): string {
+  run('tar', ['--extract', '--file', tarball], parent);
+  return join(parent, 'package');
+}
+
+function pack(folder: string, destination: string): string {
+  const output = run('pnpm', ['pack', '--json', '--pack-destination', destination], folder);
+  return resolve(destination, (JSON.parse(output) as { filename: string }).filename);
+}
+
+function publishedManifest(manifest: Manifest, versions: ReadonlyMap<string, string>): object {
+  // A package accepts the version that it was built with, and all others up to the next major one.
+  const withRanges = (dependencies: Manifest['dependencies']): Manifest['dependencies'] => {
+    if (dependencies === undefined) return undefined;
+    const ranges = { ...dependencies };
+    for (const [name, version] of versions) {
+      if (name in ranges) ranges[name] = `>=${version} <${Number.parseInt(version, 10) + 1}.0.0`;
+    }
+    return ranges;
+  };
+  return {
+    ...manifest,
+    files: [...(manifest.files ?? []), 'CHANGELOG.md'],
+    dependencies: withRanges(manifest.dependencies),
+    peerDependencies: withRanges(manifest.peerDependencies),
+    // These work only inside this repository. No package may have an install script.
+    scripts: undefined,
+    devDependencies: undefined,
+  };
+}
+
+const repositoryFields = (url: string, directory: string): object => ({
+  repository: { type: 'git', url: `git+${url}.git`, directory },
+  homepage: `${url}/tree/HEAD/${directory}#readme`,
+  bugs: { url: `${url}/issues` },
+});

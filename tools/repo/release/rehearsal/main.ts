@@ -1,0 +1,111 @@
+/**
+ * `npm run check -- release`: releases a copy of the built checkout to a registry on loopback, and
+ * installs, runs and upgrades the packages as a user would, with npm and with pnpm.
+ */
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { packages, root, withTempDir } from '../../packages/tarballs.ts';
+import { release } from '../release.ts';
+import { listPackages, readManifest } from '../workspace.ts';
+import { checkScripts, checkServer, checkSourceMaps, checkTwoCores } from './installed.ts';
+import { killServers, sh } from './processes.ts';
+import { Registry } from './registry.ts';
+import { TutorialApp } from './tutorial-app.ts';
+
+const repository = 'https://example.com/owner/name';
+
+await withTempDir('release', async (folder) => {
+  try {
+    await rehearse(folder);
+  } finally {
+    await killServers();
+  }
+});
+console.log(`The rehearsal passed in ${Math.round(process.uptime())} s.`);
+
+async function rehearse(folder: string): Promise<void> {
+  const copy = join(folder, 'checkout');
+  const versionOf = (name: string): string => readManifest(join(copy, 'packages', name)).version;
+  const registry = await Registry.create(folder);
+  await registry.start(['@rsl/node']);
+  await copyCheckout(copy);
+  step('refuse an unbuilt package');
+  await checkRefusals(copy, registry.url);
+
+  step('publish everything; the registry denies one package in the first attempt');
+  const options = { root: copy, registry: registry.url };
+  await assert.rejects(release(options), /Publishing @rsl\/node@\S+ failed/);
+  await registry.start();
+  const names = listPackages(copy).map(({ manifest }) => manifest.name);
+  assert.deepEqual(await release(options), names.slice(names.indexOf('@rsl/node')));
+
+  const apps = [new TutorialApp('npm', folder), new TutorialApp('pnpm', folder)] as const;
+  const inBoth = (work: (app: TutorialApp) => Promise<unknown>) => Promise.all(apps.map(work));
+  step('install, and run npx @rsl/server');
+  await Promise.all([inBoth((app) => app.create()), checkServer(join(folder, 'server'))]);
+  checkMetadata(join(apps[0].folder, 'node_modules/@rsl/core'));
+  step('follow the tutorial');
+  await inBoth((app) => app.checkFailover());
+  await Promise.all([apps[0].sh('npx tsx stock.test.ts'), apps[1].sh('npx tsc')]);
+  await checkSourceMaps(apps[0]);
+  step('run the example scripts, and rebuild an addon');
+  const libraries = packages.map((name) => `@rsl/${name}`).join(' ');
+  await inBoth((app) => app.sh(`${app.manager} add ${libraries}`));
+  await inBoth(checkScripts);
+
+  const firstCore = versionOf('core');
+  for (const name of ['log-file', 'core']) {
+    step(`release ${name} alone, and upgrade`);
+    await applyChangeset(copy, `@rsl/${name}`);
+    assert.deepEqual(await release(options), [`@rsl/${name}`]);
+    await inBoth(async (app) => {
+      await app.sh(`${app.manager} add @rsl/${name}@latest`);
+      assert.deepEqual(app.versionsOf(`@rsl/${name}`), [versionOf(name)], app.manager);
+      assert.deepEqual(app.versionsOf('@rsl/core'), [versionOf('core')], app.manager);
+      await app.checkDataSurvives();
+    });
+  }
+  step('refuse to mix two copies of core');
+  await checkTwoCores(apps[0], firstCore);
+}
+
+function step(title: string): void {
+  console.log(`--- ${Math.round(process.uptime())} s: ${title}`);
+}
+
+/** The copy shares the installed dependencies, and has all pending changesets applied. */
+async function copyCheckout(copy: string): Promise<void> {
+  const filter = (from: string, to: string): boolean => {
+    if (basename(from) === 'node_modules') symlinkSync(from, to);
+    return !/^(\.git|certs|coverage|data|dist)$|(node_modules|\.turbo)$/.test(relative(root, from));
+  };
+  cpSync(root, copy, { recursive: true, filter });
+  writeFileSync(join(copy, 'package.json'), JSON.stringify({ ...readManifest(root), repository }));
+  await applyChangeset(copy, '@rsl/core');
+}
+
+async function applyChangeset(copy: string, name: string): Promise<void> {
+  writeFileSync(join(copy, '.changeset/rehearsal.md'), `---\n'${name}': minor\n---\n\nA change.\n`);
+  await sh('changeset version', copy);
+}
+
+async function checkRefusals(copy: string, registry: string): Promise<void> {
+  const folder = join(copy, 'packages/log-file');
+  renameSync(join(folder, 'dist'), join(folder, 'hidden'));
+  for (const command of ['npm publish', 'pnpm publish --no-git-checks', 'changeset publish'])
+    await assert.rejects(sh(`${command} --registry=${registry} >&2`, folder), /npm run release/);
+  const missing = /@rsl\/log-file: dist\/production\/index\.js is missing/;
+  await assert.rejects(release({ root: copy, registry }), missing);
+  assert.equal((await fetch(`${registry}@rsl%2fcore`)).status, 404);
+  renameSync(join(folder, 'hidden'), join(folder, 'dist'));
+}
+
+function checkMetadata(folder: string): void {
+  const expected = { type: 'git', url: `git+${repository}.git`, directory: 'packages/core' };
+  assert.deepEqual(readManifest(folder).repository, expected);
+  assert.match(readFileSync(join(folder, 'CHANGELOG.md'), 'utf8'), /A change\./);
+  const readme = readFileSync(join(folder, 'README.md'), 'utf8');
+  assert.ok(readme.includes(`](${repository}/blob/HEAD/docs/`));
+  assert.doesNotMatch(readme, /\]\(\.\.?\//);
+}

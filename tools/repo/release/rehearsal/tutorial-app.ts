@@ -1,0 +1,106 @@
+/** The project that a reader of docs/tutorial.md creates, made from that page's code blocks. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { fromMarkdown } from 'mdast-util-from-markdown';
+import { root } from '../../packages/tarballs.ts';
+import { dependenciesOf, readManifest } from '../workspace.ts';
+import { killServers, Server, sh, useFreePorts, waitFor } from './processes.ts';
+
+const page = fromMarkdown(readFileSync(join(root, 'docs/tutorial.md'), 'utf8'));
+const blocksOf = (language: string): string[] =>
+  page.children.flatMap((node) =>
+    node.type === 'code' && node.lang === language ? node.value : [],
+  );
+const commands = blocksOf('sh').flatMap((block) => block.split('\n'));
+
+export class TutorialApp {
+  readonly manager: 'npm' | 'pnpm';
+  readonly folder: string;
+  #apples = 0;
+  /** The server that most recently printed that it leads. */
+  #leader: Server | undefined;
+
+  constructor(manager: 'npm' | 'pnpm', parent: string) {
+    this.manager = manager;
+    this.folder = join(parent, `${manager}-app`);
+  }
+
+  async create(): Promise<void> {
+    mkdirSync(this.folder);
+    for (const command of commands.filter((line) => line.startsWith('npm '))) {
+      await this.sh(this.manager === 'npm' ? command : command.replace('npm install', 'pnpm add'));
+    }
+    const files = new Map([['tsconfig.json', blocksOf('json')[0] ?? '']]);
+    for (const code of blocksOf('ts')) {
+      const name = /^\/\/ (\S+\.ts):/.exec(code)?.[1];
+      if (name !== undefined) files.set(name, code);
+    }
+    await this.write(files);
+  }
+
+  sh(command: string): Promise<string> {
+    return sh(command, this.folder);
+  }
+
+  async write(files: Map<string, string>): Promise<void> {
+    await useFreePorts(files);
+    for (const [name, code] of files) writeFileSync(join(this.folder, name), code);
+  }
+
+  async checkFailover(): Promise<void> {
+    const servers = await this.#startServers();
+    await this.#runClient();
+    await this.#leader?.kill();
+    await this.#runClient();
+    await killServers(servers);
+  }
+
+  async checkDataSurvives(): Promise<void> {
+    const servers = await this.#startServers();
+    await this.#runClient();
+    await killServers(servers);
+  }
+
+  /** Returns the version of each copy of a package that the app loads, directly or indirectly. */
+  versionsOf(name: string): string[] {
+    const folders = new Set([this.folder]);
+    for (const folder of folders) {
+      for (const dependency of Object.keys(dependenciesOf(readManifest(folder)))) {
+        if (dependency.startsWith('@rsl/')) folders.add(findPackage(dependency, folder));
+      }
+    }
+    return [...folders].map(readManifest).flatMap((one) => (one.name === name ? one.version : []));
+  }
+
+  async #startServers(): Promise<Server[]> {
+    const servers = commands
+      .filter((command) => / server\.ts \d$/.test(command))
+      // Starting npx for each of the rehearsal's 18 servers would only add time.
+      .map((command) => new Server(command.replace('npx ', 'node_modules/.bin/'), this.folder));
+    assert.equal(servers.length, 3);
+    this.#leader = undefined;
+    for (const server of servers) {
+      server.onOutput = (text) => {
+        if (text.includes('is the leader')) this.#leader = server;
+      };
+    }
+    await waitFor(() => this.#leader !== undefined);
+    return servers;
+  }
+
+  /** Each run of the client leaves two more apples. */
+  async #runClient(): Promise<void> {
+    this.#apples += 2;
+    assert.equal(await this.sh('npx tsx client.ts'), `apples: ${this.#apples}\npears: sold-out\n`);
+  }
+}
+
+/** `require.resolve` would return its cached result after an upgrade. */
+function findPackage(name: string, from: string): string {
+  const parents = createRequire(join(from, 'package.json')).resolve.paths(name) ?? [];
+  const folder = parents.map((parent) => join(parent, name)).find((path) => existsSync(path));
+  assert.ok(folder !== undefined, `${from} cannot import ${name}`);
+  return realpathSync(folder);
+}

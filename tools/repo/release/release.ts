@@ -1,0 +1,52 @@
+/** The steps of a release. Nothing is published unless every tarball passes every check. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { run } from '../packages/tarballs.ts';
+import { checkComplete, releasedArchitectures } from './inspect.ts';
+import { packAll, type Tarball } from './pack.ts';
+import { findUnpublished, isLoopback, publish } from './publish.ts';
+import { ReleaseError, readRepositoryUrl } from './workspace.ts';
+
+export interface ReleaseOptions {
+  readonly root: string;
+  readonly registry: string;
+  readonly isDryRun?: boolean;
+  /** The rehearsal omits `build` and `lint`, because `npm run check -- packages` covers both. */
+  readonly build?: () => void;
+  readonly lint?: (tarballs: readonly Tarball[]) => void;
+}
+
+/** Publishes the versions that the registry lacks, and returns the names of their packages. */
+export async function release(options: ReleaseOptions): Promise<string[]> {
+  const { root, registry, isDryRun = false } = options;
+  const isReal = !isLoopback(registry);
+  const obstacles = [...findObstacles(root, registry)];
+  if (obstacles.length > 0)
+    throw new ReleaseError([`Cannot release to ${registry}:`, ...obstacles].join('\n  '));
+
+  options.build?.();
+  const commit = isReal ? run('git', ['rev-parse', 'HEAD'], root).trim() : 'HEAD';
+  const tarballs = await packAll(root, commit);
+  const architectures = isReal ? releasedArchitectures : [process.arch];
+  await checkComplete(tarballs, { architectures, needsChangelog: true });
+  const unpublished = await findUnpublished(tarballs, registry);
+  options.lint?.(unpublished);
+
+  const list = unpublished.map(({ name, version }) => `${name}@${version}`).join(', ');
+  console.log(`${isDryRun ? 'Would publish' : 'Publishing'} to ${registry}: ${list || 'nothing'}`);
+  if (!isDryRun) publish(unpublished, registry);
+  // The release workflow finds the tags to push in this output.
+  if (!isDryRun && isReal) console.log(run('changeset', ['tag'], root));
+  return unpublished.map(({ name }) => name);
+}
+
+function* findObstacles(root: string, registry: string): Generator<string> {
+  // Otherwise a package could use a feature that the published version of its dependency lacks.
+  if (readdirSync(join(root, '.changeset')).some((name) => /(?<!^README)\.md$/.test(name)))
+    yield 'There are unapplied changesets. Run "npm run changeset -- version".';
+  if (isLoopback(registry)) return;
+  if (readRepositoryUrl(root) === undefined)
+    yield 'The repository URL is not set. Run "npm pkg set repository=https://HOST/OWNER/NAME".';
+  else if (run('git', ['status', '--porcelain'], root) !== '')
+    yield 'The checkout has uncommitted changes. Commit and push them.';
+}
