@@ -1,6 +1,6 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
-import type { Factory, LogStore } from '@rsl/core/protocol';
+import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
@@ -19,6 +19,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
   const resolved = resolveOptions(directory, options);
   const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
+    coreUrl,
     open: async (context) => {
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);

@@ -1,5 +1,6 @@
 /** The options and the result of `migrateLog`. */
 import { statSync } from 'node:fs';
+import { checkSameCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { PrimaryLimits } from '../limits.ts';
 import { resolveLimits } from '../options.ts';
@@ -75,6 +76,7 @@ export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSe
     if (typeof options[name]?.open === 'function') continue;
     throw new InvalidOptionError(name, 'expected a log store, such as fileLog(directory)');
   }
+  checkSameCore({ from, to });
   if (from === to || (to.location !== undefined && to.location === from.location))
     throw new InvalidOptionError('to', 'is the same store as `from`; pass another one');
   if (typeof group !== 'string' || group === '')
