@@ -550,12 +550,18 @@ importers:
       '@rsl/log-nvm':
         specifier: workspace:*
         version: link:../packages/log-nvm
+      '@rsl/node':
+        specifier: workspace:*
+        version: link:../packages/node
       '@rsl/server':
         specifier: workspace:*
         version: link:../apps/server
       '@rsl/snapshot':
         specifier: workspace:*
         version: link:../packages/snapshot
+      '@rsl/transport-rdma':
+        specifier: workspace:*
+        version: link:../packages/transport-rdma
       '@rsl/transport-tcp':
         specifier: workspace:*
         version: link:../packages/transport-tcp

@@ -12,6 +12,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
   overload: ['overload/main.ts', 'servers keep working at five times their capacity'],
   'admin-cost': ['admin-cost.ts', 'an open dashboard and scrapes barely lower the throughput'],
   'slow-links': ['slow-links.ts', 'the leader stays and no write fails on links of 2 Mbit/s'],
+  combinations: ['combinations/main.ts', 'all stores, transports and layers work together'],
   demo: ['demo/main.ts', '`npm start` serves redis-cli, redis-benchmark, ioredis and node-redis'],
   prometheus: ['prometheus/main.ts', 'the alerts and panels in deploy/ work with Prometheus'],
   'power-loss': ['power-loss/main.ts', 'acknowledged writes survive power cuts (VM)'],
@@ -22,7 +23,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
 const usage = [
   'usage: npm run e2e -- <name> [options]',
   ...Object.entries(suites).map(
-    ([suiteName, [, description]]) => `  ${suiteName.padEnd(11)} ${description}`,
+    ([suiteName, [, description]]) => `  ${suiteName.padEnd(12)} ${description}`,
   ),
   'The options are described in docs/internals/torture.md.',
 ].join('\n');

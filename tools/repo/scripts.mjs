@@ -41,6 +41,10 @@ const checks = {
     description: 'the programs in the READMEs run against packed tarballs',
     steps: () => [buildAll, onBuild('tools/repo/packages/quick-start.ts')],
   },
+  runtimes: {
+    description: 'the quick start runs on Node 20, 22 and 24, Bun and Deno',
+    steps: (args) => [buildCode, onBuild('tools/repo/runtimes/main.ts', ...args)],
+  },
   examples: {
     description: 'the examples compile and run against packed tarballs',
     steps: (args) => [buildAll, onBuild('tools/repo/packages/examples.ts', ...args)],

@@ -31,6 +31,8 @@ class HeldWriter implements Writer {
   isHolding = false;
   writes = 0;
 
+  setTarget(): void {}
+
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
     this.#memory[buffer] = new Uint8Array(memory);
   }

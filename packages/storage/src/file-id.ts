@@ -25,12 +25,20 @@ export function statFileId(fd: number): FileId {
 
 /** Ignores any field that is unknown in either ID. */
 export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
-  if (differ(recorded.inode, actual.inode) || differ(recorded.birthNs, actual.birthNs))
+  if (differ(recorded.inode, actual.inode) || birthsDiffer(recorded.birthNs, actual.birthNs))
     return 'files';
   return differ(recorded.device, actual.device) ? 'device' : 'no';
 }
 
 const differ = (a: bigint, b: bigint): boolean => a !== 0n && b !== 0n && a !== b;
+
+const nsPerMs = 1_000_000n;
+
+/** Deno rounds birth times down to milliseconds. A change of runtime must not look like a copy. */
+function birthsDiffer(a: bigint, b: bigint): boolean {
+  const isRounded = a % nsPerMs === 0n || b % nsPerMs === 0n;
+  return isRounded ? differ(a / nsPerMs, b / nsPerMs) : differ(a, b);
+}
 
 /** For a log that is opened with the `moved` option, but whose files are the original ones. */
 export function warnNotMoved(logger: Logger, path: string): void {

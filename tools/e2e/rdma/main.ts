@@ -3,7 +3,8 @@
  * with Soft-RoCE, a software RDMA device. Its timings are not representative of real hardware.
  *
  *     (no option)  every test except the slow ones: servers, partition and bench
- *     --smoke      only `replicas`, in which three replicas replicate over the device
+ *     --smoke      `replicas`, in which three replicas replicate over the device, and two of the
+ *                  `combinations` of RDMA with the log stores and layers
  *     --all        every test except bench
  *     <test>...    the named tests
  */
@@ -41,15 +42,20 @@ const programs = {
 const packageFolder = fileURLToPath(new URL('../../../packages/transport-rdma', import.meta.url));
 const guestProgram = join(packageFolder, 'prebuilds/guest.js');
 const serversProgram = join(packageFolder, 'prebuilds/servers.js');
+const combinationsProgram = fileURLToPath(new URL('../combinations/launch.mjs', import.meta.url));
+const nvmFolder = join(packageFolder, '../log-nvm');
 
-const skipReason = describeMissingPrograms(programs) ?? ensureAddonBuilt(packageFolder);
+const skipReason =
+  describeMissingPrograms(programs) ??
+  ensureAddonBuilt(packageFolder) ??
+  ensureAddonBuilt(nvmFolder);
 if (skipReason !== undefined) skipSuite('rdma', skipReason);
 
 const counts = { passed: 0, failed: 0 };
 const missedTargets: string[] = [];
 // Everything is built on the host, because compiling under emulation takes minutes.
 execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
-if (values.smoke) await runTests(['replicas']);
+if (values.smoke) await runTests(['replicas', 'combinations']);
 else {
   compileTestPrograms();
   await runTests(positionals);
@@ -83,11 +89,20 @@ function compileTestPrograms(): void {
 
 async function runTests(testNames: readonly string[]): Promise<void> {
   const singleMachineTests = testNames.filter(
-    (testName) => testName !== 'servers' && testName !== 'partition',
+    (testName) => !['combinations', 'partition', 'servers'].includes(testName),
   );
   // Without arguments, the guest runs all of its fast tests.
   if (testNames.length === 0 || singleMachineTests.length > 0) {
     await runInVm('', [guestProgram, ...singleMachineTests]);
+  }
+  if (testNames.length === 0 || testNames.includes('combinations')) {
+    // Under emulation, the loader needs --liftoff-only; see virtual-machine.ts.
+    await runInVm('', [
+      '--liftoff-only',
+      combinationsProgram,
+      'guest.ts',
+      ...(values.smoke ? ['--smoke'] : []),
+    ]);
   }
   if (testNames.includes('servers')) await runInVm('', [serversProgram]);
   if (!testNames.includes('partition')) return;

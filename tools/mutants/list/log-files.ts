@@ -270,13 +270,13 @@ const integrityChecks = [
         rule: 'S2a',
         find:
           'if (differ(recorded.inode, actual.inode) ' +
-          '|| differ(recorded.birthNs, actual.birthNs))',
+          '|| birthsDiffer(recorded.birthNs, actual.birthNs))',
         replace: 'if (differ(recorded.birthNs, recorded.birthNs))',
       },
       {
         name: 'mistakes a reused inode for the original file',
         rule: 'S2a',
-        find: `|| differ(recorded.birthNs, actual.birthNs))
+        find: `|| birthsDiffer(recorded.birthNs, actual.birthNs))
     return`,
         replace: ') return',
       },

@@ -48,7 +48,7 @@ export class DescriptorWaiter {
     });
   }
 
-  /** Returns a writer that repeats the tasks of `writer`. Its writes need no new descriptor. */
+  /** Returns a writer that repeats the tasks of `writer`. Only on Deno do writes open a file. */
   wrap(writer: Writer): Writer {
     const run = (task: FileTask, done: IoCallback): void =>
       writer.run(task, (error) => {
@@ -56,6 +56,7 @@ export class DescriptorWaiter {
       });
     return {
       setBuffer: writer.setBuffer.bind(writer),
+      setTarget: writer.setTarget.bind(writer),
       write: writer.write.bind(writer),
       run,
       close: () => writer.close(),

@@ -13,6 +13,7 @@ import { blockBytes, type WriteGroup } from '../format/record.ts';
 import { Segment } from '../read/segment.ts';
 import type { SegmentHeader } from '../format/segment-header.ts';
 import type { SegmentPool } from './segment-pool.ts';
+import type { Writer } from './writer.ts';
 
 export interface SegmentRotatorOptions {
   readonly directory: string;
@@ -25,6 +26,7 @@ export interface SegmentRotatorContext {
   readonly state: SegmentCatalog;
   readonly files: FileSystem;
   readonly pool: SegmentPool;
+  readonly writer: Writer;
   readonly random: Random;
   readonly descriptors: DescriptorWaiter;
 }
@@ -49,6 +51,7 @@ export class SegmentRotator {
     const { file } = context.state.current;
     this.#fd = context.files.open(file, 'existing', options.isDirect);
     this.#activeFile = { file, inode: fs.fstatSync(this.#fd).ino };
+    context.writer.setTarget({ ...this.#activeFile, isDirect: options.isDirect });
   }
 
   get fd(): number {
@@ -94,7 +97,7 @@ export class SegmentRotator {
     carryOver: WriteGroup,
     callbacks: RotationCallbacks,
   ): void {
-    const { descriptors, files, pool } = this.#context;
+    const { descriptors, files, pool, writer } = this.#context;
     const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
     const open = (): void => {
@@ -103,6 +106,7 @@ export class SegmentRotator {
         files.close(this.#fd);
         this.#fd = fd;
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
+        writer.setTarget({ ...this.#activeFile, isDirect });
       } catch (cause) {
         if (descriptors.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));

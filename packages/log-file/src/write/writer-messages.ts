@@ -17,9 +17,17 @@ export const controlIndex = {
 } as const;
 export const controlBytes = 6 * Int32Array.BYTES_PER_ELEMENT;
 
+/** The file behind the descriptor that writes name. */
+export interface WriteTarget {
+  readonly file: string;
+  readonly inode: number;
+  readonly isDirect: boolean;
+}
+
 /** Infrequent requests, sent over the message port. Writes use the control array instead. */
 export type WriterRequest =
   | { readonly kind: 'set-buffer'; readonly buffer: 0 | 1; readonly memory: SharedArrayBuffer }
+  | { readonly kind: 'set-target'; readonly target: WriteTarget }
   | { readonly kind: 'task'; readonly task: FileTask }
   | { readonly kind: 'end' };
 

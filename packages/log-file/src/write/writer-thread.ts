@@ -1,10 +1,11 @@
 /** The file log's writer thread. Its blocking loop never returns to the event loop until exit. */
+import fs from 'node:fs';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { FileTask } from '../format/file-system.ts';
 import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../format/file-system.ts';
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import type { WriterFailure, WriterRequest, WriterResponse } from './writer-messages.ts';
-import { controlIndex, type WriterThreadData } from './writer-messages.ts';
+import { controlIndex, type WriterThreadData, type WriteTarget } from './writer-messages.ts';
 
 const { control: memory, port, durability } = workerData as WriterThreadData;
 const control = new Int32Array(memory);
@@ -14,6 +15,9 @@ const buffers: Uint8Array[] = [];
 const tasks: FileTask[] = [];
 let activeTaskSteps: Generator<void> | undefined;
 let writesDone = 0;
+/** Set only if this thread cannot use the log's descriptor, and must open the file itself. */
+let target: WriteTarget | undefined;
+let targetFd: number | undefined;
 
 /** After this long without a request, the thread preallocates the next log file at full speed. */
 const idleThresholdMs = 2;
@@ -46,6 +50,7 @@ for (;;) {
 }
 activeTaskSteps?.return(undefined);
 deleter.freeNow(Infinity);
+setTarget(undefined);
 port.close();
 
 /** Returns false if the thread should exit. */
@@ -55,6 +60,7 @@ function receiveRequests(): boolean {
     if (request === undefined) return true;
     if (request.kind === 'end') return false;
     if (request.kind === 'task') tasks.push(request.task);
+    else if (request.kind === 'set-target') setTarget(request.target);
     else buffers[request.buffer] = new Uint8Array(request.memory, 0, request.memory.byteLength);
   }
 }
@@ -66,10 +72,24 @@ function writeIfRequested(writeCount: number): number {
   const length = readControl(controlIndex.length);
   const bytes = (buffers[readControl(controlIndex.buffer)] as Uint8Array).subarray(0, length);
   runAndRespond('write', () => {
-    files.write(readControl(controlIndex.fd), bytes, readControl(controlIndex.position));
+    const fd = target === undefined ? readControl(controlIndex.fd) : (targetFd ??= open(target));
+    files.write(fd, bytes, readControl(controlIndex.position));
     return true;
   });
   return length;
+}
+
+function setTarget(next: WriteTarget | undefined): void {
+  if (targetFd !== undefined) files.close(targetFd);
+  targetFd = undefined;
+  target = next;
+}
+
+function open({ file, inode, isDirect }: WriteTarget): number {
+  const fd = files.open(file, 'existing', isDirect);
+  if (fs.fstatSync(fd).ino === inode) return fd;
+  files.close(fd);
+  throw new Error(`${file} was replaced while the log was open`);
 }
 
 function stepTask(): void {

@@ -6,7 +6,7 @@ import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { workerEntryOf } from '@rsl/core/protocol';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
-import type { WriterRequest, WriterResponse } from './writer-messages.ts';
+import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
 import { controlBytes, controlIndex } from './writer-messages.ts';
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
@@ -15,6 +15,8 @@ export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 export interface Writer {
   /** Registers the memory behind one of the log's two write buffers. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
+  /** Names the file of the following writes. No write may be in progress. */
+  setTarget(target: WriteTarget): void;
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
   run(task: FileTask, done: IoCallback): void;
@@ -36,6 +38,8 @@ export class InlineWriter implements Writer {
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
     this.#buffers[buffer] = new Uint8Array(memory, 0, memory.byteLength);
   }
+
+  setTarget(): void {}
 
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
     const bytes = (this.#buffers[buffer] as Uint8Array).subarray(0, length);
@@ -132,6 +136,11 @@ export class ThreadWriter implements Writer {
 
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
     this.#send({ kind: 'set-buffer', buffer, memory });
+  }
+
+  /** In Deno, a descriptor is valid only on the thread that opened it. */
+  setTarget(target: WriteTarget): void {
+    if ('deno' in process.versions) this.#send({ kind: 'set-target', target });
   }
 
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {

@@ -46,6 +46,14 @@ export function checkChain(
   nowMs: number,
 ): Verified | TlsProblem {
   const name = `its certificate ${nameOf(certificate)}`;
+  // For an older version, Deno completes the handshake even if the other end lacks the key.
+  if ('deno' in process.versions && ![certificate, ...intermediates].every(isVersion3)) {
+    const problem = 'or a CA of it is older than X.509 version 3, which Deno cannot verify';
+    return {
+      reason: 'certificate-untrusted',
+      detail: `${name} ${problem}; reissue it as version 3`,
+    };
+  }
   const invalidity = describeInvalidity(certificate, nowMs);
   if (invalidity !== undefined)
     return { reason: 'certificate-expired', detail: `${name} ${invalidity}` };
@@ -62,6 +70,13 @@ export function checkChain(
   const details = `(${code}SHA-256 fingerprint ${certificate.fingerprint256})`;
   const detail = `${name} is neither signed by a trusted CA nor pinned ${details}`;
   return { reason: 'certificate-untrusted', detail };
+}
+
+/** In DER, the version is the first field inside two nested sequences, and version 3 is a 2. */
+function isVersion3({ raw }: X509Certificate): boolean {
+  const skipHeader = (at: number): number => at + 2 + Math.max(0, raw.readUInt8(at + 1) - 0x80);
+  const versionAt = skipHeader(skipHeader(0));
+  return raw.toString('hex', versionAt, versionAt + 5) === 'a003020102';
 }
 
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>

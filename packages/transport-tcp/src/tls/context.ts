@@ -224,7 +224,7 @@ const expired: TlsProblem = {
 
 /** Node sets `authorized` only on sockets that `tls.connect` or a `tls.Server` has created. */
 interface SocketWithHandle {
-  readonly ssl?: { verifyError?(): { readonly code?: string } | null };
+  readonly ssl?: { verifyError?(): { readonly code?: string } | string | null };
 }
 
 function readChain(socket: TLSSocket): PresentedChain | undefined {
@@ -237,6 +237,9 @@ function readChain(socket: TLSSocket): PresentedChain | undefined {
   const [certificate, ...intermediates] = certificates;
   if (certificate === undefined) return undefined;
   const error = (socket as SocketWithHandle).ssl?.verifyError?.();
+  // Deno returns the code itself, which is empty if the chain is valid.
+  if (typeof error === 'string')
+    return { certificate, intermediates, opensslError: error || undefined };
   const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');
   return { certificate, intermediates, opensslError };
 }

@@ -59,7 +59,8 @@ const plaintextReplyCodes = /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LO
 /** Replaces an error of OpenSSL with a readable one. Returns other errors as they are. */
 export function explainTlsError(error: NodeJS.ErrnoException): Error {
   const { code = '' } = error;
-  if (!code.startsWith('ERR_SSL_')) return error;
+  // Deno reports a wrong handshake signature with the second code.
+  if (!code.startsWith('ERR_SSL_') && code !== 'UNABLE_TO_VERIFY_LEAF_SIGNATURE') return error;
   const description = plaintextReplyCodes.test(code)
     ? 'it answered the TLS handshake in plaintext; set the tls option there too'
     : `TLS failed (${code})`;

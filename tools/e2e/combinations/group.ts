@@ -1,0 +1,226 @@
+/** Assembles the members of a group from one combination of parts, using only public exports. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type ConfigChange, configChange } from '@rsl/config-change';
+import {
+  type Commands,
+  defineMachine,
+  type Factory,
+  lanes,
+  openRuntime,
+  type PeerAddress,
+  type ProcessContext,
+  type Queries,
+  type Replica,
+  silentLogger,
+  startReplica,
+  type Timings,
+} from '@rsl/core';
+import { serveClients } from '@rsl/core/client';
+import type { LogStore, Transport } from '@rsl/core/protocol';
+import { MemoryNetwork, memoryLog, memorySnapshots, memoryTransport } from '@rsl/core/testing';
+import { fileLog, sharedFileLog } from '@rsl/log-file';
+import { nvmLog } from '@rsl/log-nvm';
+import { startNode } from '@rsl/node';
+import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
+import { rdma } from '@rsl/transport-rdma';
+import { type TlsOptions, tcp, tcpEndpoint } from '@rsl/transport-tcp';
+import { type Combination, storeOf } from './list.ts';
+
+export const groupName = 'combinations';
+export const founders = [1, 2, 3];
+export const joiner = 4;
+/** Each member has a port for TCP and one for RDMA. */
+export const portsPerGroup = 8;
+
+export const journal = defineMachine({
+  state: () => ({ entries: [] as string[] }),
+  commands: { append: ({ entries }, entry: string) => entries.push(entry) },
+  queries: { entries: ({ entries }) => [...entries] },
+});
+
+export interface Environment {
+  readonly firstPort: number;
+  readonly timings: Partial<Timings>;
+  /** The credentials of members 1 to 4, in order. Required for TLS. */
+  readonly credentials?: readonly TlsOptions[];
+}
+
+export interface Member {
+  readonly replica: Pick<Replica, 'bootstrap' | 'id' | 'status'>;
+  readonly commands: Commands<typeof journal>;
+  readonly queries: Queries<typeof journal>;
+  readonly snapshots: Snapshots;
+  readonly changes: ConfigChange;
+  close(): Promise<void>;
+}
+
+interface Storage {
+  readonly log: Factory<LogStore>;
+  readonly snapshots: Snapshots;
+}
+
+/** The address of the Soft-RoCE device in the virtual machine. */
+const rdmaHost = '10.9.0.1';
+/** Small limits allow small files. Without a cache, catch-up has to read the log or a snapshot. */
+const limits = { commandBytesMax: 16 * 1024, batchBytesMax: 32 * 1024, cacheBytesMax: 1 };
+/** The groups share one thread, which a disk would block whenever one of them creates a store. */
+const parentFolder = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+const fileOptions = { segmentBytes: 256 * 1024 };
+const reconnectDelayMsMax = 100;
+/** A leader that stops without a transfer leaves the others to detect the failure. */
+const abruptly = { transfer: false };
+
+export class Group {
+  readonly combination: Combination;
+  readonly running = new Map<number, Member>();
+  /** The IDs of the members that have downloaded a snapshot. */
+  readonly downloaders = new Set<number>();
+  readonly #environment: Environment;
+  readonly #folder = mkdtempSync(join(parentFolder, 'rsl-combination-'));
+  readonly #network = new MemoryNetwork();
+  readonly #storage = new Map<number, Storage>();
+
+  constructor(combination: Combination, environment: Environment) {
+    this.combination = combination;
+    this.#environment = environment;
+  }
+
+  addressOf(id: number) {
+    const port = this.#environment.firstPort + 2 * (id - 1);
+    const address = `127.0.0.1:${port}`;
+    return { tcp: address, client: address, rdma: `${rdmaHost}:${port + 1}`, memory: `m${id}` };
+  }
+
+  peerOf(id: number): PeerAddress {
+    const { memory, ...others } = this.addressOf(id);
+    return { id, addresses: this.combination.transport === 'memory' ? { memory } : others };
+  }
+
+  async start(id: number): Promise<Member> {
+    const storage = this.#storage.get(id) ?? this.#createStorage(id);
+    this.#storage.set(id, storage);
+    const member = await (this.combination.entry === 'startNode'
+      ? this.#startNode(id, storage)
+      : this.#startReplica(id, storage));
+    this.running.set(id, member);
+    return member;
+  }
+
+  async stop(...ids: readonly number[]): Promise<void> {
+    await Promise.all(ids.map(async (id) => this.running.get(id)?.close()));
+    for (const id of ids) this.running.delete(id);
+  }
+
+  async close(): Promise<void> {
+    await this.stop(...this.running.keys());
+    rmSync(this.#folder, { recursive: true });
+  }
+
+  get #sharedOptions() {
+    const { isolation } = this.combination;
+    const { timings } = this.#environment;
+    return { group: groupName, isolation, limits, timings, logger: silentLogger };
+  }
+
+  async #startReplica(id: number, storage: Storage): Promise<Member> {
+    const stateMachine = journal.create();
+    const available = { snapshots: storage.snapshots, configChange: configChange() };
+    const layers = this.combination.layers.map((name) => available[name]);
+    const peers = founders.filter((other) => other !== id).map((other) => this.peerOf(other));
+    const options = {
+      ...this.#sharedOptions,
+      self: id,
+      stateMachine,
+      layers,
+      peers,
+      log: storage.log,
+    };
+    const kind = this.combination.transport;
+    const endpoint = kind === 'shared endpoint' ? tcpEndpoint(this.#tcpOptions(id)) : undefined;
+    const transport = endpoint?.transport ?? this.#createTransport(id);
+    const runtime =
+      kind === 'runtime'
+        ? await openRuntime({ transport, limits, logger: silentLogger })
+        : undefined;
+    const replica = await startReplica(
+      runtime === undefined ? { ...options, transport } : { ...options, runtime },
+    ).catch(async (error: unknown) => {
+      await runtime?.close();
+      throw error;
+    });
+    const server =
+      endpoint && (await serveClients(replica, { listen: endpoint.clients, stateMachine }));
+    return {
+      replica,
+      commands: stateMachine.commands(replica),
+      queries: stateMachine.queries(replica),
+      snapshots: storage.snapshots,
+      changes: available.configChange,
+      async close() {
+        await server?.close();
+        await replica.close(abruptly);
+        await runtime?.close();
+      },
+    };
+  }
+
+  async #startNode(id: number, storage: Storage): Promise<Member> {
+    const members = [...founders, id].map((one) => [one, this.peerOf(one).addresses] as const);
+    const node = await startNode({
+      ...this.#sharedOptions,
+      ...storage,
+      machine: journal,
+      id,
+      members: Object.fromEntries(members),
+      bootstrap: id === 1,
+      // A shared endpoint is the default transport of a node.
+      ...(this.combination.transport === 'shared endpoint'
+        ? {}
+        : { transport: this.#createTransport(id), clients: false }),
+    });
+    const { commands, queries, replica } = node;
+    const layers = { snapshots: node.snapshots, changes: node.members.layer };
+    return { replica, commands, queries, ...layers, close: () => node.close(abruptly) };
+  }
+
+  #createStorage(id: number): Storage {
+    const path = join(this.#folder, `${id}`);
+    const kind = storeOf(this.combination, id);
+    const logs = {
+      memory: () => memoryLog(),
+      file: () => fileLog(path, fileOptions),
+      'shared file': () => sharedFileLog(path, fileOptions).group(),
+      NVM: () => nvmLog(path, { bytes: 5 * 1024 * 1024 }),
+    };
+    const layer = snapshots({
+      store: kind === 'memory' ? memorySnapshots() : fileSnapshots(`${path}-snapshots`),
+      retainSlots: 0,
+      spareSnapshots: 0,
+      onProgress: (progress) => {
+        if (progress.kind === 'copied') this.downloaders.add(id);
+      },
+    });
+    return { log: logs[kind](), snapshots: layer };
+  }
+
+  #tcpOptions(id: number) {
+    return { listen: this.addressOf(id).tcp, reconnectDelayMsMax };
+  }
+
+  #createTransport(id: number): Factory<Transport, ProcessContext> {
+    const { transport } = this.combination;
+    const { memory, rdma: listen } = this.addressOf(id);
+    if (transport === 'memory') return memoryTransport(this.#network, memory);
+    if (transport === 'TLS') {
+      const tls = this.#environment.credentials?.[id - 1];
+      if (tls === undefined) throw new Error(`member ${id} has no TLS credentials`);
+      return tcp({ ...this.#tcpOptions(id), tls });
+    }
+    const bulk = tcp(this.#tcpOptions(id));
+    if (!transport.startsWith('RDMA')) return bulk;
+    const votes = rdma({ listen, reconnectDelayMsMax, sharedKey: 'known to all members' });
+    return transport === 'RDMA' ? votes : lanes({ votes, bulk });
+  }
+}

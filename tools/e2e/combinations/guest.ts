@@ -1,0 +1,20 @@
+/** Runs the supported RDMA combinations in a virtual machine, or with `--smoke` two of them. */
+import { portsPerGroup } from './group.ts';
+import { type Combination, combinations, isSupported, needsRdma } from './list.ts';
+import { checkCombination } from './scenario.ts';
+
+/** A group with mixed stores covers every store and both layers. */
+const isSmokeTest = ({ entry, isolation, store }: Combination): boolean =>
+  entry === 'startNode' && store === 'mixed' && isolation === 'inline';
+
+/** An emulated CPU cannot keep up with the default timers. */
+const timings = { tickMs: 100, heartbeatMs: 300, electionTimeoutMsMin: 1_500 };
+
+const selected = combinations
+  .filter((one) => needsRdma(one) && isSupported(one))
+  .filter((one) => !process.argv.includes('--smoke') || isSmokeTest(one));
+
+for (const [index, combination] of selected.entries()) {
+  const environment = { firstPort: 20_000 + index * portsPerGroup, timings };
+  if ((await checkCombination(combination, environment)) === 'failed') process.exitCode = 1;
+}

@@ -1,0 +1,71 @@
+/** Every combination of a replica's parts. The tests and the published table both use this list. */
+
+export const stores = ['memory', 'file', 'shared file', 'NVM'] as const;
+export const transports = [
+  'memory',
+  'TCP',
+  'TLS',
+  'shared endpoint',
+  'runtime',
+  'RDMA',
+  'RDMA and TCP',
+] as const;
+export const layerSets = [
+  [],
+  ['snapshots'],
+  ['configChange'],
+  ['snapshots', 'configChange'],
+] as const;
+export const isolations = ['inline', 'thread'] as const;
+
+export type Store = (typeof stores)[number];
+export type TransportName = (typeof transports)[number];
+
+export interface Combination {
+  readonly entry: 'startReplica' | 'startNode';
+  /** With `mixed`, the members take turns at the stores that the isolation allows. */
+  readonly store: Store | 'mixed';
+  readonly transport: TransportName;
+  readonly layers: readonly ('snapshots' | 'configChange')[];
+  readonly isolation: (typeof isolations)[number];
+}
+
+const threadStores: readonly Store[] = ['file', 'NVM'];
+
+export function storeOf({ isolation, store }: Combination, id: number): Store {
+  if (store !== 'mixed') return store;
+  const choices = isolation === 'thread' ? threadStores : stores;
+  return choices[id % choices.length] as Store;
+}
+
+/** The option that the start rejects with RSL_INVALID_OPTION, or undefined if it is supported. */
+export function refusedOption(combination: Combination): string | undefined {
+  const { isolation, transport } = combination;
+  if (isolation === 'inline') return undefined;
+  if (transport === 'runtime') return 'isolation';
+  if (!threadStores.includes(storeOf(combination, 1))) return 'log';
+  return transport === 'memory' ? 'transport' : undefined;
+}
+
+export const isSupported = (combination: Combination): boolean =>
+  refusedOption(combination) === undefined;
+
+export const needsRdma = ({ transport }: Combination): boolean => transport.startsWith('RDMA');
+
+export const nameOf = ({ entry, isolation, layers, store, transport }: Combination): string =>
+  [entry, `${store} log`, transport, layers.join(' and ') || 'no layers', isolation].join(', ');
+
+function* combine(store: Store | 'mixed', transport: TransportName): Generator<Combination> {
+  const allLayers = layerSets[3];
+  for (const isolation of isolations) {
+    for (const layers of store === 'mixed' ? [allLayers] : layerSets)
+      yield { entry: 'startReplica', store, transport, layers, isolation };
+    // `startNode` always has both layers, and has no `runtime` option.
+    if (store === 'mixed' && transport !== 'runtime')
+      yield { entry: 'startNode', store, transport, layers: allLayers, isolation };
+  }
+}
+
+export const combinations: readonly Combination[] = [...stores, 'mixed' as const].flatMap((store) =>
+  transports.flatMap((transport) => [...combine(store, transport)]),
+);

@@ -1,0 +1,88 @@
+/**
+ * `npm run check -- runtimes [node | bun | deno]`: runs the quick start from the packed tarballs on
+ * each runtime. For Bun and Deno, it also checks what the library's safety depends on.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  describeMissingPrograms,
+  exitWithUsageError,
+  printCounts,
+  skipPart,
+} from '../../e2e/suite.ts';
+import { checkServersAndClient, copyPrograms } from '../packages/quick-start-programs.ts';
+import { packTarballs, root, run, withTempDir } from '../packages/tarballs.ts';
+import { install, type Runtime, runtimes } from './install.ts';
+import { checkLock, checkSync, checkTls } from './safety.ts';
+
+const [, , only] = process.argv;
+const selected = runtimes.filter(({ name }) => only === undefined || name === only);
+if (selected.length === 0)
+  exitWithUsageError('usage: npm run check -- runtimes [node | bun | deno]');
+
+process.env['DENO_NO_UPDATE_CHECK'] = '1';
+const counts = { passed: 0, failed: 0, skipped: 0 };
+/** Each run of client.mjs leaves two more apples in the group's data. */
+let apples = 0;
+
+await withTempDir('runtimes', async (folder) => {
+  const cwd = join(folder, 'app');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ private: true, type: 'module' }));
+  run('npm', ['install', '--no-audit', '--no-fund', ...packTarballs(folder).values()], cwd);
+  await copyPrograms(cwd);
+  cpSync(join(root, 'tools/repo/runtimes/programs'), cwd, { recursive: true });
+  for (const runtime of selected) {
+    const reason = describeMissingTool(runtime);
+    if (reason === undefined) await checkRuntime(runtime, cwd);
+    else {
+      skipPart(`${runtime.name} ${runtime.version}`, reason);
+      counts.skipped += 1;
+    }
+  }
+});
+if (counts.failed > 0) process.exitCode = 1;
+printCounts(counts);
+
+function describeMissingTool({ name }: Runtime): string | undefined {
+  if (name !== 'node') return describeMissingPrograms({ strace: 'strace' });
+  if (spawnSync('micromamba', ['--version']).status === 0) return undefined;
+  return 'cannot find micromamba, which installs Node from conda-forge; put it on the PATH';
+}
+
+async function checkRuntime(runtime: Runtime, cwd: string): Promise<void> {
+  const { name, version } = runtime;
+  const executable = install(runtime);
+  const args = name === 'deno' ? ['run', '-A'] : [];
+  const testArgs = {
+    node: [],
+    bun: ['test', '--timeout=120000'],
+    deno: ['test', '-A', '--no-check'],
+  }[name];
+  const launcher = { executable, args, cwd };
+  const checks: Record<string, () => unknown> = {
+    'quick start': () => checkServersAndClient(launcher, [(apples += 2), (apples += 2)]),
+    simulation: () => run(executable, [...testArgs, './stock-test.mjs'], cwd),
+    ...(name !== 'node' && {
+      'synced writes': () => checkSync(launcher),
+      'directory lock': () => checkLock(launcher),
+      'mutual TLS': () => checkTls(launcher),
+      'engine thread': () => run(executable, [...args, 'blocking.mjs'], cwd),
+      'NVM log': () => run(executable, [...args, 'nvm.mjs'], cwd),
+    }),
+  };
+  for (const [title, check] of Object.entries(checks)) {
+    const startedMs = performance.now();
+    try {
+      await check();
+      console.log(
+        `passed ${name} ${version}, ${title}: ${Math.round(performance.now() - startedMs)} ms`,
+      );
+      counts.passed += 1;
+    } catch (error) {
+      console.log(`FAILED ${name} ${version}, ${title}:`, error);
+      counts.failed += 1;
+    }
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * Checks the behavior of a runtime that the quick start cannot show: that it syncs files, that the
+ * directory lock works, and that TLS authenticates. The other side of each check runs on Node.
+ */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { hangTimeoutMs } from '../../cluster/deadline.ts';
+import { freePortRange } from '../../cluster/ports.ts';
+import type { Launcher } from '../packages/quick-start-programs.ts';
+import { run } from '../packages/tarballs.ts';
+import { createCredentials } from './credentials.ts';
+
+async function createNodeOptions({ cwd }: Launcher) {
+  const members = { 1: `127.0.0.1:${await freePortRange(1)}` };
+  return {
+    id: 1,
+    members,
+    dataDir: mkdtempSync(join(cwd, 'data-')),
+    log: { segmentBytes: 262_144 },
+  };
+}
+
+const nodeBeside = ({ cwd }: Launcher): Launcher => ({
+  executable: process.execPath,
+  args: [],
+  cwd,
+});
+
+export async function checkSync(launcher: Launcher): Promise<void> {
+  const { args, cwd, executable } = launcher;
+  const options = await createNodeOptions(launcher);
+  const traces = mkdtempSync(join(cwd, 'trace-'));
+  const filter = '--trace=/^(open|rename|f(data)?sync|pwrite)';
+  const strace = [
+    '-ff',
+    '-ttt',
+    '-y',
+    '-z',
+    '-s0',
+    '--seccomp-bpf',
+    filter,
+    '-o',
+    join(traces, 'thread'),
+  ];
+  run('strace', [...strace, executable, ...args, 'write.mjs', JSON.stringify(options)], cwd);
+  // Each thread has its own file, and each line starts with the time.
+  const calls = readdirSync(traces)
+    .flatMap((name) => readFileSync(join(traces, name), 'utf8').split('\n'))
+    .filter((call) => call.includes(options.dataDir))
+    .sort();
+  const isSyncOf = (path: string) => (call: string) =>
+    / f(data)?sync\(/.test(call) && call.includes(`<${path}>`);
+
+  const openCalls = new Map<string, string>();
+  const seen = { logWrites: 0, logRenames: 0, snapshotRenames: 0 };
+  for (const [index, call] of calls.entries()) {
+    const isLog = call.includes(`${options.dataDir}/log/`);
+    const [, opened] = / open.* = (\d+)</.exec(call) ?? [];
+    if (opened !== undefined) openCalls.set(opened, call);
+    const [, written] = / pwrite\w*\((\d+)</.exec(call) ?? [];
+    if (written !== undefined && isLog) {
+      assert.match(openCalls.get(written) ?? '', /O_DSYNC/, `not synced: ${call}`);
+      seen.logWrites += 1;
+    }
+    const [, from, to] = / rename.*?"(.+?)".*"(.+?)"/.exec(call) ?? [];
+    if (from === undefined || to === undefined || dirname(to) === options.dataDir) continue;
+    assert.ok(calls.slice(index).some(isSyncOf(dirname(to))), `no directory sync after ${call}`);
+    assert.ok(isLog || calls.slice(0, index).some(isSyncOf(from)), `no file sync before ${call}`);
+    seen[isLog ? 'logRenames' : 'snapshotRenames'] += 1;
+  }
+  const isComplete = seen.logWrites >= 20 && seen.logRenames >= 4 && seen.snapshotRenames >= 1;
+  assert.ok(isComplete, `the trace lacks expected calls: ${JSON.stringify(seen)}`);
+}
+
+/** Each round after the first also shows that the lock of a killed process can be taken over. */
+export async function checkLock(launcher: Launcher): Promise<void> {
+  const node = nodeBeside(launcher);
+  const options = await createNodeOptions(launcher);
+  for (const [holder, contender] of [
+    [launcher, node],
+    [node, launcher],
+    [launcher, launcher],
+  ] as const) {
+    await whileServing(holder, options, () => {
+      assert.equal(runProgram(contender, 'serve.mjs', options), 'RSL_STORAGE_LOCKED');
+    });
+  }
+}
+
+export async function checkTls(launcher: Launcher): Promise<void> {
+  const node = nodeBeside(launcher);
+  const { client, member } = await createCredentials();
+  const options = await createNodeOptions(launcher);
+  const addresses = [options.members[1]];
+  const call = (caller: Launcher, credentials: readonly object[]): string[] =>
+    runProgram(
+      caller,
+      'call.mjs',
+      credentials.map((tls) => ({ addresses, tls })),
+    ).split(' ');
+  const refused = 'RSL_CLIENT_REFUSED';
+
+  const clients = { test: { fingerprint: client.fingerprints, role: 'admin' } };
+  for (const [pins, bad] of [
+    [{}, [...client.bad, { ca: client.good.ca }]],
+    [{ clients }, [client.stolenLegacy]],
+  ] as const) {
+    await whileServing(launcher, { ...options, tls: { ...member.good, ...pins } }, () => {
+      assert.deepEqual(call(node, [client.good, ...bad]), ['served', ...bad.map(() => refused)]);
+    });
+  }
+  const members = { 1: { fingerprint: member.fingerprints } };
+  for (const tls of [member.good, ...member.bad, member.stolenLegacy]) {
+    await whileServing(node, { ...options, tls }, () => {
+      const outcome = tls === member.good ? 'served' : refused;
+      assert.deepEqual(call(launcher, [client.good, { ...client.good, members }]), [
+        outcome,
+        outcome,
+      ]);
+    });
+  }
+}
+
+const runProgram = ({ args, cwd, executable }: Launcher, program: string, input: unknown): string =>
+  run(executable, [...args, program, JSON.stringify(input)], cwd).trim();
+
+/** Starts a node, runs `work`, and kills the node. */
+async function whileServing(
+  { args, cwd, executable }: Launcher,
+  options: object,
+  work: () => void,
+): Promise<void> {
+  const server = spawn(executable, [...args, 'serve.mjs', JSON.stringify(options)], {
+    cwd,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    timeout: hangTimeoutMs,
+  });
+  const exit = once(server, 'exit');
+  try {
+    assert.deepEqual(await Promise.race([once(createInterface(server.stdout), 'line'), exit]), [
+      'started',
+    ]);
+    work();
+  } finally {
+    server.kill('SIGKILL');
+    await exit;
+  }
+}
