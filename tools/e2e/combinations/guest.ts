@@ -10,9 +10,14 @@ const isSmokeTest = ({ entry, isolation, store }: Combination): boolean =>
 /** An emulated CPU cannot keep up with the default timers. */
 const timings = { tickMs: 100, heartbeatMs: 300, electionTimeoutMsMin: 1_500 };
 
+/** The broadest combinations run first, and then the quickest, so that a failure shows early. */
+const rankOf = ({ entry, isolation }: Combination): number =>
+  (entry === 'startNode' ? 0 : 2) + (isolation === 'inline' ? 0 : 1);
+
 const selected = combinations
   .filter((one) => needsRdma(one) && isSupported(one))
-  .filter((one) => !process.argv.includes('--smoke') || isSmokeTest(one));
+  .filter((one) => !process.argv.includes('--smoke') || isSmokeTest(one))
+  .sort((a, b) => rankOf(a) - rankOf(b));
 
 for (const [index, combination] of selected.entries()) {
   const environment = { firstPort: 20_000 + index * portsPerGroup, timings };

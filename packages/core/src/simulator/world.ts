@@ -1,5 +1,5 @@
 /** Simulated time: a discrete event loop, and the clocks of simulated machines and processes. */
-import { promiseHooks } from 'node:v8';
+import v8 from 'node:v8';
 import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from '../testing/event-queue.ts';
 
@@ -16,6 +16,9 @@ export interface SimWorldOptions {
 /** Yields to the real event loop at least this often, so that signals and timers still run. */
 const eventsPerYieldMax = 20_000;
 
+/** Bun and Deno lack the hooks, so there the simulation yields after each event. */
+const hasPromiseHooks = !('bun' in process.versions || 'deno' in process.versions);
+
 /** Detects promise activity, which may have queued microtasks. False positives are possible. */
 class PromiseTracker {
   /** Valid only while tracking. `SimWorld` clears this flag once the microtask queue is empty. */
@@ -26,6 +29,7 @@ class PromiseTracker {
     if (this.#stopHooks.length > 0) return;
     const mark = (): void => void (this.mayHaveMicrotasks = true);
     mark();
+    const { promiseHooks } = v8;
     this.#stopHooks = [promiseHooks.onInit(mark), promiseHooks.onSettled(mark)] as (() => void)[];
   }
 
@@ -71,7 +75,7 @@ export class SimWorld {
   /** Runs all events up to `untilMs`, letting promises settle between them. */
   async run(untilMs: number): Promise<void> {
     this.#isStopped = false;
-    if (this.#settle === 'as-needed') this.#tracker.start();
+    if (this.#settle === 'as-needed' && hasPromiseHooks) this.#tracker.start();
     try {
       await new Promise<void>((resolve, reject) => {
         const proceed = (): void => {
