@@ -29,7 +29,7 @@ import { type TlsOptions, tcp, tcpEndpoint } from '@rsl/transport-tcp';
 import { type Combination, storeOf } from './list.ts';
 
 export const groupName = 'combinations';
-export const founders = [1, 2, 3];
+export const firstMembers = [1, 2, 3];
 export const joiner = 4;
 /** Each member has a port for TCP and one for RDMA. */
 export const portsPerGroup = 8;
@@ -128,7 +128,7 @@ export class Group {
     const stateMachine = journal.create();
     const available = { snapshots: storage.snapshots, configChange: configChange() };
     const layers = this.combination.layers.map((name) => available[name]);
-    const peers = founders.filter((other) => other !== id).map((other) => this.peerOf(other));
+    const peers = firstMembers.filter((other) => other !== id).map((other) => this.peerOf(other));
     const options = {
       ...this.#sharedOptions,
       self: id,
@@ -167,7 +167,7 @@ export class Group {
   }
 
   async #startNode(id: number, storage: Storage): Promise<Member> {
-    const members = [...founders, id].map((one) => [one, this.peerOf(one).addresses] as const);
+    const members = [...firstMembers, id].map((one) => [one, this.peerOf(one).addresses] as const);
     const node = await startNode({
       ...this.#sharedOptions,
       ...storage,

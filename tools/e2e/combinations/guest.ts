@@ -3,9 +3,9 @@ import { portsPerGroup } from './group.ts';
 import { type Combination, combinations, isSupported, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
 
-/** A group with mixed stores covers every store and both layers. */
-const isSmokeTest = ({ entry, isolation, store }: Combination): boolean =>
-  entry === 'startNode' && store === 'mixed' && isolation === 'inline';
+/** The smoke test runs from a bundle, which has neither an engine thread nor the NVM addon. */
+const isSmokeTest = ({ isolation, layers, store }: Combination): boolean =>
+  store === 'file' && layers.length === 2 && isolation === 'inline';
 
 /** An emulated CPU cannot keep up with the default timers. */
 const timings = { tickMs: 100, heartbeatMs: 300, electionTimeoutMsMin: 1_500 };

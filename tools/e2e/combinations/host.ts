@@ -5,7 +5,7 @@ import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
 import { freePortRange } from '../../cluster/ports.ts';
 import { ensureAddonBuilt } from '../../repo/native/ensure-addon.ts';
 import { exitWithUsageError, printCounts, skipSuite } from '../suite.ts';
-import { founders, groupName, joiner, portsPerGroup } from './group.ts';
+import { firstMembers, groupName, joiner, portsPerGroup } from './group.ts';
 import { combinations, isSupported, nameOf, needsRdma } from './list.ts';
 import { checkCombination } from './scenario.ts';
 
@@ -25,7 +25,9 @@ if (skipReason !== undefined) skipSuite('combinations', skipReason);
 
 const authority = await createAuthority();
 const credentials = await Promise.all(
-  [...founders, joiner].map((id) => issueMemberCertificate(authority, { group: groupName, id })),
+  [...firstMembers, joiner].map((id) =>
+    issueMemberCertificate(authority, { group: groupName, id }),
+  ),
 );
 const counts = { passed: 0, failed: 0 };
 await Promise.all(Array.from({ length: groupsAtOnce }, drainQueue));

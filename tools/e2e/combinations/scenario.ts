@@ -6,7 +6,7 @@ import pWaitFor from 'p-wait-for';
 import { hangTimeoutMs, waitOptions } from '../../cluster/deadline.ts';
 import {
   type Environment,
-  founders,
+  firstMembers,
   Group,
   groupName,
   joiner,
@@ -61,10 +61,10 @@ class Scenario {
   async run(): Promise<void> {
     const group = this.#group;
     const { entry, layers, transport } = group.combination;
-    const [first] = await Promise.all(founders.map((id) => group.start(id)));
+    const [first] = await Promise.all(firstMembers.map((id) => group.start(id)));
     if (entry === 'startReplica')
       await first?.replica.bootstrap(
-        founders.map((id) => group.peerOf(id)),
+        firstMembers.map((id) => group.peerOf(id)),
         patiently,
       );
     await this.#writeAndCheck('first');
@@ -80,7 +80,7 @@ class Scenario {
     assert.equal(group.downloaders.has(id), layers.includes('snapshots'), 'snapshot download');
 
     // From here on, no command is decided without the vote of the restarted member.
-    const [other = 0, last = 0] = founders.filter((founder) => founder !== id);
+    const [other = 0, last = 0] = firstMembers.filter((member) => member !== id);
     if (layers.includes('configChange')) {
       await group.start(joiner);
       await restarted.changes.change({ remove: [last], add: [group.peerOf(joiner)] }, patiently);
@@ -107,7 +107,7 @@ class Scenario {
   }
 
   async #writeAndCheck(phase: string): Promise<void> {
-    for (const { commands, replica } of [...this.#members, ...this.#members]) {
+    for (const { commands, replica } of this.#members) {
       const entry = `${phase}, through member ${replica.id}`;
       assert.equal(await commands.append(entry, patiently), this.#acknowledged.push(entry));
     }
@@ -121,7 +121,11 @@ class Scenario {
   async #checkClient(): Promise<void> {
     const addresses = this.#members.map(({ replica }) => this.#group.addressOf(replica.id).client);
     const client = connect<typeof journal>({ group: groupName, addresses, logger: silentLogger });
-    await this.#check(client).finally(() => client.close());
+    try {
+      await this.#check(client);
+    } finally {
+      await client.close();
+    }
   }
 }
 

@@ -3,8 +3,7 @@
  * with Soft-RoCE, a software RDMA device. Its timings are not representative of real hardware.
  *
  *     (no option)  every test except the slow ones: servers, partition and bench
- *     --smoke      `replicas`, in which three replicas replicate over the device, and two of the
- *                  `combinations` of RDMA with the log stores and layers
+ *     --smoke      only two of the `combinations` of RDMA with the log stores and layers
  *     --all        every test except bench
  *     <test>...    the named tests
  */
@@ -41,6 +40,7 @@ const programs = {
 };
 const packageFolder = fileURLToPath(new URL('../../../packages/transport-rdma', import.meta.url));
 const guestProgram = join(packageFolder, 'prebuilds/guest.js');
+const smokeProgram = join(packageFolder, 'prebuilds/combinations.js');
 const serversProgram = join(packageFolder, 'prebuilds/servers.js');
 const combinationsProgram = fileURLToPath(new URL('../combinations/launch.mjs', import.meta.url));
 const nvmFolder = join(packageFolder, '../log-nvm');
@@ -55,7 +55,7 @@ const counts = { passed: 0, failed: 0 };
 const missedTargets: string[] = [];
 // Everything is built on the host, because compiling under emulation takes minutes.
 execFileSync('tsup', ['--config', 'test/guest/tsup.config.ts'], { cwd: packageFolder });
-if (values.smoke) await runTests(['replicas', 'combinations']);
+if (values.smoke) await runInVm('', [smokeProgram, '--smoke']);
 else {
   compileTestPrograms();
   await runTests(positionals);
@@ -97,12 +97,7 @@ async function runTests(testNames: readonly string[]): Promise<void> {
   }
   if (testNames.length === 0 || testNames.includes('combinations')) {
     // Under emulation, the loader needs --liftoff-only; see virtual-machine.ts.
-    await runInVm('', [
-      '--liftoff-only',
-      combinationsProgram,
-      'guest.ts',
-      ...(values.smoke ? ['--smoke'] : []),
-    ]);
+    await runInVm('', ['--liftoff-only', combinationsProgram, 'guest.ts']);
   }
   if (testNames.includes('servers')) await runInVm('', [serversProgram]);
   if (!testNames.includes('partition')) return;

@@ -22,6 +22,8 @@ if (selected.length === 0)
   exitWithUsageError('usage: npm run check -- runtimes [node | bun | deno]');
 
 process.env['DENO_NO_UPDATE_CHECK'] = '1';
+// One seed shows that the simulator runs.
+process.env['RSL_SEED'] = '1';
 const counts = { passed: 0, failed: 0, skipped: 0 };
 /** Each run of client.mjs leaves two more apples in the group's data. */
 let apples = 0;

@@ -7,6 +7,7 @@ import { defineConfig } from 'tsup';
 export default defineConfig({
   entry: {
     guest: 'test/guest/main.ts',
+    combinations: '../../tools/e2e/combinations/guest.ts',
     servers: '../../tools/e2e/rdma/servers.ts',
     'rsl-server': '../../apps/server/src/main.ts',
     // The file log loads this from the directory of its own bundle.
