@@ -8,7 +8,17 @@ const isSmokeTest = ({ isolation, layers, store }: Combination): boolean =>
   store === 'file' && layers.length === 2 && isolation === 'inline';
 
 /** An emulated CPU cannot keep up with the default timers. */
-const timings = { tickMs: 100, heartbeatMs: 300, electionTimeoutMsMin: 1_500 };
+const timings = {
+  tickMs: 500,
+  heartbeatMs: 1_000,
+  electionTimeoutMsMin: 4_000,
+  candidateTimeoutMsMin: 4_000,
+  learnRetryMs: 2_000,
+  statusIntervalMs: 3_000,
+  discoveryIntervalMs: 2_000,
+  leaderStallMs: 30_000,
+  learnStallMs: 60_000,
+};
 
 /** The broadest combinations run first, and then the quickest, so that a failure shows early. */
 const rankOf = ({ entry, isolation }: Combination): number =>
