@@ -13,7 +13,7 @@ permissions:
 
 env:
   # Fail if an addon cannot be built.
-  RSL_REQUIRE_ALL: '1'
+  RSL_REQUIRE_ALL: "1"
 
 jobs:
   prebuild:

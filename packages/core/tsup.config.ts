@@ -7,6 +7,7 @@ export default defineConfig(
       index: 'src/index.ts',
       'engine-thread': 'src/worker/engine-thread.ts',
       'remote-lanes': 'src/lanes/remote-lanes.ts',
+      internal: 'src/internal.ts',
       protocol: 'src/protocol.ts',
       'client/index': 'src/client/index.ts',
       'conformance/index': 'src/conformance/index.ts',

@@ -2,5 +2,7 @@ import { defineConfig } from 'tsup';
 import { createBuildConfig } from '../../tools/repo/build/tsup-preset.ts';
 
 export default defineConfig(
-  createBuildConfig({ entry: { index: 'src/index.ts', build: 'src/build.ts' } }),
+  createBuildConfig({
+    entry: { index: 'src/index.ts', remote: 'src/remote.ts', build: 'src/build.ts' },
+  }),
 );

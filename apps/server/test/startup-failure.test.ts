@@ -1,6 +1,6 @@
 /** A replica failure that happens while the server is still starting. */
 import { StorageError } from '@rsl/core';
-import { LogSink } from '@rsl/core/protocol';
+import { LogSink } from '@rsl/core/internal';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';

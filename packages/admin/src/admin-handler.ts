@@ -1,7 +1,7 @@
 /** `adminHandler`: assembles the monitor, the metrics and the routes of one replica. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { InvalidOptionError } from '@rsl/core';
-import { checkSameCore, checkOptionNames, resolveLogger } from '@rsl/core/protocol';
+import { checkSameCore, checkOptionNames, resolveLogger } from '@rsl/core/internal';
 import * as v from 'valibot';
 import type { AdminHandler, AdminOptions, AdminTarget } from './api.ts';
 import { Actions } from './http/actions.ts';

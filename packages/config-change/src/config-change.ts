@@ -1,9 +1,8 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   coreUrl,
-  checkOptionNames,
-  type OptionNames,
   type ApplicationLayer,
   type EngineLayer,
   type Layer,
@@ -104,7 +103,7 @@ class ConfigChangeLayer implements ConfigChange {
   #service: ChangeService | undefined;
 
   constructor(retireOptions: RetireOptions, options: ChangeEngineOptions) {
-    const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
+    const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
     const module = new URL(file, import.meta.url).href;
     this.#retireOptions = retireOptions;
     this.engine = {

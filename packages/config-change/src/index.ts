@@ -7,7 +7,6 @@ export {
   type ConfigChange,
   configChange,
   type ConfigChangeOptions,
-  configChangeWorkerEntry,
 } from './config-change.ts';
 export type * from './api.ts';
 export { type ChangeRule, changeRules } from './protocol/change-rules.ts';

@@ -1,14 +1,12 @@
 /** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
+import { instantLinks, emptyRestoredState, createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
-  instantLinks,
   type LayerContext,
   type Membership,
   type Protocol,
   type ReplicaView,
-  emptyRestoredState,
-  createStopValue,
   type Slot,
   zeroBallot,
 } from '@rsl/core/protocol';

@@ -3,65 +3,129 @@
  *
  * @module @rsl/core/protocol
  */
-export {
-  decodeMembership,
-  encodeMembership,
-  fingerprintOf,
-  membershipCookieBytesMax,
-  readStop,
-  createStopValue,
-  type Stop,
-} from './codec/membership-codec.ts';
-export type { GroupSettings } from './codec/group-settings.ts';
-export type { Capabilities } from './codec/status-codec.ts';
-export {
-  membershipFromJson,
-  membershipToJson,
-  membershipToJsonObject,
-  parseMembership,
-} from './codec/membership-json.ts';
 export type { Frame, FrameWriter } from './codec/frame.ts';
-export * from './paxos/ballot.ts';
-export * from './paxos/effect.ts';
-export * from './paxos/input.ts';
-export * from './paxos/links/link-view.ts';
-export { SendWindow } from './paxos/links/send-window.ts';
-export { TransferTimer } from './paxos/links/transfer-timer.ts';
-export * from './paxos/log-record.ts';
-export * from './paxos/membership.ts';
-export * from './paxos/messages.ts';
-export * from './paxos/peer-class.ts';
-export * from './paxos/protocol.ts';
-// The role of a client has the same name, and is exported by the main entry point.
-export type { Role } from './paxos/protocol.ts';
-export * from './paxos/quorum.ts';
-export * from './paxos/slot.ts';
-export * from './paxos/value.ts';
-export * from './paxos/vote.ts';
-export * from './ports/client-transport.ts';
-export * from './ports/clock.ts';
-export * from './ports/decided-log.ts';
-export * from './ports/layer.ts';
-export * from './ports/layer-outbox.ts';
-export * from './ports/log-store.ts';
-export * from './ports/logger.ts';
-export * from './ports/factory.ts';
-export * from './ports/random.ts';
-export * from './ports/snapshot-store.ts';
-export * from './ports/state-machine.ts';
-export { callListener, guardLogger } from './ports/guarded-logger.ts';
-export { startHelperProcess } from './ports/helper-process.ts';
-export { LogSink, type LogSinkOptions } from './ports/log-sink.ts';
-export { resolveLogger } from './ports/stderr-logger.ts';
-export * from './ports/transport.ts';
-export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
-export { OfflineState } from './application/offline-state.ts';
-export { applyMigration, migratedLogError } from './migration/migrated-log.ts';
-export { createOpenContext } from './migration/migration-options.ts';
-export { MultiPaxos } from './paxos/multi-paxos.ts';
-export type { PaxosSettings } from './paxos/settings.ts';
-export { advanceToSnapshot } from './engine/recovery.ts';
-export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
-export { workerEntryOf } from './worker/worker-entry.ts';
-export { checkLease } from './options.ts';
-export { checkSameCore, coreUrl } from './errors/duplicate-core.ts';
+export type { GroupSettings } from './codec/group-settings.ts';
+export { decodeMembership, encodeMembership } from './codec/membership-codec.ts';
+export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
+export type { Capabilities } from './codec/status-codec.ts';
+export { coreUrl } from './errors/duplicate-core.ts';
+export {
+  type Ballot,
+  zeroBallot,
+  compareBallots,
+  sameBallot,
+  higherBallot,
+  formatBallot,
+} from './paxos/ballot.ts';
+export type { Send, Effect } from './paxos/effect.ts';
+export type { ReadId, Input } from './paxos/input.ts';
+export type { LinkDirection, LinkView } from './paxos/links/link-view.ts';
+export type {
+  LogRecord,
+  LogMigration,
+  RecordedDifference,
+  StoreVersion,
+  LogRecordKind,
+} from './paxos/log-record.ts';
+export {
+  type ReplicaId,
+  type StoreId,
+  type GroupId,
+  type Addresses,
+  type PeerAddress,
+  type Member,
+  type Membership,
+  type InitialState,
+  noGroup,
+  emptyMembership,
+  votersOf,
+  isVoter,
+  peerIdsOf,
+  memberOf,
+} from './paxos/membership.ts';
+export type {
+  Phase1a,
+  Phase1b,
+  Phase2b,
+  LeaseGrant,
+  DurableMessage,
+  Phase2a,
+  Heartbeat,
+  Message,
+  MessageKind,
+} from './paxos/messages.ts';
+export {
+  type PeerClass,
+  type PeerClasses,
+  type MessageAccess,
+  sourceClasses,
+  readerClasses,
+  type ExtraPeer,
+} from './paxos/peer-class.ts';
+export type {
+  Protocol,
+  Role,
+  ReplicaView,
+  RestoredState,
+  Identity,
+  ProtocolFactory,
+} from './paxos/protocol.ts';
+export type { Slot } from './paxos/slot.ts';
+export { type Value, type ValueKind, noOp, valueKindOf, sameValue } from './paxos/value.ts';
+export type { Vote } from './paxos/vote.ts';
+export type {
+  ClientIdentity,
+  ClientConnectionEvents,
+  ClientConnection,
+  ClientListener,
+  ClientConnector,
+  ClientTransportLimits,
+} from './ports/client-transport.ts';
+export type { Clock } from './ports/clock.ts';
+export type { DecidedLog } from './ports/decided-log.ts';
+export type { ProcessContext, OpenContext, Factory } from './ports/factory.ts';
+export { LayerOutbox } from './ports/layer-outbox.ts';
+export type {
+  Layer,
+  EngineLayer,
+  LayerContext,
+  LogUsage,
+  LayerMessage,
+  LayerRequest,
+  LayerResponse,
+  LayerCodec,
+  LayerAlarm,
+  ApplicationLayerContext,
+  ApplicationLayer,
+  ReplicatedState,
+} from './ports/layer.ts';
+export type { VoteBounds, LogInfo, StoredValue, LogStore } from './ports/log-store.ts';
+export { type Logger, silentLogger } from './ports/logger.ts';
+export type { Random } from './ports/random.ts';
+export type {
+  SnapshotDescriptor,
+  SnapshotMeta,
+  SnapshotKey,
+  SnapshotStore,
+  SnapshotFootprint,
+  SnapshotWriter,
+  SnapshotReader,
+} from './ports/snapshot-store.ts';
+export type {
+  SlotContext,
+  Batch,
+  BatchResults,
+  StateMachine,
+  CommandCodec,
+} from './ports/state-machine.ts';
+export {
+  guestFrameBytesMax,
+  guestQueueBytesMax,
+  type Lane,
+  type LocalIdentity,
+  type PeerIdentity,
+  type ConnectedPeer,
+  type TransportEvents,
+  type Transport,
+  type Endpoint,
+} from './ports/transport.ts';

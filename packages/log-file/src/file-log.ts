@@ -17,7 +17,7 @@ export interface FileLogArguments {
  */
 export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);
-  const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
+  const entryPoint = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
   return {
     coreUrl,
     open: async (context) => {

@@ -11,7 +11,7 @@
  *
  * @module @rsl/log-file
  */
-export { type FileLogArguments, fileLog, remoteFileLog } from './file-log.ts';
+export { fileLog } from './file-log.ts';
 export { type LockedLog, lockLog } from './write/lock-log.ts';
 export type { FileLogOptions } from './options.ts';
 export type { Successor } from '@rsl/storage/inspect';

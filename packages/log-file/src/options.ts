@@ -1,6 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
 import { blockBytes } from './format/record.ts';
 import { segmentBytesFor } from './format/segment-size.ts';
 

@@ -12,7 +12,7 @@
  * @module @rsl/log-nvm
  */
 export { type LockedNvmLog, lockNvmLog } from './inspect.ts';
-export { type NvmLogArguments, nvmLog, remoteNvmLog } from './nvm-log.ts';
+export { nvmLog } from './nvm-log.ts';
 export {
   growNvmLog,
   type NvmLogDamage,

@@ -1,5 +1,6 @@
 /** Reads an NVM log into the same report as a file log. The scan continues past any damage. */
-import { checkOptionNames, type LogRecord } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
+import type { LogRecord } from '@rsl/core/protocol';
 import { type ByteView, compareFileIds, DamageList } from '@rsl/storage';
 import type { InspectedRecord, InspectLogOptions, LogReport } from '@rsl/storage/inspect';
 import { type LostSlots, StoreSummary } from '@rsl/storage/inspect';

@@ -23,7 +23,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     const reason = `${path} is a directory; name a file in it, such as ${join(path, 'rsl.log')}`;
     throw new InvalidOptionError('path', reason);
   }
-  const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
+  const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
   return {
     coreUrl,
     open: (context) => NvmLogStore.open(path, resolved, context),

@@ -2,13 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
-import {
-  checkOptionNames,
-  type OptionNames,
-  type Ballot,
-  type LogRecord,
-  type Slot,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';

@@ -1,6 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
 
 const MiB = 1024 * 1024;
 

@@ -17,7 +17,7 @@ import {
   machineCalls,
   machineCodec,
 } from '@rsl/core/client';
-import { checkSameCore, checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkSameCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   type AddressResolver,
   type TcpClientOptions,

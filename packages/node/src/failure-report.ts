@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
 import { describe, isRecord } from './addresses.ts';
 import type { NodeOptions, ReportOptions } from './api.ts';
 

@@ -32,5 +32,4 @@ export type {
   NodeMember,
 } from './members.ts';
 export { type MigrateLogOptions, migrateLog } from './migrate-log.ts';
-export { defaultGroup } from './options.ts';
 export { startNode } from './start-node.ts';

@@ -5,7 +5,8 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
 import { type Factory, type OpenContext, StorageError } from '@rsl/core';
-import { createOpenContext, type LogStore } from '@rsl/core/protocol';
+import { createOpenContext } from '@rsl/core/internal';
+import type { LogStore } from '@rsl/core/protocol';
 
 const defaultLocation = 'log';
 const unknownLocation = 'a custom store';

@@ -9,7 +9,7 @@ import {
   type Replica,
   type ReplicaId,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   checkId,
   describe,

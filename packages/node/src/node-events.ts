@@ -4,7 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import type { Leadership, Logger, ReplicaEvents } from '@rsl/core';
-import { callListener } from '@rsl/core/protocol';
+import { callListener } from '@rsl/core/internal';
 import type { NodeEvents } from './api.ts';
 
 type EventName = keyof NodeEvents;

@@ -8,7 +8,7 @@ import {
   type PeerAddress,
   type StateMachine,
 } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { checkId, describe, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';
 

@@ -1,13 +1,8 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
 import { type Invocation, type Logger, RslError, startReplica } from '@rsl/core';
-import {
-  type ClientServer,
-  resolveUsers,
-  type ServeClientsOptions,
-  serveClients,
-} from '@rsl/core/client';
-import { checkSameCore, resolveLogger } from '@rsl/core/protocol';
+import { resolveUsers, checkSameCore, resolveLogger } from '@rsl/core/internal';
+import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';

@@ -6,7 +6,7 @@
 import type { ChildProcess } from 'node:child_process';
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import type { LookupFunction, Socket } from 'node:net';
-import { startHelperProcess } from '@rsl/core/protocol';
+import { startHelperProcess } from '@rsl/core/internal';
 
 /** The helper is ended after this long without any answer, whether it is idle or stuck. */
 const silenceMsMax = 30_000;

@@ -1,6 +1,6 @@
 /** Defaults and validation for the numeric options that all transports share. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
 
 /** The default and range of each option. `TcpOptions` in @rsl/transport-tcp documents them. */
 export const peeringRanges = {

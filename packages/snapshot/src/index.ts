@@ -14,7 +14,6 @@ export {
 } from './protocol/protocol-options.ts';
 export type { FileSnapshotsOptions } from './store/store-options.ts';
 export {
-  snapshotsWorkerEntry,
   type Snapshots,
   type SnapshotsOptions,
   snapshots,

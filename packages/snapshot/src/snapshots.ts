@@ -1,9 +1,8 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
+import { checkSameCore, checkOptionNames } from '@rsl/core/internal';
 import {
-  checkSameCore,
   coreUrl,
-  checkOptionNames,
   type ApplicationLayer,
   type EngineLayer,
   type Layer,
@@ -120,7 +119,7 @@ class SnapshotsImpl implements Snapshots {
     options: SaveOptions,
     protocol: SnapshotProtocolOptions,
   ) {
-    const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
+    const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
     const module = new URL(file, import.meta.url).href;
     this.#store = store;
     this.#options = options;

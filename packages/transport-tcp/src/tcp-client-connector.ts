@@ -8,7 +8,8 @@ import {
   InvalidOptionError,
   stderrLogger,
 } from '@rsl/core';
-import { coreUrl, guardLogger } from '@rsl/core/protocol';
+import { guardLogger } from '@rsl/core/internal';
+import { coreUrl } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
   isLoopback,

@@ -1,5 +1,5 @@
 /** Opens the transport of a `tcpEndpoint` the way that a replica does. */
-import { remoteTcp, type TcpEndpoint, type TcpTransport } from '../src/index.ts';
+import { remoteTcp, type TcpEndpoint, type TcpTransport } from '../src/factories.ts';
 import { createPortContext } from './context.ts';
 
 /** A `relayed` transport is recreated from cloned options, as it is on a worker thread. */

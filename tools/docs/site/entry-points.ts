@@ -1,4 +1,4 @@
-/** Lists the entry points of the published packages, from their manifests. */
+/** Lists the public entry points of the published packages, from their manifests. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { allFiles, root } from '../../repo/conventions/all-files.ts';
@@ -14,7 +14,7 @@ export const entryPoints = [...allFiles('packages'), ...allFiles('apps')]
   .flatMap((path) => {
     const manifest = JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;
     return Object.entries(manifest.exports ?? {}).flatMap(([subpath, { '@rsl/source': file }]) => {
-      if (manifest.private === true || file === undefined) return [];
+      if (manifest.private === true || file === undefined || subpath === './internal') return [];
       const name = join(manifest.name, subpath);
       const page = `api/${name.replace('@rsl/', '').replaceAll('/', '.')}.md`;
       return [{ name, packageName: manifest.name, page, source: join(root, dirname(path), file) }];

@@ -90,7 +90,12 @@ export const pureFolders = [
 ];
 
 /** The packages that pure code may import, for contracts, message types and errors. */
-export const pureImports = ['@rsl/contracts', '@rsl/core', '@rsl/core/protocol'];
+export const pureImports = [
+  '@rsl/contracts',
+  '@rsl/core',
+  '@rsl/core/internal',
+  '@rsl/core/protocol',
+];
 
 export const impureNames: readonly string[] = [
   'Date',

@@ -3,7 +3,7 @@
  * stderr. Neither can block or stop the server, so it must not use `process.stdout` or `stderr`.
  */
 import { inspect } from 'node:util';
-import { LogSink } from '@rsl/core/protocol';
+import { LogSink } from '@rsl/core/internal';
 import { type Logger, pino, stdTimeFunctions } from 'pino';
 import type { LogFormat } from './start-settings.ts';
 

@@ -1,7 +1,8 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import type { ReadLevel } from '@rsl/core';
-import type { BufferAccount, BufferBudget, User, WorkShare } from '@rsl/core/client';
+import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/core/internal';
+import type { User } from '@rsl/core/client';
 import { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';

@@ -10,7 +10,7 @@ import {
   type ResultListener,
   type RslError,
 } from '@rsl/core';
-import type { WorkShare } from '@rsl/core/client';
+import type { WorkShare } from '@rsl/core/internal';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';

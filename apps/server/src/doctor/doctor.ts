@@ -1,6 +1,6 @@
 /** `rsl-server doctor`: checks whether this machine and its settings are fit to run a member. */
 import { defaultTimings, silentLogger } from '@rsl/core';
-import { checkLease } from '@rsl/core/protocol';
+import { checkLease } from '@rsl/core/internal';
 import { findIgnoredFlags } from '../cli/ignored-flags.ts';
 import { hasLog } from '../cli/log-store.ts';
 import { createTransportFactory } from '../cli/replica-transport.ts';

@@ -1,5 +1,5 @@
 /** Names the environment variable of each flag, and finds `RSL_` variables that set nothing. */
-import { suggestName } from '@rsl/core/protocol';
+import { suggestName } from '@rsl/core/internal';
 import type { FlagsByScope } from './scopes.ts';
 
 const prefix = 'RSL_';

@@ -1,10 +1,10 @@
 /** Applies an edit to a membership, and checks the rules that make a change legal. */
+import { membershipCookieBytesMax } from '@rsl/core/internal';
 import {
   type Addresses,
   type Member,
   type Membership,
   memberOf,
-  membershipCookieBytesMax,
   noGroup,
   type ReplicaId,
   type StoreId,

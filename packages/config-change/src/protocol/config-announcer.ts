@@ -4,7 +4,8 @@
  * A replica resumes announcing after a restart, in case no other replica is still doing so.
  */
 import { ensures } from '@rsl/contracts';
-import { type Membership, memberOf, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
+import { Quorum } from '@rsl/core/internal';
+import { type Membership, memberOf, type ReplicaId, type Slot } from '@rsl/core/protocol';
 import type { ReplicaPosition } from '../messages.ts';
 
 export interface StatusReport extends ReplicaPosition {

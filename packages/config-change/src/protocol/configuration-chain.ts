@@ -9,6 +9,7 @@
  * non-voter moves as soon as a peer announces the change.
  */
 import { ensures, requires } from '@rsl/contracts';
+import { readStop } from '@rsl/core/internal';
 import {
   type Effect,
   type Input,
@@ -20,7 +21,6 @@ import {
   type Membership,
   type Protocol,
   type ReplicaView,
-  readStop,
   type RestoredState,
   type Slot,
   type Value,

@@ -3,7 +3,8 @@
  * that configuration. If they were dropped, the election could take an extra timeout. Only 1a
  * messages and heartbeats are buffered, because the leader resends proposals anyway.
  */
-import { fingerprintOf, type Input, type Membership, memberOf } from '@rsl/core/protocol';
+import { fingerprintOf } from '@rsl/core/internal';
+import { type Input, type Membership, memberOf } from '@rsl/core/protocol';
 
 type CrossConfigInput = Input & { readonly kind: 'cross-config-message' };
 

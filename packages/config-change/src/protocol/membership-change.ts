@@ -5,13 +5,12 @@
  * the placeholder `anyStore` for a new member, until the leader learns that member's store ID.
  */
 import { requires } from '@rsl/contracts';
+import { Quorum, createStopValue } from '@rsl/core/internal';
 import {
   type Member,
   type Membership,
   memberOf,
-  Quorum,
   type ReplicaId,
-  createStopValue,
   type Slot,
   type StoreId,
   type Value,

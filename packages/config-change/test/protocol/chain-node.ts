@@ -1,10 +1,9 @@
 /** One replica of a `TestCluster`, which performs effects in place of the engine. */
 import { defaultLimits, type Timings } from '@rsl/core';
+import { fingerprintOf, instantLinks, MultiPaxos } from '@rsl/core/internal';
 import {
   type Effect,
-  fingerprintOf,
   type Input,
-  instantLinks,
   isVoter,
   type LayerContext,
   type LogRecord,
@@ -13,7 +12,6 @@ import {
   emptyMembership,
   type ReadId,
   type ReplicaId,
-  MultiPaxos,
   type ReplicaView,
   type Slot,
   type StoreId,

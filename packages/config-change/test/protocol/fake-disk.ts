@@ -1,11 +1,11 @@
 /** A simulated disk for `ChainNode`: log records, pending writes, and one snapshot. */
+import { advanceToSnapshot } from '@rsl/core/internal';
 import {
   type Ballot,
   compareBallots,
   type LogRecord,
   type Membership,
   type RestoredState,
-  advanceToSnapshot,
   type Slot,
   type Value,
   type Vote,

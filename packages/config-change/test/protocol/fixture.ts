@@ -1,7 +1,7 @@
 /** Builders for the values, members and memberships used in reconfiguration tests. */
 import { crc32 } from 'node:zlib';
+import { batchByte } from '@rsl/core/internal';
 import {
-  batchByte,
   valueKindOf,
   type Member,
   type Membership,

@@ -1,13 +1,12 @@
 /** Checks the safety rules of reconfiguration across all replicas of a `TestCluster`. */
+import { fingerprintOf, readStop } from '@rsl/core/internal';
 import {
   type Ballot,
-  fingerprintOf,
   valueKindOf,
   type Member,
   type Membership,
   memberOf,
   type ReplicaId,
-  readStop,
   sameValue,
   type Slot,
   type Value,

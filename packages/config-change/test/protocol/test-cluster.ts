@@ -1,12 +1,11 @@
 /** A deterministic cluster of configuration chains, driven step by step from a test. */
 import { defaultTimings, type Timings } from '@rsl/core';
+import { fingerprintOf, Quorum } from '@rsl/core/internal';
 import {
   compareBallots,
-  fingerprintOf,
   type Input,
   memberOf,
   type Message,
-  Quorum,
   type ReadId,
   type ReplicaId,
   type Slot,

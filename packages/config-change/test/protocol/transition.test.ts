@@ -1,5 +1,5 @@
 /** Tests the switch from one configuration to the next: leadership, votes and pending reads. */
-import { fingerprintOf, readStop } from '@rsl/core/protocol';
+import { fingerprintOf, readStop } from '@rsl/core/internal';
 import { expect, test } from 'vitest';
 import { idsOf, memberAddressOf } from './fixture.ts';
 import { TestCluster } from './test-cluster.ts';

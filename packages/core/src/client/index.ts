@@ -5,20 +5,7 @@
  */
 export type { Credentials } from './access/credentials.ts';
 export { hashPassword } from './access/password-hash.ts';
-export {
-  type AuthenticateOptions,
-  createUsers,
-  resolveUsers,
-  type User,
-  type Users,
-} from './access/users.ts';
-export {
-  type BufferAccount,
-  BufferBudget,
-  type BufferHolder,
-  defaultBufferBytesMax,
-} from './buffer-budget.ts';
-export { type Client, connectClient } from './client.ts';
+export { type AuthenticateOptions, createUsers, type User, type Users } from './access/users.ts';
 export {
   type ClientLimits,
   type ClientOptions,
@@ -27,11 +14,10 @@ export {
   defaultClientTimings,
   type QueryOptions,
 } from './client-options.ts';
-export { machineCodec } from '../machine/machine-codec.ts';
-export { hasRole, roles } from '../ports/roles.ts';
+export { type Client, connectClient } from './client.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
-export { WorkShare } from './work-share.ts';
+export { machineCodec } from '../machine/machine-codec.ts';
 export type {
   ClientConnection,
   ClientConnectionEvents,
@@ -40,3 +26,4 @@ export type {
   ClientTransportLimits,
   Role,
 } from '../ports/client-transport.ts';
+export { hasRole, roles } from '../ports/roles.ts';

@@ -4,14 +4,26 @@
  *
  * @module @rsl/core/simulator
  */
+export type { LogBounds } from './checkers/bounds.ts';
 export { CheckFailedError, type FailureKind } from './checkers/check.ts';
+export {
+  type Operation,
+  type SequentialModel,
+  type RemainingOperations,
+  type LinearizabilityOptions,
+  type LinearizabilityViolation,
+  type LinearizabilityResult,
+  checkLinearizability,
+  explainViolation,
+} from './checkers/linearizability.ts';
+export type { SnapshotCounts } from './checkers/snapshots.ts';
 export {
   type Workload,
   ReplicaDownError,
   ClientTurn,
   type ClientTurnOptions,
 } from './client-turn.ts';
-export * from './checkers/linearizability.ts';
+export type { DivergenceCounts } from './faults/divergence-faults.ts';
 export {
   type FaultKind,
   faultKinds,
@@ -19,20 +31,8 @@ export {
   frameFaultKinds,
   type FaultProfile,
 } from './faults/fault-profile.ts';
-export {
-  type CrashPoint,
-  memoryAddress,
-  type SimLayerFactory,
-  type SimLayersContext,
-  SimProcess,
-  type SimProcessEvents,
-  type SimProcessOptions,
-} from './process.ts';
-export type { SnapshotCounts } from './checkers/snapshots.ts';
-export type { DivergenceCounts } from './faults/divergence-faults.ts';
-export * from './world.ts';
+export type { SimLayerFactory, SimLayersContext } from './process.ts';
 export type { ClockConfig } from './random-config.ts';
-export type { LogBounds } from './checkers/bounds.ts';
 export type { ResourceOptions } from './resources/resource-plan.ts';
 export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';

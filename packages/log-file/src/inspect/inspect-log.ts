@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { isEmptySegment } from '../write/create-store.ts';
 import {
   type DirectoryListing,

@@ -3,7 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { workerEntryOf } from '@rsl/core/protocol';
+import { workerEntryOf } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';

@@ -1,5 +1,6 @@
 /** Tests `openSurvivorLog`, which salvages a replica's log after a permanent loss of quorum. */
-import { type LogRecord, type Membership, type Slot, createStopValue } from '@rsl/core/protocol';
+import { createStopValue } from '@rsl/core/internal';
+import type { LogRecord, Membership, Slot } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { openSurvivorLog } from '../../src/inspect/index.ts';
 import { openAndRecover, append, decidedRecord, range, vote } from '../fixture.ts';

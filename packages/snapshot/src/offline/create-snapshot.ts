@@ -1,6 +1,6 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
-import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/internal';
 import { type RestoreBackupOptions, restoreWithBody } from './restore-backup.ts';
 import {
   checkIntegerOption,

@@ -3,12 +3,14 @@ import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
 import {
   checkOptionNames,
   type OptionNames,
+  OfflineState,
+  sameInitialState,
+} from '@rsl/core/internal';
+import {
   type DecidedLog,
   type Logger,
   type Membership,
   emptyMembership,
-  OfflineState,
-  sameInitialState,
   type Slot,
   type SnapshotMeta,
   type StateMachine,

@@ -1,7 +1,7 @@
 /** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/protocol';
+import { checkOptionNames, type ImageChanges, type OptionNames } from '@rsl/core/internal';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import type { FileSnapshotReader } from '../store/snapshot-reader.ts';

@@ -1,9 +1,8 @@
 /** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
 import { InvalidOptionError } from '@rsl/core';
+import { type ImageChanges, toInitialStateImage } from '@rsl/core/internal';
 import {
-  type ImageChanges,
   type InitialState,
-  toInitialStateImage,
   type GroupId,
   noGroup,
   emptyMembership,

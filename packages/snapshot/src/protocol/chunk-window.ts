@@ -7,7 +7,7 @@
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
  */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
-import { SendWindow } from '@rsl/core/protocol';
+import { SendWindow } from '@rsl/core/internal';
 
 export interface ChunkRange {
   readonly offset: number;

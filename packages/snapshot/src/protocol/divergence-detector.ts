@@ -2,7 +2,8 @@
  * Detects members whose states differ. All members compute a digest of their state at the same
  * slots and broadcast it. A quorum with equal digests determines which state is right.
  */
-import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
+import { Quorum } from '@rsl/core/internal';
+import type { Membership, ReplicaId, Slot } from '@rsl/core/protocol';
 import type {
   DigestsMessage,
   DivergenceVerdict,

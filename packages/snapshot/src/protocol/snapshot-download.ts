@@ -1,5 +1,6 @@
 /** Downloads one snapshot from a peer (the source), and switches peers if the source fails. */
-import { instantLinks, type ReplicaId, type SnapshotMeta, TransferTimer } from '@rsl/core/protocol';
+import { instantLinks, TransferTimer } from '@rsl/core/internal';
+import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';

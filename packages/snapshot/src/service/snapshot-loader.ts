@@ -1,12 +1,12 @@
 /** Loads snapshots into the state machine, at startup and after fetching one from a peer. */
 import { FrameError, LogTruncatedError, SnapshotCorruptError, StorageError } from '@rsl/core';
+import { sameInitialState } from '@rsl/core/internal';
 import {
   type ApplicationLayerContext,
   type Clock,
   type Logger,
   emptyMembership,
   type ReplicatedState,
-  sameInitialState,
   type Slot,
   type SnapshotMeta,
 } from '@rsl/core/protocol';

@@ -1,11 +1,7 @@
 /** Copies a snapshot into a backup directory. */
 import { FrameError, silentLogger, StorageError } from '@rsl/core';
-import {
-  checkOptionNames,
-  type OptionNames,
-  emptyMembership,
-  type SnapshotMeta,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';

@@ -23,12 +23,8 @@
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
-import {
-  membershipToJsonObject,
-  parseMembership,
-  type SnapshotDescriptor,
-  type SnapshotMeta,
-} from '@rsl/core/protocol';
+import { membershipToJsonObject, parseMembership } from '@rsl/core/internal';
+import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
 
 /** How chunks are stored. `deflate` needs format version 2, which older software rejects. */
 export type Compression = 'none' | 'deflate';

@@ -1,6 +1,6 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames } from '@rsl/core/protocol';
+import { checkOptionNames } from '@rsl/core/internal';
 import { checkInteger } from '../integer-options.ts';
 import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts';
 

@@ -1,6 +1,7 @@
 /** Creates a `LayerContext` for protocol tests. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import { instantLinks, type LayerContext, type ReplicaId } from '@rsl/core/protocol';
+import { instantLinks } from '@rsl/core/internal';
+import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */
 export const createLayerContext = (

@@ -3,14 +3,8 @@
  * values and a second scan streams them, so that only their locations have to stay in memory.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
-import {
-  checkOptionNames,
-  migratedLogError,
-  type OptionNames,
-  type DecidedLog,
-  type Slot,
-  type Value,
-} from '@rsl/core/protocol';
+import { checkOptionNames, migratedLogError, type OptionNames } from '@rsl/core/internal';
+import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
   InspectableLog,

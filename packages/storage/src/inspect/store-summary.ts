@@ -1,6 +1,6 @@
 /** Summarizes one replica's records for inspection. Unlike LogState, it builds no slot index. */
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
-import { applyMigration } from '@rsl/core/protocol';
+import { applyMigration } from '@rsl/core/internal';
 import { LostValues } from '../lost-values.ts';
 import { MetadataRecords } from '../metadata-records.ts';
 import type { OwnerEntry } from './stored-types.ts';

@@ -1,11 +1,6 @@
 /** Reads a surviving member's log for disaster recovery, treating its last votes as decided. */
-import {
-  checkOptionNames,
-  type OptionNames,
-  type DecidedLog,
-  type Slot,
-  type SnapshotMeta,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import type { DecidedLog, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import { abandonedStoreError } from './successor.ts';
 import type { InspectableLog } from './report.ts';
 import { type DecidedLogOptions, ScannedLog, scanValues } from './decided-log.ts';

@@ -1,7 +1,7 @@
 /** TLS for other protocols, such as that of Redis, with the certificates and checks of RSL. */
 import type { Socket } from 'node:net';
 import { type ClientIdentity, ConnectError, type Logger, stderrLogger } from '@rsl/core';
-import { guardLogger } from '@rsl/core/protocol';
+import { guardLogger } from '@rsl/core/internal';
 import {
   describeDialError,
   describeDialTimeout,

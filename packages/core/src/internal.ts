@@ -1,0 +1,43 @@
+/**
+ * Helpers that the other `@rsl` packages share. Applications and third-party adapters must not
+ * import them. The packages are released independently, so removing or changing a helper is still a
+ * breaking change for the packages that use it.
+ */
+export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
+export { OfflineState } from './application/offline-state.ts';
+export { resolveUsers } from './client/access/users.ts';
+export {
+  type BufferAccount,
+  BufferBudget,
+  type BufferHolder,
+  defaultBufferBytesMax,
+} from './client/buffer-budget.ts';
+export { WorkShare } from './client/work-share.ts';
+export {
+  fingerprintOf,
+  membershipCookieBytesMax,
+  readStop,
+  createStopValue,
+  type Stop,
+} from './codec/membership-codec.ts';
+export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
+export { advanceToSnapshot } from './engine/recovery.ts';
+export { checkSameCore } from './errors/duplicate-core.ts';
+export { applyMigration, migratedLogError } from './migration/migrated-log.ts';
+export { createOpenContext } from './migration/migration-options.ts';
+export { checkLease } from './options.ts';
+export { instantLinks } from './paxos/links/link-view.ts';
+export { SendWindow } from './paxos/links/send-window.ts';
+export { TransferTimer } from './paxos/links/transfer-timer.ts';
+export { sameInitialState } from './paxos/membership.ts';
+export { MultiPaxos } from './paxos/multi-paxos.ts';
+export { emptyRestoredState } from './paxos/protocol.ts';
+export { Quorum } from './paxos/quorum.ts';
+export type { PaxosSettings } from './paxos/settings.ts';
+export { batchByte } from './paxos/value.ts';
+export { callListener, guardLogger } from './ports/guarded-logger.ts';
+export { startHelperProcess } from './ports/helper-process.ts';
+export { LogSink, type LogSinkOptions } from './ports/log-sink.ts';
+export { resolveLogger } from './ports/stderr-logger.ts';
+export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
+export { workerEntryOf } from './worker/worker-entry.ts';

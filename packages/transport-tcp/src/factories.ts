@@ -1,0 +1,192 @@
+/** The factories for the transport, the client listener and the client connector. */
+import type {
+  ClientConnector,
+  ClientListener,
+  ClientTransportLimits,
+  Factory,
+  ProcessContext,
+} from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
+import { coreUrl, type Transport } from '@rsl/core/protocol';
+import { PeerTransport } from '@rsl/peering';
+import {
+  parseListenerOptions,
+  type TcpConnectorOptions,
+  type TcpListenerOptions,
+} from './client-options.ts';
+import {
+  parseListenAddress,
+  parseTcpOptions,
+  type TcpEndpointOptions,
+  type TcpOptions,
+  type TcpSettings,
+} from './options.ts';
+import {
+  remoteSecurity,
+  type Security,
+  SecurityOptions,
+  type SecuritySource,
+  type SecuritySpec,
+} from './security-options.ts';
+import { SharedPort, type SharedPortData, SharedPortRoute } from './shared-port.ts';
+import * as connector from './tcp-client-connector.ts';
+import * as listener from './tcp-client-listener.ts';
+import { createTcpBackend } from './tcp-backend.ts';
+import type { TlsControl } from './tls/api.ts';
+
+const remoteFile = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
+const remoteModule = new URL(remoteFile, import.meta.url).href;
+
+/** Provides cumulative event counters. The package README lists their names. */
+export interface CounterSource {
+  /** Returns the current value of every counter. */
+  counters(): Readonly<Record<string, number>>;
+}
+
+/** The transport between replicas that a {@link tcp} factory opens. */
+export interface TcpTransport extends Transport, CounterSource {}
+/** The replica's end of client connections, which a {@link tcpListener} factory opens. */
+export interface TcpClientListener extends ClientListener, CounterSource {
+  /** The limits on frame size and on each client's send queue. */
+  readonly limits: ClientTransportLimits;
+}
+/** The client's end of its connections, returned by {@link tcpConnector}. */
+export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
+  /** True if the connector dials TLS, or if `address` is loopback and there is no `resolve`. */
+  isConfidential(address: string): boolean;
+}
+
+/**
+ * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is
+ * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
+ */
+export function tcp(
+  listen: string | TcpOptions,
+): Factory<TcpTransport, ProcessContext> & TlsControl {
+  const settings = parseTcpOptions(listen);
+  const security = new SecurityOptions(typeof listen === 'string' ? {} : listen, 'member');
+  const options: RemoteOptions = { options: settings.rawOptions, security: security.spec };
+  return {
+    ...transportFactory(settings, security),
+    ...security.control,
+    remote: { module: remoteModule, name: 'remoteTcp', options },
+  };
+}
+
+/**
+ * Returns a factory for a client listener, or throws RSL_INVALID_OPTION. The factory's `open` binds
+ * the address, or rejects with RSL_LISTEN_FAILED. Connections are refused until `serve` is called.
+ */
+export function tcpListener(
+  address: string,
+  options: TcpListenerOptions = {},
+): Factory<TcpClientListener> & TlsControl {
+  const settings = parseListenerOptions(options);
+  const { allowPlaintext = false, tls } = options;
+  const listen = parseListenAddress({ listen: address, allowPlaintext, tls }, 'tcpListener');
+  const source = new SecurityOptions({ tls }, 'member');
+  return {
+    ...source.control,
+    coreUrl,
+    open: (context) =>
+      listener.TcpClientListener.open(settings, context, (clients) =>
+        openWithSecurity(source, context, (security) =>
+          listener.openClientPort(clients, listen, security),
+        ),
+      ),
+  };
+}
+
+/** The two factories that share the port of a {@link tcpEndpoint}. */
+export interface TcpEndpoint extends TlsControl {
+  /** Listens on the port. Pass it to `startReplica`, `openRuntime` or `lanes`. */
+  readonly transport: Factory<TcpTransport, ProcessContext>;
+  /**
+   * Pass it to `serveClients` as `listen`. Its `open` rejects with RSL_LISTEN_FAILED if `transport`
+   * is not open, or if the previous listener has not finished closing.
+   */
+  readonly clients: Factory<TcpClientListener>;
+}
+
+/**
+ * Serves peers and clients on one port, or throws RSL_INVALID_OPTION. Clients are refused while
+ * `clients` is not open, and are disconnected when `transport` closes. Both factories can be opened
+ * again after they have closed.
+ */
+export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
+  const settings = parseTcpOptions(options, 'tcpEndpoint');
+  const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.rawOptions;
+  const clientSettings = parseListenerOptions(clients, 'clients.');
+  if ((clients as TcpListenerOptions).tls !== undefined)
+    throw new InvalidOptionError('clients.tls', 'the port is shared; set `tls` for all of it');
+  const security = new SecurityOptions(typeof options === 'string' ? {} : options, 'member');
+  const port = SharedPort.create(clientSettings.connectionsMax);
+  const remote: RemoteOptions = { options: peerOptions, security: security.spec, port: port.data };
+  return {
+    ...security.control,
+    transport: {
+      ...transportFactory(settings, security, port),
+      remote: { module: remoteModule, name: 'remoteTcp', options: remote },
+    },
+    clients: {
+      coreUrl,
+      open: (context) =>
+        listener.TcpClientListener.open(clientSettings, context, (opened) =>
+          port.attach(opened, peerOptions.listen),
+        ),
+    },
+  };
+}
+
+interface RemoteOptions {
+  readonly options: TcpOptions;
+  readonly security: SecuritySpec | undefined;
+  readonly port?: SharedPortData;
+}
+
+/** Recreates the transport of `tcp` or `tcpEndpoint` on a worker; see `Factory.remote`. */
+export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> {
+  const { options, port, security } = data as RemoteOptions;
+  const sharedPort = port && new SharedPort(port);
+  return transportFactory(parseTcpOptions(options), remoteSecurity(security), sharedPort);
+}
+
+function transportFactory(
+  settings: TcpSettings,
+  source: SecuritySource,
+  port?: SharedPort,
+): Factory<TcpTransport, ProcessContext> {
+  return {
+    coreUrl,
+    open: (context) =>
+      openWithSecurity(source, context, async (security) => {
+        const backend = createTcpBackend(security, port && ((c) => new SharedPortRoute(port, c)));
+        const transport = await PeerTransport.open({ ...settings, backend }, context);
+        if (security.tls) security.tls.renewConnections = () => transport.renewLinks();
+        return transport;
+      }),
+  };
+}
+
+/** Whatever `open` returns must close `security` when it closes. */
+async function openWithSecurity<T>(
+  source: SecuritySource,
+  context: ProcessContext,
+  open: (security: Security) => Promise<T>,
+): Promise<T> {
+  const security = await source.open(context);
+  try {
+    return await open(security);
+  } catch (error) {
+    security.close();
+    throw error;
+  }
+}
+
+/**
+ * Creates the connector that a client uses to reach replicas over TCP. Host names are resolved for
+ * every new connection. Throws RSL_INVALID_OPTION if an option is invalid.
+ */
+export function tcpConnector(options: TcpConnectorOptions = {}): TcpClientConnector {
+  return new connector.TcpClientConnector(options);
+}
