@@ -17,7 +17,7 @@ import { estimateNext, isFastById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
 import { enterCommand } from './bundle/framing.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
-import { Cursor } from './encoding.ts';
+import { Cursor, MalformedError } from './encoding.ts';
 import { heapBytesFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
@@ -49,6 +49,8 @@ export class KeyValueMachine implements StateMachine {
   /** The commands and transactions that were refused since startup, not counting log replay. */
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   #isLive = true;
+  /** True once a snapshot or a valid bundle has shown that the data is that of rsl-server. */
+  #isOwnData = false;
   readonly #executor = new BundleExecutor((refusal) => {
     if (this.#isLive) this.refusals[refusal]++;
   });
@@ -106,6 +108,7 @@ export class KeyValueMachine implements StateMachine {
     this.#executor.beginSlot(batch.count);
     this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {
+      if (!this.#isOwnData) this.#checkIsOwnData(batch, i);
       const cursor = this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
       if (cursor.offset < cursor.end) writer.version = cursor.readByte() === 3 ? 3 : 2;
       const isWanted = results.isWanted(i);
@@ -170,7 +173,33 @@ export class KeyValueMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#executor.keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
+    try {
+      this.#executor.keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
+    } catch (error) {
+      if (error instanceof MalformedError)
+        error.message += '; check that the snapshot is not that of another application';
+      throw error;
+    }
+    this.#isOwnData = true;
+  }
+
+  /**
+   * No client can trigger this check, because a bundle that `commandVersion` cannot read is refused
+   * before it enters the log.
+   */
+  #checkIsOwnData(batch: Batch, index: number): void {
+    const [start, end] = [batch.start(index), batch.end(index)];
+    try {
+      const isKnown = this.commandVersion(batch.bytes, start, end) !== undefined;
+      const respVersion = batch.bytes[start];
+      this.#isOwnData = isKnown && end - start > 1 && (respVersion === 2 || respVersion === 3);
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      throw new IncompatibleError(
+        `slot ${batch.slot} holds a command of another application, not of rsl-server; check ` +
+          "--data and --members, or open the data with that application's own state machine",
+      );
+    }
   }
 
   #takeResult(isWanted: boolean): Uint8Array {

@@ -42,7 +42,7 @@ test('every error is recorded, whether or not the result is wanted', () => {
   breakCommand('lpop');
   const bundle = bundleOf('SET a x', 'INCR a', ['LLEN a', 'LPOP a'], 'GET');
   const [wanted, unwanted] = [true, false].map((wantsResults) => {
-    const { replica } = new Database();
+    const { replica } = Database.inUse();
     replica.wantsResults = wantsResults;
     replica.executeNow(Buffer.concat([bundle, Uint8Array.of(1, 200, 9)]));
     return replica.recordedErrors.map(({ code }) => code);
@@ -60,7 +60,7 @@ test('a damaged bundle gets well-formed replies, and has the same effect without
   const property = fc.property(damage, (edits) => {
     const bundle = Uint8Array.from(intact);
     for (const [offset, byte] of edits) bundle[offset] = byte;
-    const [first, second] = [new Database(), new Database()];
+    const [first, second] = [Database.inUse(), Database.inUse()];
     second.replica.wantsResults = false;
     second.replica.executeNow(bundle);
     const reader = new RespReader();

@@ -19,6 +19,13 @@ export class Database {
     this.replica = new FakeReplica(this.machine);
   }
 
+  /** After a valid bundle, a machine no longer takes a malformed one for foreign data. */
+  static inUse(): Database {
+    const database = new Database();
+    database.runBundle('GET a');
+    return database;
+  }
+
   /** Returns a database that has loaded a snapshot of this one. */
   async copy(capacityBytes = Infinity): Promise<Database> {
     const copy = new Database(capacityBytes);

@@ -144,7 +144,7 @@ test('the result of a bundle contains all its replies, in the requested RESP ver
 test('arbitrary bytes produce the same reply and state on every replica, without a crash', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
-      const [first, second] = [new Database(), new Database()];
+      const [first, second] = [Database.inUse(), Database.inUse()];
       const reply = first.replica.executeNow(bytes);
       expect(second.replica.executeNow(bytes)).toEqual(reply);
       expect(saveToText(first.machine)).toBe(saveToText(second.machine));

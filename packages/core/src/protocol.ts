@@ -56,7 +56,7 @@ export { resolveLogger } from './ports/stderr-logger.ts';
 export * from './ports/transport.ts';
 export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
-export { applyMigration, migratedLogError } from './migration/migrated-log.ts';
+export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
 export { createOpenContext } from './migration/migration-options.ts';
 export { MultiPaxos } from './paxos/multi-paxos.ts';
 export type { PaxosSettings } from './paxos/settings.ts';

@@ -9,14 +9,15 @@
  *   5. Mark the source as `retired` and the target as `active`, and remove the file.
  */
 import { randomBytes } from 'node:crypto';
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { isAbsolute, resolve } from 'node:path';
 import { CorruptionError, RslError, StorageError } from '../errors/errors.ts';
 import type { LogMigration } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { CommitFile } from './commit-file.ts';
 import { copyLog, findDifference } from './copy-log.ts';
 import { type LogSummary, summarizeLog } from './log-summary.ts';
-import { claimLog, isUsable, recordMigration } from './migrated-log.ts';
+import { checkLogIsUsable, claimLog, isUsable, recordMigration } from './migrated-log.ts';
 import type { MigrateLogOptions, MigrationResult, MigrationSettings } from './migration-options.ts';
 import { resolveMigrationOptions } from './migration-options.ts';
 
@@ -39,15 +40,23 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
+/** Opening a missing store would create it. */
+const isMissing = ({ location = '' }: MigrateLogOptions['from']): boolean =>
+  isAbsolute(location) && !existsSync(location);
+
 async function withLogs<T>(
   { context, from, to }: MigrationSettings,
   use: (source: LogSummary, target: LogSummary) => Promise<T>,
 ): Promise<T> {
+  const advice = "pass the replica's current log as `from`";
+  if (isMissing(from))
+    throw new StorageError('RSL_WRONG_STORE', `${from.location} does not exist; ${advice}`);
   const sourceLog = await from.open(context);
   try {
     const source = await summarizeLog(sourceLog, from.location ?? 'the old store');
-    if (source.isEmpty) throw refusal(source, "is empty; pass the replica's current log as `from`");
+    if (source.isEmpty) throw refusal(source, `is empty; ${advice}`);
     checkIsOriginal(source);
+    if (isMissing(to)) await checkLogIsUsable(source.migration);
     const targetLog = await to.open(context);
     try {
       const target = await summarizeLog(targetLog, to.location ?? 'the new store');

@@ -58,7 +58,7 @@ export async function isUsable(migration: LogMigration): Promise<boolean> {
  * the outcome in the log, so that a rerun cannot commit a copy that has become stale.
  */
 export async function claimLog(log: LogStore, migration: LogMigration): Promise<void> {
-  if (!(await isUsable(migration))) throw migratedLogError(migration);
+  await checkLogIsUsable(migration);
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
   // A copy of the log must leave the file to the original.
@@ -66,15 +66,17 @@ export async function claimLog(log: LogStore, migration: LogMigration): Promise<
   await new CommitFile(migration.commitFile).remove(sideOf(migration));
 }
 
-/** Explains why a log whose `migration` is not in the phase `active` cannot be used. */
-export function migratedLogError({ from, phase, to }: LogMigration): StorageError {
+/** Rejects with RSL_WRONG_STORE unless a replica may use the log. Does not modify the log. */
+export async function checkLogIsUsable(migration: LogMigration | undefined): Promise<void> {
+  if (migration === undefined || (await isUsable(migration))) return;
+  const { from, phase, to } = migration;
   const other = phase === 'incoming' ? from : to;
   const message =
     phase === 'retired'
       ? `the log in ${from} was migrated to ${to}; use that log instead`
       : `the migration of the log from ${from} to ${to} did not finish; run it again ` +
         `(migrateLog or \`rsl-server migrate\`), or use the log in ${other}`;
-  return new StorageError('RSL_WRONG_STORE', message);
+  throw new StorageError('RSL_WRONG_STORE', message);
 }
 
 export const recordMigration = (log: LogStore, migration: LogMigration): Promise<void> =>

@@ -157,3 +157,21 @@ test('copies in batches, and resumes after the last decided one', async () => {
   expect(batchCount).toBe(3);
   await checkRerun(pair, expected);
 });
+
+test.each([4, 7, reopenStep, 'retired', 'active'])(
+  'a log moves twice around three stores, with a crash in each move (step %s)',
+  async (step) => {
+    const setup = await setUp();
+    let { expected } = setup;
+    let [from, to, third] = [setup.from, setup.to, { ...memoryLog(), location: 'C' }];
+    for (let move = 0; move < 6; move += 1) {
+      const pair = { ...setup.pair, from, to };
+      expect(await interrupt(pair, step)).toBe(true);
+      expected = await voteInUsableLog(pair, expected);
+      // A migration that has passed its commit point is left unfinished.
+      if (typeof step === 'number') await checkRerun(pair, expected);
+      if (move > 0) expect(await stateOf(third)).toBeUndefined();
+      [from, to, third] = [to, third, from];
+    }
+  },
+);

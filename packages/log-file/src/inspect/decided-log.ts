@@ -13,7 +13,7 @@ const logIn = (directory: string): InspectableLog => ({
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
  * damage other than a lost tail, because an unreadable record might supersede an earlier vote.
- * Rejects with `RSL_WRONG_STORE` if the log was migrated away, or a migration is unfinished.
+ * Rejects with `RSL_WRONG_STORE` if the log was migrated away, or is an unfinished copy.
  */
 export async function openDecidedLog(
   directory: string,

@@ -2,6 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
+import { openDecidedLog } from '@rsl/log-file/inspect';
 import { expect, test } from 'vitest';
 import { migrateLog } from '../../src/index.ts';
 import { patiently, TestGroup } from '../test-group.ts';
@@ -48,4 +49,39 @@ test('refuses an empty log in place of the one that the node last used', async (
   await expect(group.start(1, [1])).rejects.toThrow(`this node's log is in ${log.location}`);
   await group.start(1, [1], { log });
   expect(await group.balanceOn(1)).toBe(5n);
+});
+
+async function createStoppedNode() {
+  const group = await TestGroup.create(1);
+  await group.startWithAccount([1]);
+  await group.stop(1);
+  const [target, unused] = [join(group.folder, 'target'), join(group.folder, 'unused')];
+  const options = { id: 1, dataDir: group.dataDir(1), from: small, to: fileLog(target, small) };
+  return { options, target, unused };
+}
+
+test('a mistyped source is not created', async () => {
+  const { options, unused } = await createStoppedNode();
+  const from = fileLog(unused, small);
+  await expect(migrateLog({ ...options, from })).rejects.toThrow('does not exist');
+  expect(existsSync(unused)).toBe(false);
+});
+
+test('no target is created for a source that was migrated elsewhere', async () => {
+  const { options, unused } = await createStoppedNode();
+  await migrateLog(options);
+  const to = fileLog(unused, small);
+  await expect(migrateLog({ ...options, to })).rejects.toThrow('was migrated to');
+  expect(existsSync(unused)).toBe(false);
+});
+
+test('the offline tools read the usable log of an interrupted migration', async () => {
+  const { options, target } = await createStoppedNode();
+  const onProgress = ({ step }: { step: string }) => {
+    if (step === 'verifying') throw new Error('crash');
+  };
+  await expect(migrateLog({ ...options, onProgress })).rejects.toThrow('crash');
+  const source = join(options.dataDir, 'log');
+  await expect(openDecidedLog(target)).rejects.toThrow(`use the log in ${source}`);
+  expect((await openDecidedLog(source)).name).toBe('default');
 });

@@ -4,8 +4,8 @@
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import {
+  checkLogIsUsable,
   checkOptionNames,
-  migratedLogError,
   type OptionNames,
   type DecidedLog,
   type Slot,
@@ -77,9 +77,8 @@ export async function scanValues(
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(log.location, stores, group);
-  const { migration } = store;
   // The other log of the migration may have later slots, and a replica may be running on it.
-  if (migration !== undefined && migration.phase !== 'active') throw migratedLogError(migration);
+  await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
   return { identity, store, locations, knownThrough };

@@ -1,0 +1,66 @@
+/** `recover`, `replay` and `start` must refuse the data directory of another application. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { defineMachine, silentLogger } from '@rsl/core';
+import { openDecidedLog } from '@rsl/log-file/inspect';
+import { connect, startNode } from '@rsl/node';
+import { expect, onTestFinished, test } from 'vitest';
+import { backupActions } from '../../src/backup/backup-actions.ts';
+import { KeyValueMachine } from '../../src/key-value-machine.ts';
+import { recover } from '../../src/recover/recover.ts';
+import { freePort } from '../free-port.ts';
+
+const counter = defineMachine({
+  state: () => ({ total: 0 }),
+  commands: { add: (state, amount: number) => (state.total += amount) },
+});
+const operator = { print: () => {}, prompt: undefined };
+
+async function setUp() {
+  const folder = mkdtempSync(join(tmpdir(), 'rsl-foreign-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const flags = { data: join(folder, 'old'), to: join(folder, 'new'), skipSlot: [], yes: true };
+  const members = { 1: `127.0.0.1:${await freePort()}` };
+  const log = { segmentBytes: 256 * 1024 };
+  return { flags, options: { id: 1, members, dataDir: flags.data, log, logger: silentLogger } };
+}
+
+test.each(['log', 'snapshot'])('refuses the %s of another application', async (kind) => {
+  const { flags, options } = await setUp();
+  const node = await startNode({ ...options, machine: counter });
+  await node.commands.add(5);
+  // `replay` reads only the slots that the log marks as decided.
+  const { executedThrough } = node.replica.status();
+  const readMark = async () => (await openDecidedLog(join(flags.data, 'log'))).decidedThrough;
+  await expect.poll(readMark, { timeout: 60_000 }).toBeGreaterThanOrEqual(executedThrough);
+  if (kind === 'snapshot') await node.snapshots.saveNow();
+  await node.close();
+
+  const message = 'another application';
+  await expect(recover(flags, operator)).rejects.toThrow(message);
+  await expect(backupActions.replay(flags)).rejects.toThrow(message);
+  await expect(startNode({ ...options, machine: new KeyValueMachine(0) })).rejects.toThrow(message);
+  expect(existsSync(flags.to)).toBe(false);
+
+  const restarted = await startNode({ ...options, machine: counter });
+  onTestFinished(() => restarted.close());
+  expect(await restarted.commands.add(1)).toBe(6);
+});
+
+test('malformed bundles neither stop a new server nor block its recovery', async () => {
+  const { flags, options } = await setUp();
+  const node = await startNode({ ...options, machine: new KeyValueMachine(0) });
+  await node.replica.barrier('linearizable');
+  const client = connect<typeof counter>({ addresses: Object.values(options.members) });
+  await expect(client.commands.add(1)).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
+  await client.close();
+  const propose = (...bytes: number[]) => node.replica.propose(Uint8Array.from(bytes));
+  await expect(propose()).rejects.toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
+  await expect(propose(2, 1, 255)).rejects.toMatchObject({ code: 'RSL_VERSION_NOT_ACTIVE' });
+  await propose(255);
+  expect(Buffer.from(await propose(2, 2, 2, 99)).toString()).toContain('malformed');
+  await node.close();
+  await recover(flags, operator);
+  expect(existsSync(flags.to)).toBe(true);
+});
