@@ -23,7 +23,7 @@ export {
 export { membershipToJsonObject, parseMembership } from './codec/membership-json.ts';
 export { advanceToSnapshot } from './engine/recovery.ts';
 export { checkSameCore } from './errors/duplicate-core.ts';
-export { applyMigration, migratedLogError } from './migration/migrated-log.ts';
+export { applyMigration, checkLogIsUsable } from './migration/migrated-log.ts';
 export { createOpenContext } from './migration/migration-options.ts';
 export { checkLease } from './options.ts';
 export { instantLinks } from './paxos/links/link-view.ts';

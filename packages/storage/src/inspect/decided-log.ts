@@ -3,7 +3,7 @@
  * values and a second scan streams them, so that only their locations have to stay in memory.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
-import { checkOptionNames, migratedLogError, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, checkLogIsUsable, type OptionNames } from '@rsl/core/internal';
 import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import type {
@@ -71,9 +71,8 @@ export async function scanValues(
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(log.location, stores, group);
-  const { migration } = store;
   // The other log of the migration may have later slots, and a replica may be running on it.
-  if (migration !== undefined && migration.phase !== 'active') throw migratedLogError(migration);
+  await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
   return { identity, store, locations, knownThrough };
