@@ -58,7 +58,7 @@ export interface WorkloadSummary extends PerformanceStats {
 }
 
 export function describeMachine(): WorkloadSummary['machine'] {
-  return { node: process.version, processors: `${cpus().length} × ${cpus()[0]?.model}` };
+  return { node: process.version, processors: `${cpus().length} cores of ${cpus()[0]?.model}` };
 }
 
 export function computeStats({ completed, latencies, ms }: Measurement): PerformanceStats {

@@ -60,7 +60,9 @@ export async function checkSync(launcher: Launcher): Promise<void> {
   for (const [index, call] of calls.entries()) {
     const isLog = call.includes(`${options.dataDir}/log/`);
     const [, opened] = / open.* = (\d+)</.exec(call) ?? [];
-    if (opened !== undefined) openCalls.set(opened, call);
+    // Calls are sorted by their start, so another thread may have held the same descriptor while a
+    // slow open was in progress. Only a writable log file can be the one that is written below.
+    if (opened !== undefined && isLog && !call.includes('O_RDONLY')) openCalls.set(opened, call);
     const [, written] = / pwrite\w*\((\d+)</.exec(call) ?? [];
     if (written !== undefined && isLog) {
       assert.match(openCalls.get(written) ?? '', /O_DSYNC/, `not synced: ${call}`);

@@ -72,7 +72,9 @@ export class AddressLog {
       return new NotLeaderError(...this.#report(problem, 'Try again'));
     }
     const problem = `no replica of group ${this.#group} was reached before the timeout`;
-    const advice = 'Check the addresses, and that the replicas are running';
+    const advice = [...this.#configured.values()].some(({ kind }) => kind === 'refusal')
+      ? 'Some addresses refused this client; check the options `group`, `addresses` and `tls`'
+      : 'Check the addresses, and that the replicas are running';
     return new UnreachableError(...this.#report(problem, advice));
   }
 
