@@ -105,6 +105,7 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
     keyspace.advanceTime(batch.timeMs);
+    keyspace.random.beginSlot(batch.slot, batch.timeMs);
     this.#executor.beginSlot(batch.count);
     this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {

@@ -99,6 +99,7 @@ export class BundleExecutor {
     const { end: outerEnd, offset: start } = cursor;
     const replyStart = this.#reply.length;
     let end = outerEnd;
+    if (this.#results !== undefined) this.keyspace.random.beginCommand(this.#index, start);
     try {
       const id = enterCommand(cursor);
       end = cursor.end;

@@ -3,6 +3,8 @@
  * set header is followed by its items. Strings are latin1, one character per byte.
  */
 export interface ReplySink {
+  /** The RESP version. It may select the shape of a reply, but never the effect of a command. */
+  readonly version: 2 | 3;
   /** The number of bytes written so far. */
   readonly length: number;
   /** Discards what was written since `length` had this value, such as the start of a reply. */
@@ -13,6 +15,8 @@ export interface ReplySink {
   integer(value: number): void;
   /** A 64-bit integer in decimal form. */
   integerString(digits: string): void;
+  /** A floating-point number in decimal form. RESP2 sends it as a bulk string. */
+  double(text: string): void;
   bulk(value: string): void;
   null(): void;
   /** RESP2 distinguishes a null array from a null bulk string. */
@@ -26,12 +30,14 @@ export interface ReplySink {
 
 /** Discards all replies. Used when a command is executed but its result is not needed. */
 export const nullReplySink: ReplySink = {
+  version: 2,
   length: 0,
   truncate() {},
   simple() {},
   error() {},
   integer() {},
   integerString() {},
+  double() {},
   bulk() {},
   null() {},
   nullArray() {},

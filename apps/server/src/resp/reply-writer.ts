@@ -68,6 +68,11 @@ export class ReplyWriter implements ReplySink {
     this.#writeLine(0x3a, digits);
   }
 
+  double(text: string): void {
+    if (this.version === 2) this.bulk(text);
+    else this.#writeLine(0x2c, text);
+  }
+
   bulk(value: string): void {
     if (!this.#reserve(value.length + 24)) return;
     this.#writeNumber(0x24, value.length);

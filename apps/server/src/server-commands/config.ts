@@ -1,4 +1,5 @@
 /** CONFIG GET, limited to the Redis settings that client libraries and benchmarks request. */
+import { matchesGlob } from '../glob.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { ConnectionCommand, ServerContext } from './command-types.ts';
 
@@ -45,22 +46,4 @@ function settingsOf({ address, limits, machine }: ServerContext): Readonly<Recor
     save: '',
     timeout: '0',
   };
-}
-
-/**
- * Supports `*` and `?`. A mismatch returns only to the last `*`, so the time is at most the product
- * of the lengths. A regular expression would take exponential time for a pattern such as `*?*?*?x`.
- */
-function matchesGlob(glob: string, name: string): boolean {
-  let [inGlob, inName, afterStar, starEnd] = [0, 0, -1, 0];
-  while (inName < name.length) {
-    if (glob[inGlob] === '*') [afterStar, starEnd] = [++inGlob, inName];
-    else if (glob[inGlob] === '?' || glob[inGlob] === name[inName]) {
-      inGlob++;
-      inName++;
-    } else if (afterStar < 0) return false;
-    else [inGlob, inName] = [afterStar, ++starEnd];
-  }
-  while (glob[inGlob] === '*') inGlob++;
-  return inGlob === glob.length;
 }

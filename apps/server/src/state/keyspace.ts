@@ -10,13 +10,27 @@ import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { ReplicatedRandom } from './random.ts';
 import { stateLimits } from './state-limits.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
 /** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
 const expiredPerBatchMax = 10_000;
 
+/** The classes of Redis's keyspace notifications. */
+export type EventClass =
+  | 'generic'
+  | 'string'
+  | 'list'
+  | 'set'
+  | 'hash'
+  | 'zset'
+  | 'expired'
+  | 'new';
+
 export class Keyspace {
+  onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
+  readonly random = new ReplicatedRandom();
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
@@ -88,6 +102,11 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.recount(entry);
+  }
+
+  /** Commands call this after a change, with the events that Redis emits and in the same order. */
+  notify(eventClass: EventClass, event: string, key: string): void {
+    this.onEvent?.(eventClass, event, key);
   }
 
   /** Brings `usedBytes` up to date with the entry's value. */

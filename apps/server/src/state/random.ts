@@ -1,0 +1,38 @@
+/** Random numbers that are the same on every replica. They are predictable, so not for secrets. */
+
+/** The finalizer of MurmurHash3 (A. Appleby). Its output reaches the state, so never change it. */
+function mix(value: number): number {
+  let x = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
+  return x ^ (x >>> 16);
+}
+
+/**
+ * The sequence of a logged command depends only on the command's position in the log. It therefore
+ * needs no place in a snapshot, and does not depend on reads that only some replicas execute. A
+ * read that bypasses the log continues the latest sequence.
+ */
+export class ReplicatedRandom {
+  #slotSeed = 0;
+  #bundleIndex = 0;
+  #position = 0;
+  #drawCount = 0;
+
+  beginSlot(slot: number, timeMs: number): void {
+    this.#slotSeed = mix(mix(slot) ^ timeMs);
+  }
+
+  /** `position` tells the commands of one bundle apart. */
+  beginCommand(bundleIndex: number, position: number): void {
+    this.#bundleIndex = bundleIndex;
+    this.#position = position;
+    this.#drawCount = 0;
+  }
+
+  /** Returns an integer from 0 to `bound` − 1. `bound` is at most 2³². */
+  below(bound: number): number {
+    const seed = mix(mix(this.#slotSeed + this.#bundleIndex) + this.#position);
+    const bits = mix(seed + Math.imul(++this.#drawCount, 0x9e3779b9)) >>> 0;
+    return Math.floor((bits / 2 ** 32) * bound);
+  }
+}
