@@ -22,6 +22,8 @@ export interface CommandSpec {
   /** The Redis command category, such as `string` or `hash`. */
   readonly group: string;
   readonly summary: string;
+  /** How the command differs from that of Redis 7.0, for the compatibility page. */
+  readonly difference?: string;
 }
 
 /**
