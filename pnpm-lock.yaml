@@ -487,6 +487,9 @@ importers:
       '@rsl/core':
         specifier: workspace:*
         version: link:../core
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
       get-port:
         specifier: 'catalog:'
         version: 7.2.0

@@ -1,6 +1,6 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames, workerModuleOf } from '@rsl/core/internal';
 import {
   coreUrl,
   type ApplicationLayer,
@@ -103,8 +103,7 @@ class ConfigChangeLayer implements ConfigChange {
   #service: ChangeService | undefined;
 
   constructor(retireOptions: RetireOptions, options: ChangeEngineOptions) {
-    const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
-    const module = new URL(file, import.meta.url).href;
+    const module = workerModuleOf('./remote.js', import.meta.url).href;
     this.#retireOptions = retireOptions;
     this.engine = {
       ...configChangeWorkerEntry(options),

@@ -1,6 +1,7 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
 import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import { workerModuleOf } from '@rsl/core/internal';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
@@ -17,7 +18,6 @@ export interface FileLogArguments {
  */
 export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);
-  const entryPoint = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
   return {
     coreUrl,
     open: async (context) => {
@@ -26,7 +26,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
     },
     location: resolve(directory),
     remote: {
-      module: new URL(entryPoint, import.meta.url).href,
+      module: workerModuleOf('./remote.js', import.meta.url).href,
       name: 'remoteFileLog',
       options: { directory, options: { ...options } } satisfies FileLogArguments,
     },

@@ -3,6 +3,7 @@ import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import { workerModuleOf } from '@rsl/core/internal';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -23,13 +24,12 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     const reason = `${path} is a directory; name a file in it, such as ${join(path, 'rsl.log')}`;
     throw new InvalidOptionError('path', reason);
   }
-  const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
   return {
     coreUrl,
     open: (context) => NvmLogStore.open(path, resolved, context),
     location: resolve(path),
     remote: {
-      module: new URL(file, import.meta.url).href,
+      module: workerModuleOf('./remote.js', import.meta.url).href,
       name: 'remoteNvmLog',
       options: { path, options: { ...options } } satisfies NvmLogArguments,
     },

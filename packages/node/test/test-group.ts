@@ -16,7 +16,7 @@ export type BankOptions = Partial<NodeOptions<typeof bank>>;
 export const patiently = { timeoutMs: 60_000 };
 
 /** Stays below the ephemeral range, where an outgoing connection could take the port first. */
-const freePort = (): Promise<number> =>
+export const freePort = (): Promise<number> =>
   getPort({ host: '127.0.0.1', port: portNumbers(randomInt(10_000, 32_000), 32_767) });
 
 export class TestGroup {

@@ -1,6 +1,6 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
-import { checkSameCore, checkOptionNames } from '@rsl/core/internal';
+import { checkSameCore, checkOptionNames, workerModuleOf } from '@rsl/core/internal';
 import {
   coreUrl,
   type ApplicationLayer,
@@ -119,8 +119,7 @@ class SnapshotsImpl implements Snapshots {
     options: SaveOptions,
     protocol: SnapshotProtocolOptions,
   ) {
-    const file = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
-    const module = new URL(file, import.meta.url).href;
+    const module = workerModuleOf('./remote.js', import.meta.url).href;
     this.#store = store;
     this.#options = options;
     this.engine = {

@@ -8,6 +8,7 @@ import type {
 } from '@rsl/core';
 import { InvalidOptionError } from '@rsl/core';
 import { coreUrl, type Transport } from '@rsl/core/protocol';
+import { workerModuleOf } from '@rsl/core/internal';
 import { PeerTransport } from '@rsl/peering';
 import {
   parseListenerOptions,
@@ -34,8 +35,7 @@ import * as listener from './tcp-client-listener.ts';
 import { createTcpBackend } from './tcp-backend.ts';
 import type { TlsControl } from './tls/api.ts';
 
-const remoteFile = import.meta.url.endsWith('.ts') ? './remote.ts' : './remote.js';
-const remoteModule = new URL(remoteFile, import.meta.url).href;
+const remoteModule = workerModuleOf('./remote.js', import.meta.url).href;
 
 /** Provides cumulative event counters. The package README lists their names. */
 export interface CounterSource {

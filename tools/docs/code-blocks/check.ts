@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import pMap from 'p-map';
 import { parseAllDocuments } from 'yaml';
-import { freePortRange } from '../../cluster/ports.ts';
+import { createPortReplacer } from '../../cluster/ports.ts';
 import * as code from './blocks.ts';
 import { compile } from './compile.ts';
 import { checkMachines } from './machines.ts';
@@ -53,10 +53,8 @@ export async function checkFiles(
 }
 
 async function useFreePorts(text: string): Promise<string> {
-  const port = /(?<=127\.0\.0\.1:)\d{4,5}\b|(?<=\.listen\()\d{4,5}(?=,)/g;
-  const ports = [...new Set(text.match(port))];
-  const first = await freePortRange(ports.length);
-  return text.replace(port, (written) => String(first + ports.indexOf(written)));
+  const replacePorts = await createPortReplacer([text]);
+  return replacePorts(text);
 }
 
 function checkText(block: code.Block): string[] {

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { freePortRange } from '../../cluster/ports.ts';
+import { createPortReplacer } from '../../cluster/ports.ts';
 import { root, run } from './tarballs.ts';
 
 /** How to run a program in the folder `cwd`: `executable ...args program`. */
@@ -22,16 +22,9 @@ export const paths = ['quick-start', 'many-groups'].flatMap((folder) =>
 
 /** The READMEs show fixed ports, which may be in use here, so each is replaced with a free one. */
 export async function copyPrograms(cwd: string): Promise<void> {
-  const fixedPort = /(?<=127\.0\.0\.1:)[1-9]\d+/g;
-  const freePorts = new Map<string, number>();
-  for (const path of paths) {
-    const code = readFileSync(path, 'utf8');
-    for (const [port] of code.matchAll(fixedPort)) {
-      if (!freePorts.has(port)) freePorts.set(port, await freePortRange(1));
-    }
-    const copy = code.replace(fixedPort, (port) => `${freePorts.get(port)}`);
-    writeFileSync(join(cwd, basename(path)), copy);
-  }
+  const files = new Map(paths.map((path) => [basename(path), readFileSync(path, 'utf8')]));
+  const replacePorts = await createPortReplacer(files.values());
+  for (const [name, code] of files) writeFileSync(join(cwd, name), replacePorts(code));
 }
 
 /** Follows the project README: runs the servers and the client, kills the servers, and repeats. */

@@ -71,6 +71,7 @@ export function* findProblems(files: Files, requirements: Requirements): Generat
   for (const [path, bytes] of files) {
     if (/\.test\.|(^|\/)src\//.test(path)) yield `must not contain ${path}`;
     if (path.endsWith('.map')) required.push(path.replace(/\.map$/, ''));
+    if (path.startsWith('native/')) required.push(...headersUsedBy(path, String(bytes)));
     if (!/^dist\/.*\.(js|d\.ts)$/.test(path)) continue;
     required.push(...filesUsedBy(path, String(bytes)));
     yield* findUndeclaredImports(path, String(bytes), manifest);
@@ -97,6 +98,11 @@ function filesUsedBy(path: string, code: string): string[] {
   if (path.endsWith('.d.ts')) return scripts.map((script) => script.replace(/\.js$/, '.d.ts'));
   return [...scripts, ...(code.match(/(?<=["']#)assets\/[\w./-]+/g) ?? []), `${path}.map`];
 }
+
+const headersUsedBy = (path: string, code: string): string[] =>
+  (code.match(/(?<=^#include ")[^"]+/gm) ?? []).map((header) =>
+    posix.join(posix.dirname(path), header),
+  );
 
 function* findUndeclaredImports(path: string, code: string, manifest: Manifest): Generator<string> {
   const pattern = /^(?:import|(?:import|export|\})[^'"\n]* from) ['"]((?:@[\w-]+\/)?\w[^/'"]*)/gm;

@@ -34,7 +34,8 @@ const contents = {
       [`dist/${name}.js.map`, 'x'],
     ]),
   ),
-  'native/addon.cc': 'x',
+  'native/addon.cc': '#include "log.h"',
+  'native/log.h': 'x',
   'prebuilds/linux-x64.node': elf(62),
   'prebuilds/linux-arm64.node': elf(183),
 };

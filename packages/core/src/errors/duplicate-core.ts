@@ -7,11 +7,14 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RslError } from './errors.ts';
 
+/** A CommonJS bundle has no `import.meta.url`. */
+const moduleUrl = import.meta.url || 'bundle:/';
+
 /**
  * Identifies this copy of @rsl/core by its location, so it stays the same when a test runner
  * reloads the module. Use it as the `coreUrl` property of a factory.
  */
-export const coreUrl: string = import.meta.url.replace(/\?.*/, '');
+export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
 
 /**
  * Throws RSL_DUPLICATE_CORE if the `coreUrl` of one of `objects` names another copy of @rsl/core.

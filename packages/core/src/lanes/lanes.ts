@@ -6,6 +6,7 @@ import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 import { checkOptionNames } from '../suggest.ts';
+import { workerModuleOf } from '../worker/worker-entry.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
@@ -27,10 +28,7 @@ export interface LanesTransport<
   readonly bulk: Bulk;
 }
 
-const workerModuleUrl = new URL(
-  import.meta.url.endsWith('.ts') ? './remote-lanes.ts' : './remote-lanes.js',
-  import.meta.url,
-);
+const workerModuleUrl = workerModuleOf('./remote-lanes.js', import.meta.url);
 
 /**
  * Sends votes over one transport and bulk data over another.

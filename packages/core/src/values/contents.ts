@@ -89,6 +89,8 @@ function unsupportedType(prototype: object): string {
   if (typeof constructor !== 'function' || constructor.prototype !== prototype)
     return ' inherits from another object; use a plain object or a class';
   const name = constructor.name || 'an anonymous class';
+  if (Object.hasOwn(prototype, Symbol.toStringTag) && name === 'SnapshotMap')
+    return ' is a SnapshotMap of another copy of @rsl/core; run "npm dedupe"';
   return problemOf(prototype) === undefined
     ? ` is an instance of ${name}; add that class to \`classes\``
     : ` is an instance of ${name}, which cannot be encoded; use plain data instead`;

@@ -9,15 +9,12 @@ import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
-import { workerEntryOf } from './worker-entry.ts';
+import { workerEntryOf, workerModuleOf } from './worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, WorkerResponse } from './messages.ts';
 
-const threadFile = new URL(
-  import.meta.url.endsWith('.ts') ? './engine-thread.ts' : './engine-thread.js',
-  import.meta.url,
-);
+const threadFile = workerModuleOf('./engine-thread.js', import.meta.url);
 
 export async function startThread<C, R>(
   options: ReplicaOptions<C, R>,

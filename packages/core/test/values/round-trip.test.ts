@@ -7,6 +7,9 @@ import { ClassTable } from '../../src/values/class-table.ts';
 import { SnapshotMap } from '../../src/values/snapshot-map.ts';
 import { Base, decode, Derived, describeValue, encode, load, save } from './fixture.ts';
 
+const otherCopyUrl = new URL('../../src/values/snapshot-map.ts?copy=2.ts', import.meta.url);
+const otherCopy = (await import(otherCopyUrl.href)) as { SnapshotMap: typeof SnapshotMap };
+
 type Make = () => unknown;
 
 const define = <T extends object>(object: T, key: PropertyKey, how: PropertyDescriptor): T =>
@@ -42,6 +45,7 @@ const unsupported: [string, Make][] = [
   [' is an instance of List, which', () => new (class List extends Array {})()],
   [' is an instance of Bytes, which', () => new (class Bytes extends Uint8Array {})(1)],
   [' is an instance of Big, which', () => new (class Big extends SnapshotMap<string, 1> {})()],
+  [' is a SnapshotMap of another copy', () => new otherCopy.SnapshotMap()],
   [' is an instance of Other; add', () => new (class Other extends Base {})()],
   [' inherits from another object', () => Object.create({ a: 1 }) as object],
   ...imitated.map(({ name, prototype }): [string, Make] => [

@@ -3,7 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { workerEntryOf } from '@rsl/core/internal';
+import { workerEntryOf, workerModuleOf } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
@@ -100,10 +100,7 @@ function tryIo(work: () => void, done: IoCallback): void {
   done(failure);
 }
 
-const threadFile = new URL(
-  import.meta.url.endsWith('.ts') ? './writer-thread.ts' : './writer-thread.js',
-  import.meta.url,
-);
+const threadFile = workerModuleOf('./writer-thread.js', import.meta.url);
 
 /**
  * The writer thread sleeps in `Atomics.wait` on the `wake` counter, which each request increments.

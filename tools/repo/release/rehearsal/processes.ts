@@ -2,7 +2,6 @@
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { promisify } from 'node:util';
-import getPort from 'get-port';
 import pWaitFor from 'p-wait-for';
 
 /** Only ends a rehearsal that hangs. */
@@ -52,18 +51,3 @@ export async function killServers(servers: Iterable<Server> = running): Promise<
 
 export const waitFor = (condition: () => boolean | Promise<boolean>): Promise<void> =>
   pWaitFor(condition, { timeout, interval: 100 });
-
-/** Replaces each fixed port in `files`, a map from name to text, with a free one. */
-export async function useFreePorts(files: Map<string, string>): Promise<void> {
-  const fixedPort = /(?<=127\.0\.0\.1:)[1-9]\d+/g;
-  const freePorts = new Map<string, number>();
-  for (const [name, code] of files) {
-    for (const [port] of code.matchAll(fixedPort)) {
-      if (!freePorts.has(port)) freePorts.set(port, await getPort());
-    }
-    files.set(
-      name,
-      code.replace(fixedPort, (port) => `${freePorts.get(port)}`),
-    );
-  }
-}

@@ -4,9 +4,10 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fromMarkdown } from 'mdast-util-from-markdown';
+import { createPortReplacer } from '../../../cluster/ports.ts';
 import { root } from '../../packages/tarballs.ts';
 import { dependenciesOf, readManifest } from '../workspace.ts';
-import { killServers, Server, sh, useFreePorts, waitFor } from './processes.ts';
+import { killServers, Server, sh, waitFor } from './processes.ts';
 
 const page = fromMarkdown(readFileSync(join(root, 'docs/tutorial.md'), 'utf8'));
 const blocksOf = (language: string): string[] =>
@@ -45,8 +46,8 @@ export class TutorialApp {
   }
 
   async write(files: Map<string, string>): Promise<void> {
-    await useFreePorts(files);
-    for (const [name, code] of files) writeFileSync(join(this.folder, name), code);
+    const replacePorts = await createPortReplacer(files.values());
+    for (const [name, code] of files) writeFileSync(join(this.folder, name), replacePorts(code));
   }
 
   async checkFailover(): Promise<void> {

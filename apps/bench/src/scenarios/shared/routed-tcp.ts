@@ -1,5 +1,5 @@
 /** A TCP transport that dials some peers through proxies instead of at their own addresses. */
-import { extname } from 'node:path';
+import { workerModuleOf } from '@rsl/core/internal';
 import type { Factory, ProcessContext } from '@rsl/core';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
 
@@ -10,7 +10,7 @@ export interface RoutedTcpOptions {
 }
 
 /** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
-const entryPoint = new URL(`routed-tcp${extname(import.meta.url)}`, import.meta.url).href;
+const entryPoint = workerModuleOf('./routed-tcp.js', import.meta.url).href;
 
 /** Returns a transport factory. A worker thread can recreate it from its `remote` field. */
 export function routedTcp(options: RoutedTcpOptions): Factory<TcpTransport, ProcessContext> {

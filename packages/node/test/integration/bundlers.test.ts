@@ -1,0 +1,52 @@
+/** Runs programs that esbuild has bundled together with the packages. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { freePort } from '../test-group.ts';
+
+async function runBundled(format: 'cjs' | 'esm', code: string): Promise<string> {
+  const cwd = mkdtempSync(join(tmpdir(), 'rsl-bundle-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const outfile = join(cwd, format === 'cjs' ? 'main.cjs' : 'main.mjs');
+  const contents = `
+    import { defineMachine } from '@rsl/core';
+    import { fileLog } from '@rsl/log-file';
+    import { connect, startNode } from '@rsl/node';
+    const machine = defineMachine({ state: () => ({}), commands: { ping: () => 'pong' } });
+    const address = '127.0.0.1:${await freePort()}';
+    const options = { machine, id: 1, members: { 1: address }, dataDir: 'data' };
+    (async () => { ${code} })().catch((error) => console.log(error.message));`;
+  await build({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    outfile,
+    format,
+    bundle: true,
+    platform: 'node',
+    conditions: ['@rsl/source'],
+    define: { CONTRACTS: 'false' },
+    logLevel: 'silent',
+  });
+  const { stdout, stderr } = spawnSync(process.execPath, [outfile], { cwd, encoding: 'utf8' });
+  return stdout || stderr;
+}
+
+describe.each(['cjs', 'esm'] as const)('in a bundle of format %s', (format) => {
+  test('a client calls a node that uses no worker thread', async () => {
+    const code = `
+      const log = fileLog('log', { sync: 'inline' });
+      const node = await startNode({ ...options, log, isolation: 'inline' });
+      const client = connect({ addresses: [address] });
+      console.log(await client.commands.ping());
+      await client.close();
+      await node.close();`;
+    expect(await runBundled(format, code)).toBe('pong\n');
+  });
+
+  test.each(['inline', 'thread'])('a missing worker stops the start (%s)', async (isolation) => {
+    const code = `await (await startNode({ ...options, isolation: '${isolation}' })).close();`;
+    expect(await runBundled(format, code)).toMatch(/-thread\.js.*mark.*external/);
+  });
+});
