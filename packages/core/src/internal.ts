@@ -40,4 +40,4 @@ export { startHelperProcess } from './ports/helper-process.ts';
 export { LogSink, type LogSinkOptions } from './ports/log-sink.ts';
 export { resolveLogger } from './ports/stderr-logger.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
-export { workerEntryOf, workerModuleOf } from './worker/worker-entry.ts';
+export { workerEntryOf, workerModuleOf } from './ports/worker-entry.ts';

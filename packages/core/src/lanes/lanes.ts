@@ -6,7 +6,7 @@ import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 import { checkOptionNames } from '../suggest.ts';
-import { workerModuleOf } from '../worker/worker-entry.ts';
+import { workerModuleOf } from '../ports/worker-entry.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {

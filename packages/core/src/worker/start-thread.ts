@@ -9,7 +9,7 @@ import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
-import { workerEntryOf, workerModuleOf } from './worker-entry.ts';
+import { workerEntryOf, workerModuleOf } from '../ports/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, WorkerResponse } from './messages.ts';

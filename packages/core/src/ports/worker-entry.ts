@@ -14,7 +14,7 @@ export const workerModuleOf = (file: string, base = 'bundle:/'): URL =>
  * refuses a file as the entry point. An entry point that only imports the file is accepted.
  */
 export function workerEntryOf(file: URL): URL {
-  if (file.protocol !== 'file:' || !existsSync(file)) {
+  if (file.protocol !== 'data:' && !existsSync(file)) {
     throw new Error(
       `cannot start a worker thread, because ${file.href} does not exist; ` +
         'if you use a bundler, mark the @rsl packages as external',
