@@ -18,6 +18,8 @@ export class RealRedis {
     const options = ['--save', '', '--appendonly', 'no', '--bind', '127.0.0.1'];
     const redis = spawn('redis-server', ['--port', String(port), '--dir', directory, ...options], {
       stdio: ['ignore', 'pipe', 'ignore'],
+      // SORT ALPHA depends on the locale.
+      env: { ...process.env, LC_ALL: 'C' },
     });
     const outcome = await Promise.race([waitUntilReady(redis), waitForFailure(redis)]);
     if (outcome === undefined) return new RealRedis(port, redis, directory);

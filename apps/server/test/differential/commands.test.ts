@@ -1,0 +1,94 @@
+/**
+ * Sends generated commands to this server and to Redis, and compares the replies, the resulting
+ * data and the keyspace events. `-t 'hash:'` selects a family, and `-t ' hset '` a command.
+ */
+import { expect, test } from 'vitest';
+import { CommandGenerator } from './command-generator.ts';
+import {
+  generatedCommands,
+  hasToken,
+  isBlocking,
+  isComparable,
+  isLexRange,
+  isRandom,
+  isScan,
+} from './comparable.ts';
+import { allKeys } from './fixtures.ts';
+import { tokensOf, useReference } from './reference.ts';
+import { compare, type Comparison, type Trial } from './trial.ts';
+import { hasType, type Words } from './typed-client.ts';
+
+const reference = useReference();
+/** Multiplies the number of trials, for a longer search. */
+const rounds = Number(process.env['DIFFERENTIAL_ROUNDS'] ?? 1);
+/** With one database, the source and the destination of MOVE are always the same. */
+const alwaysFails = ['move'];
+
+async function check(version: number, trials: readonly Trial[]): Promise<Comparison['expected']> {
+  const { differences, expected } = await compare(reference.port, version, trials);
+  const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 4);
+  if (shortest.length > 0) expect.fail(`${differences.length} differences\n${shortest.join('\n')}`);
+  return expected;
+}
+
+/** Compares the commands in a transaction, where none blocks. Returns those that found an item. */
+async function withoutBlocked(version: number, commands: readonly Words[]): Promise<Words[]> {
+  const results = await check(
+    version,
+    commands.map((words) => [['multi'], words, ['exec']]),
+  );
+  return commands.filter((_, i) => !hasType(results[i]?.[3]?.[1], '_'));
+}
+
+for (const { name, group } of generatedCommands) {
+  test(`${group}: ${name} behaves as in Redis`, async () => {
+    const generator = new CommandGenerator(reference.grammar, name);
+    const args = generator.docsOf(name).arguments ?? [];
+    const tokens = tokensOf(args);
+    const length = 10 + 15 * (args.length + tokens.length);
+    for (const version of [2, 3]) {
+      const succeeded: Words[] = [];
+      for (let round = 0; round < rounds; round++) {
+        let commands = Array.from({ length }, () => generator.any(name)).filter(isComparable);
+        if (isBlocking(name)) commands = await withoutBlocked(version, commands);
+        const results = await check(
+          version,
+          commands.map((words) => [words]),
+        );
+        succeeded.push(...commands.filter((_, i) => !hasType(results[i]?.[0]?.[1], '-')));
+      }
+      expect(succeeded.length === 0, 'never succeeded').toBe(alwaysFails.includes(name));
+      const untested = tokens.filter((token) => !succeeded.some((words) => hasToken(words, token)));
+      expect(untested, 'options that never succeeded').toEqual([]);
+    }
+  });
+}
+
+/** Whether the outcome is specified whatever the earlier commands have left in the keys. */
+function fitsInSequence(words: Words): boolean {
+  const [name = ''] = words;
+  if (isRandom(name) || isScan(name) || isBlocking(name) || isLexRange(words)) return false;
+  if (/^p?expire$/.test(name) && words.length > 3) return false;
+  return !name.startsWith('sort') && isComparable(words);
+}
+
+test.for([2, 3])('sequences and transactions behave as in Redis in RESP%i', async (version) => {
+  const generator = new CommandGenerator(reference.grammar, `sequences ${version}`);
+  const control = ['multi', 'multi', 'exec', 'exec', 'discard', 'watch', 'watch', 'unwatch'];
+  const generateTrial = (): Trial => {
+    const { group } = generator.pick(generatedCommands);
+    const family = generatedCommands.filter((command) => command.group === group);
+    const commands = Array.from({ length: 40 }, () => {
+      const kind = generator.below(8);
+      if (kind > 1) return generator.wellFormed(generator.pick(family).name);
+      return generator.any(
+        kind === 0 ? generator.pick(control) : generator.pick(generatedCommands).name,
+      );
+    }).filter(fitsInSequence);
+    const watched = commands.flat().filter((word) => allKeys.includes(word));
+    return [['watch', watched[0] ?? 'missing'], ...commands, ['exec'], ['unwatch']];
+  };
+  for (let round = 0; round < rounds; round++) {
+    expect(await check(version, Array.from({ length: 60 }, generateTrial))).toHaveLength(60);
+  }
+});

@@ -1,0 +1,92 @@
+/** Defines which commands can be compared, and removes what Redis leaves unspecified. */
+import { allCommands } from '../../src/server-commands/command-table.ts';
+import { formatFrame, type Frame, itemsOf, scalarsOf, type Words } from './typed-client.ts';
+
+/** The subcommands that are generated. The others describe the internals of a server. */
+const subcommands: Readonly<Record<string, Words>> = {
+  script: ['script|load', 'script|exists', 'script|flush'],
+  object: [],
+};
+
+/** The commands that run in the state machine, and that Redis has too. */
+export const generatedCommands = allCommands.all
+  .filter((command) => 'id' in command && !command.name.startsWith('rsl.'))
+  .flatMap(({ name, group }) => (subcommands[name] ?? [name]).map((n) => ({ name: n, group })));
+
+export const isBlocking = (name: string): boolean => /^b[lrz]/.test(name);
+export const isScan = (name: string): boolean => /^[hsz]?scan$/.test(name);
+export const isRandom = (name: string): boolean => /rand|^spop$/.test(name);
+export const hasToken = (words: Words, token: string): boolean =>
+  words.some((word) => word.toUpperCase() === token);
+export const isLexRange = (words: Words): boolean =>
+  /lex/.test(words[0] ?? '') || hasToken(words, 'BYLEX');
+
+/** Returns false if two correct servers could disagree on the outcome of the command. */
+export function isComparable(words: Words): boolean {
+  const [name = '', key = ''] = words;
+  // The key could expire during the test.
+  const isShort = (word = ''): boolean => /^[1-9]\d{0,5}$/.test(word);
+  if (/^p?(expire|setex)$/.test(name) && isShort(words[2])) return false;
+  if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
+  // A range of members is defined only if all scores are equal.
+  if (isLexRange(words)) return !words.some((word) => word.startsWith('zset'));
+  // A cursor other than 0 has a meaning only to the server that returned it.
+  if (isScan(name)) return !/^[+-]?0*[1-9]\d*$/.test(words[name === 'scan' ? 1 : 2] ?? '');
+  // A set has no order of its own, and neither have items with equal ALPHA weights.
+  if (name.startsWith('sort') && hasToken(words, 'BY')) {
+    return hasToken(words, 'ALPHA') ? key.endsWith('-one') : !key.startsWith('set');
+  }
+  return true;
+}
+
+const unordered = /^(keys|hkeys|hvals|smembers|sinter|sunion|sdiff|s?scan)$/;
+const unorderedPairs = /^(hgetall|[hz]scan)$/;
+
+function chunk(scalars: Words, size: number): string[] {
+  const chunks: string[] = [];
+  for (let i = 0; i < scalars.length; i += size) chunks.push(scalars.slice(i, i + size).join('='));
+  return chunks;
+}
+
+/** Keeps only the RESP types. */
+export const shapeOf = (frame: Frame): Frame =>
+  typeof frame === 'string'
+    ? frame.replace(/^([$,:=]).*/s, '$1')
+    : { type: frame.type, items: frame.items.map(shapeOf) };
+
+/** Sorts the reply if its order is unspecified. */
+export function normalize(name: string, frame: Frame): Frame {
+  if (typeof frame === 'string') return frame;
+  if (name === 'time') return shapeOf(frame);
+  if (!unordered.test(name) && !unorderedPairs.test(name)) return frame;
+  const items = chunk(frame.items.map(formatFrame), unordered.test(name) ? 1 : 2).sort();
+  return { type: frame.type, items: isScan(name) ? [...new Set(items)] : items };
+}
+
+/**
+ * Returns what must hold for any random choice: the types and the size of the reply, that its items
+ * come from the collection, and that they repeat only for a negative count. `contents` is the
+ * collection after the command.
+ */
+export function describeChoice(words: Words, reply: Frame, contents: Frame): Frame {
+  const [name = '', , count = ''] = words;
+  if (typeof reply === 'string' && !reply.startsWith('$')) return reply;
+  const chosen = chunk(scalarsOf(reply), words.length === 4 ? 2 : 1);
+  const stored = itemsOf(contents).flatMap(scalarsOf);
+  if (name === 'spop')
+    return { type: '', items: [shapeOf(reply), ...chosen.concat(stored).sort()] };
+  const step = /^[hz]/.test(name) ? 2 : 1;
+  const allowed = words.length === 4 ? chunk(stored, 2) : stored.filter((_, i) => i % step === 0);
+  const repeats = count.startsWith('-') ? 0 : chosen.length - new Set(chosen).size;
+  const foreign = chosen.filter((item) => !allowed.includes(item));
+  return { type: '', items: [shapeOf(reply), `${repeats} repeats`, ...foreign] };
+}
+
+/** Whether two replies are times that differ by no more than the duration of the test. */
+export function isSameTime(name: string, a: Frame, b: Frame, elapsedMs: number): boolean {
+  if (!/^p?(ttl|expiretime)$/.test(name)) return false;
+  const [first = NaN, second = NaN] = [a, b].map((f) =>
+    Number(/^:(\d+)$/.exec(formatFrame(f))?.[1]),
+  );
+  return Math.abs(first - second) <= Math.ceil(elapsedMs / (name.startsWith('p') ? 1 : 1000));
+}
