@@ -33,6 +33,8 @@ export const defaultClientLimits = {
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,
+  /** A blocked command fails once its client has sent this much input after it. */
+  blockedInputBytesMax: 4 * MiB,
   /** The memory of all connections' input, transactions, watched keys and unsent replies. */
   bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */

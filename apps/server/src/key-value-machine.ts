@@ -175,7 +175,10 @@ export class KeyValueMachine implements StateMachine {
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     try {
-      this.#executor.keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
+      const keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
+      keyspace.keyObserver = this.keyspace.keyObserver;
+      this.#executor.keyspace = keyspace;
+      keyspace.keyObserver?.onLoaded();
     } catch (error) {
       if (error instanceof MalformedError)
         error.message += '; check that the snapshot is not that of another application';

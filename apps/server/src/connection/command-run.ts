@@ -1,5 +1,6 @@
 /** A run is one or more consecutive commands of a connection that are executed as a unit. */
 import type { ReadLevel } from '@rsl/core';
+import type { BlockedCommand } from '../blocking/blocked-command.ts';
 import type { BundleWriter } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
@@ -48,6 +49,11 @@ export type CommandRun =
       readonly handler: () => Promise<DeferredReply>;
       readonly bytes: number;
     }
+  | {
+      readonly kind: 'blocking';
+      readonly receivedAtMs: number;
+      readonly command: BlockedCommand;
+    }
   /** RSL.SLOT, which returns the last executed slot. */
   | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly version: RespVersion }
   | {
@@ -84,6 +90,8 @@ function payloadBytesOf(run: CommandRun): number {
       return run.bundle.capacity;
     case 'reply':
       return run.latin1.length;
+    case 'blocking':
+      return run.command.memoryBytes;
     case 'slot':
       return 0;
     case 'async':

@@ -4,6 +4,7 @@ import type { ReadLevel } from '@rsl/core';
 import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/core/internal';
 import type { User } from '@rsl/core/client';
 import { Args } from '../args.ts';
+import { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
@@ -21,7 +22,7 @@ import {
   type ServerContext,
 } from '../server-commands/command-types.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { type BlockingRequest, CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
@@ -158,6 +159,10 @@ export class Connection implements ClientContext {
     return this.#access.principal;
   }
 
+  get blocked(): BlockedCommand | undefined {
+    return this.#pipeline.blocked;
+  }
+
   reset(): void {
     this.#endTransaction();
     this.name = '';
@@ -224,12 +229,28 @@ export class Connection implements ClientContext {
       this.#isPumping = false;
     }
     this.#pipeline.advance();
+    this.#checkBlocked();
     if (this.#isEnding) this.#discardInput();
     this.#account.update();
     if (this.#isClosed) return;
     if (this.#isEnding) this.#endIfIdle();
-    else if (this.#hasCapacity) this.#socket.resume();
+    // Only a socket that is being read reveals that a blocked client has disconnected.
+    else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
     else this.#socket.pause();
+  }
+
+  /** A client that has finished sending may have gone, so no later item is popped for it. */
+  #checkBlocked(): void {
+    const { blocked } = this;
+    if (blocked === undefined) return;
+    const bytesMax = this.server.limits.blockedInputBytesMax;
+    const isClosing = this.#isEnding || this.#inputHasEnded;
+    if (!isClosing && this.#parser.bufferedBytes <= bytesMax) return;
+    const cause = isClosing
+      ? 'the connection is closing'
+      : `more than ${bytesMax} bytes of commands are waiting behind this one`;
+    this.#isEnding = true;
+    blocked.fail(new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`));
   }
 
   /** A client that stays a guest keeps its usage, so that RESET does not renew its allowance. */
@@ -362,6 +383,7 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     switch (command.kind) {
       case 'write':
+        if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       // TTL and PTTL need the current time, so they are replicated like writes to get a timestamp.
       case 'timed-read':
@@ -497,6 +519,16 @@ export class Connection implements ClientContext {
     for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));
     const bytes = end + 16 * args.count;
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
+  }
+
+  #enqueueBlocking(id: number, parse: (args: Args) => BlockingRequest): void {
+    const { args } = this.#parser;
+    try {
+      const command = { id, args, version: this.respVersion };
+      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, parse(args), command));
+    } catch (error) {
+      this.#replyError(formatErrorReply(error));
+    }
   }
 
   #enqueueRead(command: StateCommand): void {

@@ -12,6 +12,7 @@ import {
 } from '@rsl/core';
 import type { WorkShare } from '@rsl/core/internal';
 import type { Args } from '../args.ts';
+import type { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
@@ -67,6 +68,8 @@ export class Pipeline implements ResultListener {
   #resumedAtMs = 0;
   /** Whether `#share` counts this connection. */
   #isBusy = false;
+  /** An unanswered blocking command. No later command is parsed, so none can time out behind it. */
+  #blocking: BlockedCommand | undefined;
 
   constructor(
     replica: Replica,
@@ -92,6 +95,11 @@ export class Pipeline implements ResultListener {
     return this.#currentRun !== undefined;
   }
 
+  /** The command that is waiting for an item, if any. It has no proposal in flight. */
+  get blocked(): BlockedCommand | undefined {
+    return this.#blocking?.isWaiting === true ? this.#blocking : undefined;
+  }
+
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
     // A small bundle keeps a whole buffer of Node's pool alive.
@@ -102,6 +110,7 @@ export class Pipeline implements ResultListener {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
     const { fraction } = this.#share;
     return (
+      this.#blocking === undefined &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
       (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
@@ -111,6 +120,11 @@ export class Pipeline implements ResultListener {
   enqueueWrite(command: StateCommand, args: Args, version: RespVersion): void {
     const bundle = this.#writeBundleFor(version, commandLength(args), command.version);
     this.#addCommand(bundle, command.id, args);
+  }
+
+  enqueueBlocking(command: BlockedCommand): void {
+    this.#blocking = command;
+    this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }
 
   enqueueRead(commandId: number, args: Args, level: ReadLevel, version: RespVersion): void {
@@ -175,9 +189,9 @@ export class Pipeline implements ResultListener {
     this.#updateBusy();
   }
 
-  /** A client that does not read must not shrink the shares of the others. */
+  /** A client that is blocked or does not read must not shrink the shares of the others. */
   #updateBusy(): void {
-    const isBusy = !this.isIdle && !this.#isWaitingForClient;
+    const isBusy = !this.isIdle && !this.#isWaitingForClient && this.blocked === undefined;
     this.#share.busyCount += Number(isBusy) - Number(this.#isBusy);
     this.#isBusy = isBusy;
   }
@@ -204,6 +218,7 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands = 0;
     this.#updateBusy();
     this.#abandonment?.abort();
+    this.#blocking?.abandon();
   }
 
   /** Called with the replies to the current run's writes. Empty `bytes` means they overflowed. */
@@ -215,7 +230,12 @@ export class Pipeline implements ResultListener {
     this.#finishRun();
   }
 
-  error(_: number, error: RslError): void {
+  onWaiting(): void {
+    this.#updateBusy();
+    this.#callbacks.onProgress();
+  }
+
+  error(_: number, error: unknown): void {
     if (!this.#isClosed) this.#failRun(error);
   }
 
@@ -286,6 +306,8 @@ export class Pipeline implements ResultListener {
       case 'reply':
         this.#output.append(Buffer.from(run.latin1, 'latin1'));
         return this.#finishRun();
+      case 'blocking':
+        return run.command.start(this);
       case 'async':
         return this.#runAsync(run);
       case 'slot':
@@ -443,7 +465,7 @@ export class Pipeline implements ResultListener {
     const answered = run.kind === 'read' ? run.answered : 0;
     for (let i = replyCountOf(run); i > answered; i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
-    this.#finishRun(this.#hasExpired(run) ? error : undefined);
+    this.#finishRun(run.kind !== 'blocking' && this.#hasExpired(run) ? error : undefined);
   }
 
   #finishRun(timeoutError?: unknown): void {
@@ -451,6 +473,7 @@ export class Pipeline implements ResultListener {
     if (run === undefined) return;
     this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
+    if (run.kind === 'blocking') this.#blocking = undefined;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

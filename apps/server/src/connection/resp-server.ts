@@ -11,6 +11,7 @@ import {
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
 import { registerServerMetrics } from '../admin/server-metrics.ts';
+import { Waiters } from '../blocking/waiters.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
@@ -94,6 +95,7 @@ export class RespServer {
       users,
       tls,
       refusals,
+      waiters: new Waiters(replica, machine, limits.timeoutMs),
       limits,
       commands: allCommands.all,
       startedAtMs: Date.now(),

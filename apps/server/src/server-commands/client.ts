@@ -25,6 +25,7 @@ const subcommands: Readonly<Record<string, Entry>> = {
   INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
   LIST: ['admin', 0, listClients],
   KILL: ['admin', 2, killClients],
+  UNBLOCK: ['admin', 1, unblockClient, Infinity],
   'NO-EVICT': ['read-only', 1, acceptOnOrOff],
   'NO-TOUCH': ['read-only', 1, acceptOnOrOff],
   'RSL-READ': ['read-only', 1, setReadLevel, 1],
@@ -96,6 +97,25 @@ function killClients(context: ClientContext, args: Args, reply: ReplySink): void
   reply.integer(matches.length);
 }
 
+/** Handles CLIENT UNBLOCK id [TIMEOUT | ERROR]. */
+function unblockClient({ server }: ClientContext, args: Args, reply: ReplySink): void {
+  if (args.count > 3) {
+    const problem = `unknown subcommand or wrong number of arguments for '${args.text(0)}'`;
+    throw new CommandError(`ERR ${problem}. Try CLIENT HELP.`);
+  }
+  const isError = args.is(2, 'ERROR');
+  if (args.count === 3 && !isError && !args.is(2, 'TIMEOUT')) {
+    throw new CommandError('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+  }
+  const id = parseInteger(args.text(1));
+  if (id === undefined) throw new CommandError(notAnInteger);
+  const blocked = [...server.clients].find((client) => client.id === id)?.blocked;
+  reply.integer(Number(blocked !== undefined));
+  blocked?.unblock(
+    isError ? new CommandError('UNBLOCKED client unblocked via CLIENT UNBLOCK') : undefined,
+  );
+}
+
 const killFilters: Readonly<Record<string, (client: ClientContext) => string>> = {
   ID: ({ id }) => String(id),
   ADDR: ({ address }) => address,
@@ -113,7 +133,7 @@ function formatClientInfo(client: ClientContext): string {
     addr: client.address,
     name: client.name,
     age: ageSeconds,
-    flags: client.readLevel === 'linearizable' ? 'N' : 'r',
+    flags: `${client.blocked ? 'b' : ''}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',
     db: 0,
     user: userOf(client),
     resp: client.respVersion,

@@ -4,6 +4,8 @@ import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
+import type { BlockedCommand } from '../blocking/blocked-command.ts';
+import type { Waiters } from '../blocking/waiters.ts';
 import {
   type CommandSpec,
   roleOfStateCommand,
@@ -92,6 +94,8 @@ export interface ClientContext {
   /** The consistency of reads, set by READONLY, READWRITE and CLIENT RSL-READ. */
   readLevel: ReadLevel;
   readonly principal: Principal;
+  /** The command that is waiting for an item, if any. */
+  readonly blocked: BlockedCommand | undefined;
   readonly server: ServerContext;
   /** Restores the state that the connection had when it was opened. */
   reset(): void;
@@ -113,6 +117,7 @@ export interface ServerContext {
   /** Undefined without TLS. */
   readonly tls: TlsControl | undefined;
   readonly refusals: RefusalLog;
+  readonly waiters: Waiters;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;

@@ -110,9 +110,10 @@ const sections: Readonly<
     tcp_port: address.slice(address.lastIndexOf(':') + 1),
     uptime_in_seconds: Math.floor((Date.now() - startedAtMs) / 1_000),
   }),
-  Clients: ({ counters, limits }) => ({
+  Clients: ({ counters, limits, waiters }) => ({
     connected_clients: counters.connections,
     maxclients: limits.connectionsMax,
+    blocked_clients: waiters.blockedCount,
   }),
   Memory: ({ counters, machine }) => {
     const { memoryLimits, usedBytes } = machine.keyspace;

@@ -51,6 +51,19 @@ export interface StateCommand extends CommandSpec {
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
+  /** Set if a connection waits and retries when `execute` replies null. Throws CommandError. */
+  readonly parseBlocking?: (args: Args) => BlockingRequest;
+}
+
+/** What a blocking command waits for. */
+export interface BlockingRequest {
+  readonly keys: readonly string[];
+  /** The most items that the command pops. */
+  readonly count: number;
+  /** 0 means no timeout. */
+  readonly timeoutMs: number;
+  /** The number of items in a key's value, or 0 if the command cannot pop from that type. */
+  countItems(value: unknown): number;
 }
 
 const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {

@@ -1,14 +1,10 @@
-/** The list commands. */
-import type { Args } from '../args.ts';
-import type { ReplySink } from '../resp/reply-sink.ts';
-import type { ListEnd } from '../state/entry.ts';
-import { parseInteger } from '../state/integers.ts';
-import type { Keyspace } from '../state/keyspace.ts';
-import { List } from '../state/list.ts';
-import { notPositive, formatWrongArity } from '../state/error-messages.ts';
-import type { Work } from '../state/work.ts';
-import { CommandError, type StateCommand } from './command.ts';
-import { requireInteger, listOf, checkItemLimit, checkKeyLimit } from './values.ts';
+/** The list commands, except for those that block. */
+import type { StateCommand } from './command.ts';
+import { estimatePop, move, parseMove, parsePop, pop, popFirst, push, pushIfExists } from './lists/ends.ts';
+import { estimateIndex, estimateRange, estimateSet, estimateTrim, lindex, lrange, lset, ltrim, parseRange } from './lists/ranges.ts';
+import { estimateWith, parseMultiPop } from './lists/requests.ts';
+import { estimateEdit, estimatePosition, linsert, lpos, lrem, parseInsert, parsePosition, parseRemove } from './lists/search.ts';
+import { listOf } from './values.ts';
 
 const listSpec = { keys: [1, 1, 1], group: 'list' } as const;
 const pushSpec = {
@@ -18,6 +14,9 @@ const pushSpec = {
   arity: -3,
 } as const;
 const popSpec = { ...listSpec, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
+const readSpec = { ...listSpec, kind: 'read', flags: ['readonly'] } as const;
+const growSpec = { ...listSpec, kind: 'write', flags: ['write', 'denyoom'] } as const;
+const shrinkSpec = { ...listSpec, kind: 'write', flags: ['write'] } as const;
 
 export const listCommands: readonly StateCommand[] = [
   {
@@ -44,7 +43,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 52,
     version: 1,
     summary: 'Removes and returns the first items of a list.',
-    estimate: (keyspace, args, work) => estimatePop(keyspace, args, 'left', work),
+    estimate: estimateWith((args) => parsePop(args, 'left'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'left', reply),
   },
   {
@@ -53,7 +52,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 53,
     version: 1,
     summary: 'Removes and returns the last items of a list.',
-    estimate: (keyspace, args, work) => estimatePop(keyspace, args, 'right', work),
+    estimate: estimateWith((args) => parsePop(args, 'right'), estimatePop),
     execute: (keyspace, args, reply) => pop(keyspace, args, 'right', reply),
   },
   {
@@ -78,67 +77,29 @@ export const listCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly'],
     summary: 'Returns a range of items of a list.',
-    estimate: estimateRange,
+    estimate: estimateWith(parseRange, estimateRange),
     execute: lrange,
   },
+  {
+...pushSpec, name: 'lpushx', id: 190, version: 1,  summary: 'Prepends items to a list, unless the key is missing.', estimate: 'arguments', execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'left', reply) },
+  {
+...pushSpec, name: 'rpushx', id: 191, version: 1,  summary: 'Appends items to a list, unless the key is missing.', estimate: 'arguments', execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'right', reply) },
+  {
+...readSpec, name: 'lindex', id: 192, version: 1, arity: 3, summary: 'Returns the item at an index of a list.', estimate: estimateIndex, execute: lindex },
+  {
+...growSpec, name: 'lset', id: 193, version: 1, arity: 4, summary: 'Replaces the item at an index of a list.', estimate: estimateSet, execute: lset },
+  {
+...shrinkSpec, name: 'ltrim', id: 194, version: 1, arity: 4, summary: 'Keeps only a range of items of a list.', estimate: estimateWith(parseRange, estimateTrim), execute: ltrim },
+  {
+...readSpec, name: 'lpos', id: 195, version: 1, arity: -3, difference: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.', summary: 'Returns the indexes at which a list has an item.', estimate: estimateWith(parsePosition, estimatePosition), execute: lpos },
+  {
+...growSpec, name: 'linsert', id: 196, version: 1, arity: 5, summary: 'Adds an item next to the first occurrence of another item.', estimate: estimateWith(parseInsert, estimateEdit), execute: linsert },
+  {
+...shrinkSpec, name: 'lrem', id: 197, version: 1, arity: 4, summary: 'Removes occurrences of an item from a list.', estimate: estimateWith(parseRemove, estimateEdit), execute: lrem },
+  {
+...growSpec, name: 'lmove', id: 198, version: 1, arity: 5, keys: [1, 2, 1], summary: 'Moves an item from either end of a list to either end of another list.', estimate: estimateWith(parseMove, estimatePop), execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply) },
+  {
+...growSpec, name: 'rpoplpush', id: 199, version: 1, arity: 3, keys: [1, 2, 1], summary: 'Moves the last item of a list to the start of another list.', estimate: estimateWith(parseMove, estimatePop), execute: (keyspace, args, reply) => move(keyspace, parseMove(args), reply) },
+  {
+...shrinkSpec, name: 'lmpop', id: 200, version: 1, arity: -4, keys: [0, 0, 0], flags: ['write', 'movablekeys'], summary: 'Pops items from the first of several lists that exists.', estimate: estimateWith((args) => parseMultiPop(args, 0), estimatePop), execute: (keyspace, args, reply) => popFirst(keyspace, parseMultiPop(args, 0), 'array', reply) },
 ];
-
-function push(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySink): void {
-  const current = keyspace.find(args.text(0));
-  checkItemLimit((listOf(current)?.length ?? 0) + args.count - 1);
-  if (current === undefined) checkKeyLimit(keyspace, 1);
-  const entry =
-    current === undefined ? keyspace.put(args.text(0), new List()) : keyspace.makeWritable(current);
-  for (let i = 1; i < args.count; i++) entry.pushItem(end, args.text(i));
-  keyspace.markChanged(entry);
-  reply.integer((entry.value as List).length);
-}
-
-function estimatePop(keyspace: Keyspace, args: Args, end: ListEnd, work: Work): void {
-  const items = keyspace.find(args.text(0))?.value;
-  const requested = args.count > 1 ? Number(parseInteger(args.text(1)) ?? 0) : 1;
-  if (!(items instanceof List) || requested < 0) return;
-  const count = Math.min(requested, items.length);
-  work.addListItems(items, end === 'left' ? 0 : items.length - count, count);
-}
-
-function pop(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySink): void {
-  if (args.count > 2) throw new CommandError(formatWrongArity(end === 'left' ? 'lpop' : 'rpop'));
-  const hasCount = args.count === 2;
-  const count = hasCount ? parseInteger(args.text(1)) : 1;
-  if (count === undefined || count < 0) throw new CommandError(notPositive);
-  const current = keyspace.find(args.text(0));
-  if (current === undefined || listOf(current) === undefined) {
-    return hasCount ? reply.nullArray() : reply.null();
-  }
-  const entry = keyspace.makeWritable(current);
-  const items = entry.value as List;
-  const popped = Math.min(Number(count), items.length);
-  if (hasCount) reply.array(popped);
-  for (let i = 0; i < popped; i++) reply.bulk(entry.popItem(end));
-  if (items.length === 0) keyspace.remove(entry);
-  else if (popped > 0) keyspace.markChanged(entry);
-}
-
-function lrange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const [from, to] = [Number(requireInteger(args.text(1))), Number(requireInteger(args.text(2)))];
-  const items = listOf(keyspace.find(args.text(0)));
-  if (items === undefined) return reply.array(0);
-  const [first, count] = clampRange(from, to, items.length);
-  reply.array(count);
-  for (let i = first; i < first + count; i++) reply.bulk(items.at(i));
-}
-
-function estimateRange(keyspace: Keyspace, args: Args, work: Work): void {
-  const items = keyspace.find(args.text(0))?.value;
-  const [from, to] = [parseInteger(args.text(1)), parseInteger(args.text(2))];
-  if (!(items instanceof List) || from === undefined || to === undefined) return;
-  work.addListItems(items, ...clampRange(Number(from), Number(to), items.length));
-}
-
-/** `from` and `to` are inclusive, and count from the end if they are negative. */
-function clampRange(from: number, to: number, length: number): [first: number, count: number] {
-  const first = Math.max(0, from < 0 ? length + from : from);
-  const last = Math.min(length - 1, to < 0 ? length + to : to);
-  return [first, Math.max(0, last - first + 1)];
-}

@@ -1,4 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
+import { blockingCommands, claimCommand } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -17,6 +18,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...keyCommands,
   ...expiryCommands,
   ...listCommands,
+  ...blockingCommands,
   ...hashCommands,
   ...setCommands,
 ];
@@ -24,5 +26,5 @@ export const stateCommands: readonly StateCommand[] = [
 /** Also has the commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
-  (_, id) => [...stateCommands, memoryLimitCommand].find((command) => command.id === id),
+  (_, id) => [...stateCommands, claimCommand, memoryLimitCommand].find((command) => command.id === id),
 );

@@ -23,6 +23,11 @@ export class Deque<T> {
     return this.#items[(this.#head + i) & (this.#items.length - 1)] as T;
   }
 
+  /** Requires 0 ≤ i < length. */
+  set(i: number, item: T): void {
+    this.#items[(this.#head + i) & (this.#items.length - 1)] = item;
+  }
+
   push(item: T): void {
     this.#growIfFull();
     this.#items[(this.#head + this.#length) & (this.#items.length - 1)] = item;

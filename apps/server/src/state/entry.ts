@@ -78,6 +78,13 @@ export class Entry implements ReadonlyEntry {
     this.itemTextBytes += item.length;
   }
 
+  /** The list must have an item at `index`. */
+  setItem(index: number, item: string): void {
+    const items = this.value as List;
+    this.itemTextBytes += item.length - items.at(index).length;
+    items.set(index, item);
+  }
+
   /** The list must not be empty. */
   popItem(end: ListEnd): string {
     const item = end === 'left' ? (this.value as List).shift() : (this.value as List).pop();

@@ -28,6 +28,18 @@ export type EventClass =
   | 'expired'
   | 'new';
 
+/** Follows the keys on which this server's clients may be blocked. It must not change any. */
+export interface KeyObserver {
+  /** A collection was created or changed. */
+  onChanged(key: string): void;
+  /** A blocking command from any server has popped from the key. */
+  onServed(key: string): void;
+  /** A client of any server has been blocked since `sinceSlot`, and asks for the next item. */
+  onClaimed(key: string, sinceSlot: number): void;
+  /** A snapshot has replaced all keys. */
+  onLoaded(): void;
+}
+
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
   readonly random = new ReplicatedRandom();
@@ -44,6 +56,7 @@ export class Keyspace {
   memoryLimits = new MemoryLimits();
   /** Limits the work of replicated commands. It drains with the expiry clock. */
   readonly workMeter = new WorkMeter();
+  keyObserver: KeyObserver | undefined;
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
@@ -102,6 +115,7 @@ export class Keyspace {
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.recount(entry);
+    if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
   }
 
   /** Commands call this after a change, with the events that Redis emits and in the same order. */

@@ -30,6 +30,15 @@ export class List {
     return block[middleIndex % blockItems] as string;
   }
 
+  /** Requires 0 ≤ i < length. */
+  set(i: number, item: string): void {
+    if (i >= this.#backStart) return this.#back.set(i - this.#backStart, item);
+    const middleIndex = i - (this.#front?.length ?? 0);
+    if (middleIndex < 0) return this.#front?.set(i, item);
+    const block = Math.floor(middleIndex / blockItems);
+    this.#middle?.set(block, this.#middle.at(block).with(middleIndex % blockItems, item));
+  }
+
   push(item: string): void {
     this.#back.push(item);
     if (this.#back.length < frontOrBackItemsMax) return;

@@ -55,6 +55,11 @@ export class Work {
     return this.itemSteps + Math.floor(this.replyBytes / bytesPerStep);
   }
 
+  /** The steps that can be added before the work is refused. Negative once it will be. */
+  get stepsLeft(): number {
+    return this.#stepsAvailable - this.steps;
+  }
+
   /** Work beyond `stepsAvailable` will be refused, so its estimate may be too low. */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;

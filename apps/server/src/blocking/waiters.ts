@@ -1,0 +1,171 @@
+/**
+ * The blocked commands of one server. Each key has a queue of *waiters*. When the key has items,
+ * as many waiters as can be served propose a non-blocking *attempt*. None of this is replicated.
+ *
+ * The leader learns of a push first, so its attempts would always win. A waiter that keeps losing
+ * therefore proposes a *claim*, and newer waiters on all servers briefly leave the next item to it.
+ */
+import type { Replica } from '@rsl/core';
+import { isRslError } from '../is-rsl-error.ts';
+import type { KeyValueMachine } from '../key-value-machine.ts';
+import type { KeyObserver } from '../state/keyspace.ts';
+import type { BlockingRequest } from '../state-commands/command.ts';
+import { Claims, encodeClaim } from './claims.ts';
+
+/** The first waiter of a queue claims its key after others have been served this many times. */
+const lossesBeforeClaim = 2;
+
+export interface Waiter {
+  readonly request: BlockingRequest;
+  /** The last executed slot when the wait began. It orders the waiters of different servers. */
+  readonly sinceSlot: number;
+  /** False while the waiter has a call to the replica in flight. */
+  readonly isWaiting: boolean;
+  /** How often a command was served from a key while this waiter was first in the key's queue. */
+  losses: number;
+  attempt(): void;
+  fail(error: unknown): void;
+}
+
+export class Waiters implements KeyObserver {
+  readonly #replica: Replica;
+  readonly #machine: KeyValueMachine;
+  readonly #timeoutMs: number;
+  readonly #all = new Set<Waiter>();
+  readonly #queues = new Map<string, Set<Waiter>>();
+  readonly #changedKeys = new Set<string>();
+  readonly #claims = new Claims((key) => this.onChanged(key));
+  /** The waiters that have a claim in flight. */
+  readonly #claimants = new Set<Waiter>();
+  #quorumTimer: NodeJS.Timeout | undefined;
+
+  constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
+    this.#replica = replica;
+    this.#machine = machine;
+    this.#timeoutMs = timeoutMs;
+    machine.keyspace.keyObserver = this;
+  }
+
+  /** The number of clients that are waiting for an item. */
+  get blockedCount(): number {
+    let count = 0;
+    for (const waiter of this.#all) count += Number(waiter.isWaiting);
+    return count;
+  }
+
+  add(waiter: Waiter): void {
+    this.#all.add(waiter);
+    for (const key of waiter.request.keys) {
+      this.#queues.set(key, (this.#queues.get(key) ?? new Set<Waiter>()).add(waiter));
+    }
+    this.#scheduleQuorumCheck();
+  }
+
+  /** The items that the waiter has not taken go to the next waiters. */
+  remove(waiter: Waiter): void {
+    this.#all.delete(waiter);
+    for (const key of waiter.request.keys) {
+      const queue = this.#queues.get(key);
+      queue?.delete(waiter);
+      if (queue?.size === 0) this.#queues.delete(key);
+      else this.onChanged(key);
+    }
+  }
+
+  /** True if an attempt by a new waiter could take an item that is due to an earlier waiter. */
+  isContended(request: BlockingRequest): boolean {
+    for (const key of request.keys) {
+      const earlier = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
+      if (this.#itemCount(request, key) > earlier) return false;
+      if (earlier > 0) return true;
+    }
+    return false;
+  }
+
+  /** What an attempt would find in this replica's state. */
+  peek(request: BlockingRequest): 'nothing' | 'items' | 'wrong-type' {
+    const first = request.keys.find((key) => this.#machine.keyspace.find(key) !== undefined);
+    if (first === undefined) return 'nothing';
+    return this.#itemCount(request, first) > 0 ? 'items' : 'wrong-type';
+  }
+
+  onChanged(key: string): void {
+    if (!this.#queues.has(key)) return;
+    // Waiters must not see the middle of a transaction, or propose while a slot executes.
+    if (this.#changedKeys.size === 0) queueMicrotask(() => this.#wakeAll());
+    this.#changedKeys.add(key);
+  }
+
+  onServed(key: string): void {
+    this.#claims.delete(key);
+    const [first] = this.#queues.get(key) ?? [];
+    if (first !== undefined) first.losses++;
+    this.onChanged(key);
+  }
+
+  onClaimed(key: string, sinceSlot: number): void {
+    this.#claims.add(key, sinceSlot);
+  }
+
+  onLoaded(): void {
+    for (const key of this.#queues.keys()) this.onChanged(key);
+  }
+
+  #itemCount(request: BlockingRequest, key: string): number {
+    return request.countItems(this.#machine.keyspace.find(key)?.value);
+  }
+
+  #wakeAll(): void {
+    const keys = [...this.#changedKeys];
+    this.#changedKeys.clear();
+    for (const key of keys) this.#wake(key);
+  }
+
+  /** A waiter with a call in flight keeps its share. Its keys are checked again afterwards. */
+  #wake(key: string): void {
+    const value = this.#machine.keyspace.find(key)?.value;
+    if (value === undefined) return this.#claimIfLosing(key);
+    let reserved = 0;
+    for (const waiter of this.#queues.get(key) ?? []) {
+      const itemCount = waiter.request.countItems(value);
+      if (itemCount === 0) continue; // The waiter needs another type.
+      if (reserved >= itemCount) return;
+      reserved += waiter.request.count;
+      if (!waiter.isWaiting) continue;
+      if (reserved >= itemCount && this.#claims.holdsBack(key, waiter.sinceSlot)) return;
+      waiter.attempt();
+    }
+  }
+
+  #claimIfLosing(key: string): void {
+    const [first] = this.#queues.get(key) ?? [];
+    if (first === undefined || !first.isWaiting || first.losses < lossesBeforeClaim) return;
+    if (this.#claimants.has(first) || !this.#claims.accepts(key, first.sinceSlot)) return;
+    // Only another loss repeats the claim.
+    first.losses = lossesBeforeClaim - 1;
+    this.#claimants.add(first);
+    // A claim affects only fairness, so its failure needs no handling.
+    const done = (): void => void this.#claimants.delete(first);
+    this.#replica
+      .propose(encodeClaim(key, first.sinceSlot), { timeoutMs: this.#timeoutMs })
+      .then(done, done);
+  }
+
+  #scheduleQuorumCheck(): void {
+    this.#quorumTimer ??= setTimeout(() => void this.#checkQuorum(), this.#timeoutMs / 2).unref();
+  }
+
+  /** A replica that is cut off sees no pushes, so its clients must learn to try another one. */
+  async #checkQuorum(): Promise<void> {
+    try {
+      const timeoutMs = this.#timeoutMs;
+      if (this.#all.size > 0) await this.#replica.barrier('linearizable', { timeoutMs });
+    } catch (error) {
+      const isBusy = isRslError(error) && error.code === 'RSL_OVERLOADED';
+      const waiting = [...this.#all].filter((waiter) => waiter.isWaiting);
+      if (!isBusy) for (const waiter of waiting) waiter.fail(error);
+    }
+    this.#quorumTimer = undefined;
+    if (this.#all.size > 0) this.#scheduleQuorumCheck();
+  }
+}

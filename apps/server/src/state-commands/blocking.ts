@@ -1,0 +1,146 @@
+/**
+ * The blocking commands. In the state machine they never block, and reply with null if there is
+ * nothing to pop. A connection waits and proposes them again; see `blocking/waiters.ts`.
+ */
+import type { Args } from '../args.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import type { ListEnd } from '../state/entry.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import { List } from '../state/list.ts';
+import { CommandError, type StateCommand } from './command.ts';
+import { estimatePop, move, parseMove, popFirst } from './lists/ends.ts';
+import { estimateWith, findFirst, type PopRequest, parseMultiPop } from './lists/requests.ts';
+import { requireInteger } from './values.ts';
+
+const lists = {
+  group: 'list',
+  estimate: estimatePop,
+  countItems: (value: unknown) => (value instanceof List ? value.length : 0),
+};
+
+/** Builds the behavior of a command. Its timeout is the first or the last argument. */
+function popOrBlock<Request extends PopRequest>(
+  { countItems, estimate, group }: typeof lists,
+  timeoutAt: 'first' | 'last',
+  parsePop: (args: Args) => Request,
+  pop: (keyspace: Keyspace, request: Request, reply: ReplySink) => void,
+): Pick<StateCommand, 'kind' | 'group' | 'parseBlocking' | 'estimate' | 'execute'> {
+  const parse = (args: Args) => ({
+    ...parsePop(args),
+    timeoutMs: parseTimeoutMs(args.text(timeoutAt === 'first' ? 0 : args.count - 1)),
+    countItems,
+  });
+  return {
+    kind: 'write',
+    group,
+    parseBlocking: parse,
+    estimate: estimateWith(parsePop, estimate),
+    execute(keyspace, args, reply) {
+      const request = parse(args);
+      const source = findFirst(keyspace, request.keys);
+      pop(keyspace, request, reply);
+      if (source !== undefined) keyspace.keyObserver?.onServed(source.key);
+    },
+  };
+}
+
+function parseTimeoutMs(text: string): number {
+  const seconds = Number(text);
+  if (Number.isNaN(seconds)) throw new CommandError('ERR timeout is not a float or out of range');
+  const ms = Math.ceil(seconds * 1_000);
+  // Redis gives the same error for a timeout that overflows 64 bits.
+  if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
+  return ms;
+}
+
+const parseKeys =
+  (end: ListEnd) =>
+  (args: Args): PopRequest => ({ keys: args.texts(0).slice(0, -1), end, count: 1 });
+
+const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
+  popFirst(keyspace, request, 'item', reply);
+
+const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
+const difference = `${orderDifference} A client that wakes up checks all of its keys again, in order.`;
+const flags = ['write', 'noscript', 'blocking'];
+const popSpec = { arity: -3, keys: [1, -2, 1], flags, difference } as const;
+const multiPopSpec = {
+  arity: -5,
+  keys: [0, 0, 0],
+  flags: ['write', 'blocking', 'movablekeys'],
+  difference,
+} as const;
+const moveSpec = {
+  ...popOrBlock(lists, 'last', parseMove, move),
+  keys: [1, 2, 1],
+  flags: ['write', 'denyoom', 'noscript', 'blocking'],
+  difference: orderDifference,
+} as const;
+
+export const blockingCommands: readonly StateCommand[] = [
+  {
+    ...popSpec,
+    name: 'blpop',
+    id: 201,
+    version: 1,
+    summary: 'Waits until one of the lists has items, and pops its first item.',
+    ...popOrBlock(lists, 'last', parseKeys('left'), popItem),
+  },
+  {
+    ...popSpec,
+    name: 'brpop',
+    id: 202,
+    version: 1,
+    summary: 'Waits until one of the lists has items, and pops its last item.',
+    ...popOrBlock(lists, 'last', parseKeys('right'), popItem),
+  },
+  {
+    ...moveSpec,
+    name: 'blmove',
+    id: 203,
+    version: 1,
+    arity: 6,
+    summary: 'Waits until a list has items, and moves one from either end to another list.',
+  },
+  {
+    ...moveSpec,
+    name: 'brpoplpush',
+    id: 204,
+    version: 1,
+    arity: 4,
+    summary: 'Waits until a list has items, and moves its last item to the start of another list.',
+  },
+  {
+    ...multiPopSpec,
+    name: 'blmpop',
+    id: 205,
+    version: 1,
+    summary: 'Waits until one of the lists has items, and pops up to a given number of them.',
+    ...popOrBlock(
+      lists,
+      'first',
+      (args) => parseMultiPop(args, 1),
+      (keyspace, request, reply) => popFirst(keyspace, request, 'array', reply),
+    ),
+  },
+];
+
+/** Only servers propose it. The arguments are a key, and the slot in which the wait began. */
+export const claimCommand: StateCommand = {
+  name: 'rsl.claim',
+  id: 214,
+  version: 1,
+  kind: 'write',
+  arity: 3,
+  keys: [0, 0, 0],
+  flags: ['write', 'admin'],
+  group: 'server',
+  role: 'admin',
+  summary: 'Asks all servers to leave the next item of a key to a client that has waited longer.',
+  estimate: 'arguments',
+  execute(keyspace, args, reply) {
+    const sinceSlot = Number(requireInteger(args.text(1)));
+    keyspace.keyObserver?.onClaimed(args.text(0), sinceSlot);
+    reply.simple('OK');
+  },
+};

@@ -1,0 +1,62 @@
+/** Parses the arguments that the list commands and the blocking commands have in common. */
+import type { Args } from '../../args.ts';
+import type { ListEnd, ReadonlyEntry } from '../../state/entry.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import { parseInteger } from '../../state/integers.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import type { Work } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+
+/** Asks for up to `count` items from the first of `keys` that exists. */
+export interface PopRequest {
+  readonly keys: readonly string[];
+  /** The left end of a sorted set has the lowest scores. */
+  readonly end: ListEnd;
+  readonly count: number;
+}
+
+export function findFirst(keyspace: Keyspace, keys: readonly string[]): ReadonlyEntry | undefined {
+  for (const key of keys) {
+    const entry = keyspace.find(key);
+    if (entry !== undefined) return entry;
+  }
+  return undefined;
+}
+
+/** Parses `numkeys key... end [COUNT count]`, from argument `first`. */
+export function parseMultiPop(
+  args: Args,
+  first: number,
+  [left, right]: readonly [string, string] = ['LEFT', 'RIGHT'],
+): PopRequest {
+  const keyCount = requireAtLeast(1, args.text(first), 'ERR numkeys should be greater than 0');
+  const endIndex = first + 1 + keyCount;
+  if (!args.is(endIndex, left) && !args.is(endIndex, right)) throw new CommandError(syntaxError);
+  const hasCount = args.is(endIndex + 1, 'COUNT') && endIndex + 2 < args.count;
+  const count = hasCount
+    ? requireAtLeast(1, args.text(endIndex + 2), 'ERR count should be greater than 0')
+    : 1;
+  if (args.count > endIndex + (hasCount ? 3 : 1)) throw new CommandError(syntaxError);
+  const keys = args.texts(first + 1).slice(0, keyCount);
+  return { keys, end: args.is(endIndex, left) ? 'left' : 'right', count };
+}
+
+export function requireAtLeast(min: number, text: string, message: string): number {
+  const value = parseInteger(text);
+  if (value === undefined || value < min) throw new CommandError(message);
+  return Number(value);
+}
+
+/** Lets an estimate share its command's parser. A command that will be rejected costs nothing. */
+export const estimateWith =
+  <Request>(
+    parse: (args: Args) => Request,
+    estimate: (keyspace: Keyspace, request: Request, work: Work) => void,
+  ) =>
+  (keyspace: Keyspace, args: Args, work: Work): void => {
+    try {
+      estimate(keyspace, parse(args), work);
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+    }
+  };

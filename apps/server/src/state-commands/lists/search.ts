@@ -1,0 +1,173 @@
+/** The list commands that search for an item: LPOS, LINSERT and LREM. */
+import type { Args } from '../../args.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import type { Entry, ListEnd, ReadonlyList } from '../../state/entry.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { type Work, workLimits } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { checkItemLimit, listOf, requireInteger } from '../values.ts';
+import { finishChange } from './ends.ts';
+import { requireAtLeast } from './requests.ts';
+
+const comparedBytesPerStep = 256;
+/** The longest RESP encoding of an index. */
+const indexBytes = 11;
+const zeroRank =
+  "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
+  'or use negative to start from the end of the list';
+
+interface Search {
+  readonly key: string;
+  readonly item: string;
+  readonly from: ListEnd;
+  /** Undefined asks for one match, which LPOS returns without an array. */
+  readonly matchesMax?: number | undefined;
+  readonly skippedMatches?: number;
+  readonly itemsMax?: number;
+}
+
+/** Returns the indexes in the order of the search. Gives up once `steps` exceeds `stepsMax`. */
+function findMatches(
+  items: ReadonlyList,
+  { item, from, matchesMax = 1, skippedMatches = 0, itemsMax = Infinity }: Search,
+  stepsMax = Infinity,
+): { indexes: number[]; steps: number } {
+  const { length } = items;
+  const comparisonSteps = 1 + Math.floor(item.length / comparedBytesPerStep);
+  const indexes: number[] = [];
+  let [steps, matches] = [0, 0];
+  for (let i = 0; i < Math.min(length, itemsMax); i++) {
+    if (indexes.length >= matchesMax || steps > stepsMax) break;
+    const index = from === 'left' ? i : length - 1 - i;
+    const candidate = items.at(index);
+    steps += candidate.length === item.length ? comparisonSteps : 1;
+    if (candidate === item && ++matches > skippedMatches) indexes.push(index);
+  }
+  return { indexes, steps };
+}
+
+/** Runs the search, so that a match near the start is cheap however long the list is. */
+function estimateSearch(items: ReadonlyList, search: Search, work: Work): number[] {
+  const { stepsLeft } = work;
+  const { indexes, steps } = findMatches(items, search, stepsLeft);
+  work.scannedItems += steps;
+  if (steps <= stepsLeft) {
+    work.itemSteps += steps;
+    return indexes;
+  }
+  // Reads are paced by an estimate that has no steps to spend, so assume the longest search.
+  const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
+  const longest = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
+  work.itemSteps += Math.max(steps, Math.min(longest, workLimits.stepsMax - work.steps));
+  return [];
+}
+
+export function parsePosition(args: Args): Search {
+  let [rank, itemsMax] = [1, Infinity];
+  let matchesMax: number | undefined;
+  for (let i = 2; i < args.count; i += 2) {
+    if (i + 1 === args.count) throw new CommandError(syntaxError);
+    const value = args.text(i + 1);
+    if (args.is(i, 'RANK')) {
+      rank = Number(requireInteger(value));
+      if (rank === 0) throw new CommandError(zeroRank);
+    } else if (args.is(i, 'COUNT')) {
+      matchesMax = requireAtLeast(0, value, "ERR COUNT can't be negative") || Infinity;
+    } else if (args.is(i, 'MAXLEN')) {
+      itemsMax = requireAtLeast(0, value, "ERR MAXLEN can't be negative") || Infinity;
+    } else throw new CommandError(syntaxError);
+  }
+  const from = rank < 0 ? 'right' : 'left';
+  const skippedMatches = Math.abs(rank) - 1;
+  return { key: args.text(0), item: args.text(1), from, matchesMax, skippedMatches, itemsMax };
+}
+
+export function lpos(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const search = parsePosition(args);
+  const items = listOf(keyspace.find(search.key));
+  const indexes = items === undefined ? [] : findMatches(items, search).indexes;
+  if (search.matchesMax !== undefined) reply.array(indexes.length);
+  else if (indexes.length === 0) reply.null();
+  for (const index of indexes) reply.integer(index);
+}
+
+export function estimatePosition(keyspace: Keyspace, search: Search, work: Work): void {
+  const items = listOf(keyspace.find(search.key));
+  if (items === undefined) return;
+  const { length } = estimateSearch(items, search, work);
+  work.itemSteps += length;
+  work.replyBytes += length * indexBytes;
+}
+
+export function parseInsert(args: Args): Search {
+  if (!args.is(1, 'BEFORE') && !args.is(1, 'AFTER')) throw new CommandError(syntaxError);
+  return { key: args.text(0), item: args.text(2), from: 'left' };
+}
+
+export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const search = parseInsert(args);
+  const current = keyspace.find(search.key);
+  const items = listOf(current);
+  if (current === undefined || items === undefined) return reply.integer(0);
+  const { length } = items;
+  const [pivot] = findMatches(items, search).indexes;
+  if (pivot === undefined) return reply.integer(-1);
+  checkItemLimit(length + 1);
+  const index = args.is(1, 'AFTER') ? pivot + 1 : pivot;
+  const end = index < length - index ? 'left' : 'right';
+  const entry = keyspace.makeWritable(current);
+  const popped: string[] = [];
+  for (let i = Math.min(index, length - index); i > 0; i--) popped.push(entry.popItem(end));
+  entry.pushItem(end, args.text(3));
+  pushBack(entry, end, popped);
+  finishChange(keyspace, entry, 'linsert');
+  reply.integer(length + 1);
+}
+
+export function parseRemove(args: Args): Search {
+  const count = Number(requireInteger(args.text(1)));
+  const from = count < 0 ? 'right' : 'left';
+  return { key: args.text(0), item: args.text(2), from, matchesMax: Math.abs(count) || Infinity };
+}
+
+export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const search = parseRemove(args);
+  const current = keyspace.find(search.key);
+  const items = listOf(current);
+  if (current === undefined || items === undefined) return reply.integer(0);
+  const { length } = items;
+  const { indexes } = findMatches(items, search);
+  if (indexes.length === 0) return reply.integer(0);
+  const { end, count } = shortestCover(indexes, length);
+  if (end !== search.from) indexes.reverse();
+  const entry = keyspace.makeWritable(current);
+  const kept: string[] = [];
+  for (let i = 0, removed = 0; i < count; i++) {
+    const item = entry.popItem(end);
+    if (indexes[removed] === (end === 'left' ? i : length - 1 - i)) removed++;
+    else kept.push(item);
+  }
+  pushBack(entry, end, kept);
+  finishChange(keyspace, entry, 'lrem');
+  reply.integer(indexes.length);
+}
+
+/** LINSERT and LREM pop the items between the matches and an end, and push them back. */
+export function estimateEdit(keyspace: Keyspace, search: Search, work: Work): void {
+  const items = listOf(keyspace.find(search.key));
+  if (items === undefined) return;
+  const indexes = estimateSearch(items, search, work);
+  if (indexes.length > 0) work.itemSteps += shortestCover(indexes, items.length).count;
+}
+
+/** The fewest items at one end that include all `indexes`, which are ascending or descending. */
+function shortestCover(indexes: number[], length: number): { end: ListEnd; count: number } {
+  const outermost = [indexes[0] ?? 0, indexes.at(-1) ?? 0];
+  const [left, right] = [Math.max(...outermost) + 1, length - Math.min(...outermost)];
+  return left < right ? { end: 'left', count: left } : { end: 'right', count: right };
+}
+
+function pushBack(entry: Entry, end: ListEnd, popped: readonly string[]): void {
+  for (let i = popped.length - 1; i >= 0; i--) entry.pushItem(end, popped[i] as string);
+}
