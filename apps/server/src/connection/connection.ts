@@ -22,7 +22,12 @@ import {
   type ServerContext,
 } from '../server-commands/command-types.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import { type BlockingRequest, CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import {
+  type BlockingRequest,
+  CommandError,
+  matchesArity,
+  type StateCommand,
+} from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
@@ -250,7 +255,9 @@ export class Connection implements ClientContext {
       ? 'the connection is closing'
       : `more than ${bytesMax} bytes of commands are waiting behind this one`;
     this.#isEnding = true;
-    blocked.fail(new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`));
+    blocked.fail(
+      new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`),
+    );
   }
 
   /** A client that stays a guest keeps its usage, so that RESET does not renew its allowance. */

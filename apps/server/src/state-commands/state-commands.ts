@@ -26,5 +26,6 @@ export const stateCommands: readonly StateCommand[] = [
 /** Also has the commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
-  (_, id) => [...stateCommands, claimCommand, memoryLimitCommand].find((command) => command.id === id),
+  (_, id) =>
+    [...stateCommands, claimCommand, memoryLimitCommand].find((command) => command.id === id),
 );
