@@ -1,0 +1,135 @@
+/**
+ * Floating-point numbers as Redis reads and prints them. Scores are doubles. INCRBYFLOAT and
+ * HINCRBYFLOAT use the 80-bit long double of x86-64, which is emulated here with bigints.
+ */
+import { CommandError } from '../command.ts';
+
+export const notAFloat = 'ERR value is not a valid float';
+
+/** The number `significand` × 2^`exponent`. */
+interface Finite {
+  readonly significand: bigint;
+  readonly exponent: number;
+}
+
+/** The sign of an infinity is not kept, because every sum with one is an error. */
+export type LongDouble = Finite | 'infinite';
+
+/** Values are multiples of 2^`exponentMin`, and are less than 2^`exponentMax`. */
+const longDouble = { bits: 64, exponentMin: -16_445, exponentMax: 16_384 };
+const double = { bits: 53, exponentMin: -1_074, exponentMax: 1_024 };
+type Format = typeof double;
+
+/** Redis accepts no longer text for a long double. */
+export const longDoubleLengthMax = 5_119;
+
+const decimalPattern = /^[+-]?(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
+const hexPattern = /^[+-]?0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
+const infinityPattern = /^[+-]?inf(?:inity)?$/i;
+
+/** Returns undefined for NaN, whitespace, overflow, or underflow to zero. Accepts `inf`. */
+export function parseDouble(text: string): number | undefined {
+  if (decimalPattern.test(text)) {
+    const value = Number(text);
+    const isInRange = value === 0 ? !/^[+\-0.]*[1-9]/.test(text) : Number.isFinite(value);
+    return isInRange ? value : undefined;
+  }
+  const parsed = parseExactly(text, double);
+  if (parsed === undefined) return undefined;
+  const magnitude = parsed === 'infinite' ? Infinity : magnitudeOf(parsed);
+  return text.startsWith('-') ? -magnitude : magnitude;
+}
+
+/** Prints like `%.17g` in C. */
+export function formatDouble(value: number): string {
+  if (Number.isSafeInteger(value)) return Object.is(value, -0) ? '-0' : String(value);
+  if (value < 0) return `-${formatDouble(-value)}`;
+  if (value === Infinity) return 'inf';
+  // JavaScript rounds a tie up, and C rounds it to even. A tie has at most 25 fractional bits.
+  const exact = Number.isInteger(value * 0x2000000) && value < 1e17 ? value.toExponential(45) : '';
+  const tie = /^(\d\.\d{15}[02468])50*e(.+)/.exec(exact);
+  const [mantissa = '', power] = tie?.slice(1) ?? value.toExponential(16).split('e');
+  const exponent = Number(power);
+  if (exponent < -4 || exponent >= 17) {
+    const suffix = String(Math.abs(exponent)).padStart(2, '0');
+    return `${trimFraction(mantissa)}e${exponent < 0 ? '-' : '+'}${suffix}`;
+  }
+  return insertPoint(mantissa.replace('.', ''), 16 - exponent);
+}
+
+/** Like `parseDouble`, with the range and precision of a long double. */
+export const parseLongDouble = (text: string): LongDouble | undefined =>
+  parseExactly(text, longDouble);
+
+/** Returns the sum with up to 17 decimals. Throws CommandError if the sum is not finite. */
+export function addLongDoubles(a: LongDouble, b: LongDouble): string {
+  const sum = a === 'infinite' || b === 'infinite' ? undefined : add(a, b);
+  if (sum === undefined) throw new CommandError('ERR increment would produce NaN or Infinity');
+  const scaled = divideToEven(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
+  return (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
+}
+
+/** The steps of work that an operand of `addLongDoubles` causes. 1e4900 has 4,901 digits. */
+export const longDoubleSteps = (text: string): number =>
+  text.length > 100 || /[ep][+-]?\d{3}/i.test(text) ? 5_000 : 50;
+
+function add(a: Finite, b: Finite): Finite | undefined {
+  const exponent = Math.min(a.exponent, b.exponent);
+  const align = (term: Finite): bigint => term.significand << BigInt(term.exponent - exponent);
+  return round(align(a) + align(b), 1n, exponent, longDouble);
+}
+
+function parseExactly(text: string, format: Format): LongDouble | undefined {
+  if (text.length > longDoubleLengthMax) return undefined;
+  if (infinityPattern.test(text)) return 'infinite';
+  const hex = hexPattern.exec(text);
+  const [, whole, fraction = '', power = '0'] = hex ?? decimalPattern.exec(text) ?? [];
+  if (whole === undefined) return undefined;
+  const digits = BigInt((hex ? '0x' : '') + whole + fraction) * (text.startsWith('-') ? -1n : 1n);
+  if (digits === 0n) return { significand: 0n, exponent: 0 };
+  const exponent = Number(power) - fraction.length * (hex ? 4 : 1);
+  // Such a number is out of range whatever its digits are, and could take long to compute.
+  if (Math.abs(exponent) > (5_000 + text.length) * (hex ? 4 : 1)) return undefined;
+  const fives = hex ? 1n : 5n ** BigInt(Math.abs(exponent));
+  const value =
+    exponent < 0
+      ? round(digits, fives, exponent, format)
+      : round(digits * fives, 1n, exponent, format);
+  return value?.significand === 0n ? undefined : value;
+}
+
+/** Rounds `dividend` / `divisor` × 2^`scale` to the format. Returns undefined on overflow. */
+function round(dividend: bigint, divisor: bigint, scale: number, to: Format): Finite | undefined {
+  const magnitude = abs(dividend);
+  const divisorBits = bitLength(divisor);
+  const quotientBits = bitLength((magnitude << BigInt(divisorBits)) / divisor) - divisorBits;
+  const exponent = Math.max(to.exponentMin, scale + quotientBits - to.bits);
+  const rounded = divideToEven(magnitude, divisor, scale - exponent);
+  if (exponent + bitLength(rounded) > to.exponentMax) return undefined;
+  return { significand: dividend < 0n ? -rounded : rounded, exponent };
+}
+
+/** Rounds `dividend` / `divisor` × 2^`scale` to an integer. The operands are not negative. */
+function divideToEven(dividend: bigint, divisor: bigint, scale: number): bigint {
+  const top = dividend << BigInt(Math.max(0, scale));
+  const bottom = divisor << BigInt(Math.max(0, -scale));
+  const quotient = top / bottom;
+  return 2n * (top % bottom) + (quotient & 1n) > bottom ? quotient + 1n : quotient;
+}
+
+/** Builds the bits of the double, because `**` is not exact in every version of V8. */
+function magnitudeOf({ significand, exponent }: Finite): number {
+  if (significand === 0n) return 0;
+  const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
+  return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
+}
+
+function insertPoint(digits: string, decimals: number): string {
+  const padded = digits.padStart(decimals + 1, '0');
+  const point = padded.length - decimals;
+  return padded.slice(0, point) + trimFraction(`.${padded.slice(point)}`);
+}
+
+const trimFraction = (text: string): string => text.replace(/\.?0*$/, '');
+const abs = (value: bigint): bigint => (value < 0n ? -value : value);
+const bitLength = (value: bigint): number => value.toString(2).length;

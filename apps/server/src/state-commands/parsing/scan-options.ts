@@ -1,0 +1,37 @@
+/** Parses the arguments that SCAN, HSCAN, SSCAN and ZSCAN share. Throws CommandError. */
+import type { Args } from '../../args.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import { CommandError } from '../command.ts';
+import { requireInteger } from '../values.ts';
+
+export interface ScanOptions {
+  /** The number of items to visit. */
+  count: number;
+  /** Undefined if every item matches. */
+  pattern: string | undefined;
+  /** In lower case. Only SCAN has this option. */
+  type: string | undefined;
+}
+
+/** As in Redis, a cursor is an unsigned 64-bit integer, and a negative one wraps around. */
+export function parseScanCursor(text: string): number {
+  if (!/^(?:[+-]?0*\d{1,20})?$/.test(text) || BigInt(text.replace('-', '')) >= 2n ** 64n) {
+    throw new CommandError('ERR invalid cursor');
+  }
+  return Number(BigInt.asUintN(64, BigInt(text)));
+}
+
+/** `first` is the index after the cursor: 1 for SCAN, and 2 for the commands that have a key. */
+export function parseScanOptions(args: Args, first: 1 | 2): ScanOptions {
+  const options: ScanOptions = { count: 10, pattern: undefined, type: undefined };
+  for (let i = first; i < args.count; i += 2) {
+    if (i + 1 === args.count) throw new CommandError(syntaxError);
+    const value = args.text(i + 1);
+    if (args.is(i, 'COUNT')) options.count = Number(requireInteger(value));
+    else if (args.is(i, 'MATCH')) options.pattern = value === '*' ? undefined : value;
+    else if (args.is(i, 'TYPE') && first === 1) options.type = value.toLowerCase();
+    else throw new CommandError(syntaxError);
+    if (options.count < 1) throw new CommandError(syntaxError);
+  }
+  return options;
+}
