@@ -41,6 +41,12 @@ export const defaultClientLimits = {
   outputPauseBytes: 1 * MiB,
   /** The maximum size of one reply. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
+  /** A subscriber is disconnected if a message arrives while more than this is unsent. */
+  subscriberBytesMax: 32 * MiB,
+  /** Published messages that have not been passed to their subscribers' connections yet. */
+  messageQueueBytesMax: Math.min(64 * MiB, defaultBufferBytesMax()),
+  /** How often a server that has subscribers renews their counts in the log. */
+  subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
   /**

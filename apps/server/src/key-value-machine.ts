@@ -166,7 +166,9 @@ export class KeyValueMachine implements StateMachine {
   }
 
   wakeAtMs(): number | undefined {
-    return this.keyspace.nextExpiryMs;
+    const { nextExpiryMs = Infinity, pubsub, timeOffsetMs } = this.keyspace;
+    const firstMs = Math.min(nextExpiryMs, pubsub.counts.nextExpiryMs - timeOffsetMs);
+    return firstMs === Infinity ? undefined : firstMs;
   }
 
   save(version: number): Iterable<Uint8Array> {
@@ -174,6 +176,7 @@ export class KeyValueMachine implements StateMachine {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+    const { pubsub } = this.keyspace;
     try {
       const keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
       keyspace.keyObserver = this.keyspace.keyObserver;
@@ -185,6 +188,8 @@ export class KeyValueMachine implements StateMachine {
       throw error;
     }
     this.#isOwnData = true;
+    this.keyspace.pubsub.listener = pubsub.listener;
+    pubsub.listener?.onSnapshotLoaded();
   }
 
   /**

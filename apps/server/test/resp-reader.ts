@@ -59,6 +59,7 @@ export class RespReader {
       case '$':
       case '=':
         return this.#readBulk(Number(text), kind);
+      case '>':
       case '*':
         return text === '-1' ? null : this.#readItems(Number(text));
       case '~':

@@ -6,6 +6,7 @@ import type { User } from '@rsl/core/client';
 import { Args } from '../args.ts';
 import { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
+import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
@@ -20,7 +21,9 @@ import {
   type RedisCommand,
   requiredRoleOf,
   type ServerContext,
+  type SubscriptionCommand,
 } from '../server-commands/command-types.ts';
+import { replyWhileSubscribed, runsWhileSubscribed } from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import {
   type BlockingRequest,
@@ -68,6 +71,7 @@ export class Connection implements ClientContext {
   readonly address: string;
   readonly connectedAtMs = Date.now();
   readonly server: ServerContext;
+  readonly subscriber: Subscriber = new Subscriber(this);
   name = '';
   libraryName = '';
   libraryVersion = '';
@@ -89,6 +93,8 @@ export class Connection implements ClientContext {
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   #isCheckingPassword = false;
+  /** Stops parsing, because the outcome decides which commands the client may send next. */
+  #isChangingSubscriptions = false;
   /** What a guest has sent so far. Undefined unless the client is a guest. */
   #guestUsage: { bytes: number; commands: number } | undefined;
   #isPumping = false;
@@ -154,6 +160,7 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
+    if (this.#isChangingSubscriptions) return false;
     // Input that has arrived takes memory anyway, so it still forms whole bundles between two runs.
     if (this.#account.isOverShare && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
@@ -168,7 +175,23 @@ export class Connection implements ClientContext {
     return this.#pipeline.blocked;
   }
 
+  push(bytes: Buffer): void {
+    const { subscriberBytesMax } = this.server.limits;
+    if (this.#output.pendingBytes > subscriberBytesMax) {
+      return this.dropSubscriber(`the client has more than ${subscriberBytesMax} unread bytes`);
+    }
+    this.#output.appendMessage(bytes);
+    if (this.#output.reply.overflowed) this.#destroy('reply-too-large');
+  }
+
+  dropSubscriber(reason: string): void {
+    if (this.#isClosed) return;
+    this.server.refusals.add('subscriber-dropped', { remote: this.address, reason });
+    this.#destroy();
+  }
+
   reset(): void {
+    this.server.broker.remove(this.subscriber);
     this.#endTransaction();
     this.name = '';
     this.respVersion = 2;
@@ -197,6 +220,7 @@ export class Connection implements ClientContext {
     clearInterval(this.#lingerTimer);
     this.#access.logOut();
     this.#pipeline.close();
+    this.server.broker.remove(this.subscriber);
     this.#output.discard();
     this.#discardInput();
     this.#account.close();
@@ -294,7 +318,7 @@ export class Connection implements ClientContext {
   #measure(): number {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
-    return inputBytes + this.#output.memoryBytes;
+    return inputBytes + this.#output.memoryBytes + this.subscriber.memoryBytes;
   }
 
   /** Explains the closing only if the error cannot be taken for the reply to an earlier command. */
@@ -332,6 +356,7 @@ export class Connection implements ClientContext {
     // A client that has only finished sending may take as long to read as any other.
     if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
+    this.server.broker.remove(this.subscriber);
     this.#output.flush();
     this.#socket.end();
   }
@@ -382,6 +407,9 @@ export class Connection implements ClientContext {
       this.#isTransactionAborted = true;
       return this.#replyError(error);
     }
+    if (this.subscriber.isSubscribed && this.respVersion === 2 && !runsWhileSubscribed(command)) {
+      return this.#replyWhileSubscribed(command);
+    }
     if (this.#transaction === undefined) this.#handle(command);
     else this.#handleInTransaction(command, this.#transaction);
   }
@@ -407,6 +435,8 @@ export class Connection implements ClientContext {
         return this.#enqueueAsync(command);
       case 'login':
         return this.#logIn(command);
+      case 'subscription':
+        return this.#changeSubscriptions(command);
       case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
@@ -433,6 +463,7 @@ export class Connection implements ClientContext {
       case 'exec':
         return this.#exec(queued);
       case 'slot':
+      case 'subscription':
       case 'async':
       case 'login':
       case 'connection':
@@ -516,6 +547,23 @@ export class Connection implements ClientContext {
     this.#access.logIn(user);
     this.#updateGuestLimits();
     this.#reply(complete);
+  }
+
+  #changeSubscriptions(command: SubscriptionCommand): void {
+    const names = this.#parser.args.texts(0);
+    const bytes = names.reduce((sum, name) => sum + name.length + 64, 0);
+    this.#isChangingSubscriptions = true;
+    const change = async (): Promise<() => void> => {
+      await this.server.broker
+        .change(this.subscriber, command, names)
+        .finally(() => (this.#isChangingSubscriptions = false));
+      return () => {}; // The broker has pushed the confirmations, and there is no other reply.
+    };
+    this.#pipeline.enqueueAsync(change, this.respVersion, bytes);
+  }
+
+  #replyWhileSubscribed(command: RedisCommand): void {
+    this.#reply((reply) => replyWhileSubscribed(command, this.#parser.args, reply));
   }
 
   #enqueueAsync(command: AsyncCommand): void {

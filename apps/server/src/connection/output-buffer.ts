@@ -93,6 +93,13 @@ export class OutputBuffer {
     this.scheduleFlush();
   }
 
+  /** Appends a pub/sub message. Connections share a long one, and copy a short one. */
+  appendMessage(bytes: Uint8Array): void {
+    if (bytes.length > copiedBytesMax) return this.append(bytes);
+    this.reply.appendEncoded(bytes);
+    this.scheduleFlush();
+  }
+
   /** Must be called after writing to `reply`. */
   scheduleFlush(): void {
     if (this.reply.length > chunkBytes) this.#finishChunk();

@@ -15,6 +15,7 @@ import { Waiters } from '../blocking/waiters.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
+import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
 import { isGuest, plaintext, principalOf } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
@@ -89,6 +90,7 @@ export class RespServer {
     this.#context = {
       replica,
       machine,
+      broker: new Broker(replica, machine, limits),
       snapshots: options.snapshots,
       members: options.members,
       admin: options.admin,
@@ -157,6 +159,7 @@ export class RespServer {
     }, withinMs);
     await closed;
     clearTimeout(deadline);
+    this.#context.broker.close();
   }
 
   #accept(accepted: AcceptedConnection): void {

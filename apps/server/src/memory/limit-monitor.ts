@@ -3,9 +3,8 @@
  * lack of memory or for their cost.
  */
 import type { Logger, Replica } from '@rsl/core';
-import { Args } from '../args.ts';
 import type { Refusal } from '../bundle/bundle-budget.ts';
-import { BundleWriter } from '../bundle/bundle-writer.ts';
+import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import { overshootBytesMaxOf } from '../state/memory-limits.ts';
 import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
@@ -97,12 +96,5 @@ export class LimitMonitor {
 }
 
 export function encodeMemoryLimit(id: number, bytes: number, members: readonly number[]): Buffer {
-  const words = [id, bytes, ...members].map(String);
-  const args = new Args();
-  args.clear(Buffer.from(words.join('')));
-  let end = 0;
-  for (const { length } of words) args.add(end, (end += length));
-  const bundle = new BundleWriter(2, 0);
-  bundle.add(memoryLimitCommand.id, args);
-  return bundle.bytes;
+  return encodeServerBundle(memoryLimitCommand, [id, bytes, ...members]);
 }

@@ -11,6 +11,7 @@ const messages = {
   'accept-failed': 'failed to accept a client',
   'buffers-full': 'disconnected a client to free memory',
   'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
+  'subscriber-dropped': 'disconnected a subscriber that would have missed messages',
   stalled: 'disconnected a client that made no progress for --stall-ms',
   revoked: 'disconnected a client whose user was removed or changed',
   'admin-denied': 'denied access to the admin port',

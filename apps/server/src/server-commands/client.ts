@@ -5,6 +5,7 @@ import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { parseInteger } from '../state/integers.ts';
 import { notAnInteger, syntaxError, formatWrongArity } from '../state/error-messages.ts';
+import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { ClientContext, ConnectionCommand } from './command-types.ts';
 
 const textBytesMax = 256;
@@ -128,6 +129,8 @@ const userOf = ({ principal }: ClientContext): string =>
 
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
+  const { counts, isSubscribed } = client.subscriber;
+  const flags = `${isSubscribed ? 'P' : ''}${client.readLevel === 'linearizable' ? '' : 'r'}`;
   const fields = {
     id: client.id,
     addr: client.address,
@@ -135,6 +138,9 @@ function formatClientInfo(client: ClientContext): string {
     age: ageSeconds,
     flags: `${client.blocked ? 'b' : ''}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',
     db: 0,
+sub: counts[topicKinds.channel],
+psub: counts[topicKinds.pattern],
+ssub: counts[topicKinds.shard],
     user: userOf(client),
     resp: client.respVersion,
     'lib-name': client.libraryName,

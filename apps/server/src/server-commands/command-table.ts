@@ -12,6 +12,7 @@ import { leaderCommand } from './leader.ts';
 import { membersCommand } from './members.ts';
 import { resetTimeCommand } from './reset-time.ts';
 import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
+import { subscriptionCommands } from './subscriptions.ts';
 import { transactionCommands } from './transactions.ts';
 
 const bucketCount = 256;
@@ -56,6 +57,7 @@ function bucketOf(bytes: Uint8Array, start: number, end: number): number {
 export const allCommands = new CommandTable([
   ...stateCommands,
   ...transactionCommands,
+  ...subscriptionCommands,
   ...connectionCommands,
   ...loginCommands,
   aclCommand,

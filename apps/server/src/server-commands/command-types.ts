@@ -13,6 +13,8 @@ import {
 } from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
+import type { Broker, SubscriptionChange } from '../pubsub/broker.ts';
+import type { Subscriber } from '../pubsub/subscriber.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { AccessLevel, Principal } from '../security/access-level.ts';
@@ -55,6 +57,11 @@ export interface TransactionCommand extends ServerCommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
+/** Subscribes or unsubscribes. The connection parses no later command until it is confirmed. */
+export interface SubscriptionCommand extends ServerCommandSpec, SubscriptionChange {
+  readonly kind: 'subscription';
+}
+
 /** RSL.SLOT: waits for the connection's earlier commands, then returns the last executed slot. */
 export interface SlotCommand extends ServerCommandSpec {
   readonly kind: 'slot';
@@ -76,6 +83,7 @@ export type RedisCommand =
   | AsyncCommand
   | TransactionCommand
   | LoginCommand
+  | SubscriptionCommand
   | SlotCommand;
 
 export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
@@ -94,6 +102,7 @@ export interface ClientContext {
   /** The consistency of reads, set by READONLY, READWRITE and CLIENT RSL-READ. */
   readLevel: ReadLevel;
   readonly principal: Principal;
+  readonly subscriber: Subscriber;
   /** The command that is waiting for an item, if any. */
   readonly blocked: BlockedCommand | undefined;
   readonly server: ServerContext;
@@ -106,6 +115,7 @@ export interface ClientContext {
 export interface ServerContext {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
+  readonly broker: Broker;
   /** Undefined if snapshots are disabled. */
   readonly snapshots: SnapshotAdmin | undefined;
   /** Undefined if membership changes are disabled. */

@@ -1,35 +1,69 @@
-/** CONFIG GET, limited to the Redis settings that client libraries and benchmarks request. */
+/** CONFIG GET for the settings that client libraries request, and CONFIG SET for notifications. */
+import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { matchesGlob } from '../glob.ts';
+import { formatWrongArity, syntaxError } from '../state/error-messages.ts';
+import { formatEventFlags, parseEventFlags } from '../state/pubsub/event-flags.ts';
 import { CommandError } from '../state-commands/command.ts';
-import type { ConnectionCommand, ServerContext } from './command-types.ts';
+import { eventFlagsCommand } from '../state-commands/pubsub.ts';
+import type { AsyncCommand, DeferredReply, ServerContext } from './command-types.ts';
 
-export const configCommand: ConnectionCommand = {
-  kind: 'connection',
+const eventsSetting = 'notify-keyspace-events';
+
+export const configCommand: AsyncCommand = {
+  kind: 'async',
   name: 'config',
   arity: -2,
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',
-  summary: 'Returns the settings that match the patterns. Only GET is supported.',
-  run({ server }, args, reply) {
-    if (!args.is(0, 'GET')) {
-      throw new CommandError('ERR only CONFIG GET is supported; use command-line options instead');
-    }
-    if (args.count < 2) {
-      throw new CommandError("ERR wrong number of arguments for 'config|get' command");
-    }
-    const patterns = args.texts(1).map((glob) => glob.toLowerCase());
-    const matches = Object.entries(settingsOf(server)).filter(([name]) =>
-      patterns.some((pattern) => matchesGlob(pattern, name)),
-    );
-    reply.map(matches.length);
-    for (const [name, value] of matches) {
-      reply.bulk(name);
-      reply.bulk(value);
-    }
+  summary: 'Returns settings, or sets `notify-keyspace-events` for the whole group.',
+  difference:
+    'Has only `GET`, for a few settings, and `SET notify-keyspace-events`, which is durable. ' +
+    'The event classes `e`, `m`, `t` and `d` are accepted, but have no events.',
+  async run(server, args) {
+    if (args.is(0, 'GET')) return await getSettings(server, args.texts(1));
+    if (args.is(0, 'SET')) return await setSettings(server, args.texts(1));
+    throw new CommandError('ERR only CONFIG GET and CONFIG SET are supported');
   },
 };
+
+async function getSettings(server: ServerContext, globs: string[]): Promise<DeferredReply> {
+  if (globs.length === 0) throw new CommandError(formatWrongArity('config|get'));
+  const patterns = globs.map((glob) => glob.toLowerCase());
+  // Only a request by name waits for the group, so that `CONFIG GET *` works without a quorum.
+  if (patterns.includes(eventsSetting)) {
+    await server.replica.barrier('linearizable', { timeoutMs: server.limits.timeoutMs });
+  }
+  const matches = Object.entries(settingsOf(server)).filter(([name]) =>
+    patterns.some((pattern) => matchesGlob(pattern, name)),
+  );
+  return (reply) => {
+    reply.map(matches.length);
+    for (const text of matches.flat()) reply.bulk(text);
+  };
+}
+
+async function setSettings(server: ServerContext, words: string[]): Promise<DeferredReply> {
+  const [, value] = words;
+  if (value === undefined) throw new CommandError(formatWrongArity('config|set'));
+  if (words.length % 2 !== 0) throw new CommandError(syntaxError);
+  if (words.some((word, i) => i % 2 === 0 && word.toLowerCase() !== eventsSetting)) {
+    throw new CommandError(
+      `ERR CONFIG SET supports only ${eventsSetting}; use command-line options instead`,
+    );
+  }
+  const failure = `ERR CONFIG SET failed (possibly related to argument '${eventsSetting}')`;
+  if (words.length > 2) throw new CommandError(`${failure} - duplicate parameter`);
+  const flags = parseEventFlags(value);
+  if (flags === undefined) {
+    throw new CommandError(`${failure} - Invalid event class character. Use 'Ag$lshzxeKEtmdn'.`);
+  }
+  const bundle = encodeServerBundle(eventFlagsCommand, [flags]);
+  const result = await server.replica.propose(bundle, { timeoutMs: server.limits.timeoutMs });
+  const text = Buffer.from(result).toString('latin1').slice(1).trimEnd();
+  return (reply) => (text === 'OK' ? reply.simple(text) : reply.error(text));
+}
 
 function settingsOf({ address, limits, machine }: ServerContext): Readonly<Record<string, string>> {
   const colon = address.lastIndexOf(':');
@@ -41,6 +75,7 @@ function settingsOf({ address, limits, machine }: ServerContext): Readonly<Recor
     maxclients: String(limits.connectionsMax),
     maxmemory: String(machine.keyspace.memoryLimits.reportedBytesMax),
     'maxmemory-policy': 'noeviction',
+    [eventsSetting]: formatEventFlags(machine.keyspace.pubsub.eventFlags),
     port: address.slice(colon + 1),
     'proto-max-bulk-len': String(limits.commandBytesMax),
     save: '',

@@ -7,12 +7,14 @@ import { keyCommands } from './keys.ts';
 import { listCommands } from './lists.ts';
 import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
+import { eventFlagsCommand, pubsubCommands, registerCommand } from './pubsub.ts';
 import { pureCommands } from './pure.ts';
 import { setCommands } from './sets.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
   ...pureCommands,
+  ...pubsubCommands,
   ...stringCommands,
   ...numberCommands,
   ...keyCommands,
@@ -27,5 +29,5 @@ export const stateCommands: readonly StateCommand[] = [
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [...stateCommands, claimCommand, memoryLimitCommand].find((command) => command.id === id),
+    [...stateCommands, claimCommand, memoryLimitCommand, registerCommand, eventFlagsCommand].find((command) => command.id === id),
 );

@@ -3,6 +3,7 @@ import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
+import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { WorkMeter } from './work.ts';
 
 type LargeValue = LargeHash | LargeSet;
@@ -16,6 +17,7 @@ export class KeyspaceView {
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
+  readonly pubsubRecords: readonly (readonly (number | string)[])[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -26,7 +28,7 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter },
+    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter; readonly pubsub: PubSubState },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
@@ -39,6 +41,7 @@ export class KeyspaceView {
     this.memoryLimits = source.memoryLimits;
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
+    this.pubsubRecords = source.pubsub.toRecords();
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

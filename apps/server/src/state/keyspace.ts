@@ -10,6 +10,7 @@ import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { stateLimits } from './state-limits.ts';
 import { workLimits, WorkMeter } from './work.ts';
@@ -42,6 +43,7 @@ export interface KeyObserver {
 
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
+  readonly pubsub = new PubSubState();
   readonly random = new ReplicatedRandom();
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
@@ -104,7 +106,8 @@ export class Keyspace {
       this.markChanged(entry);
       return entry;
     }
-    if (current !== undefined) this.remove(current);
+    if (current !== undefined) this.#expire(current);
+    this.pubsub.notify('new', 'new', key);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
     this.markChanged(entry);
@@ -121,6 +124,7 @@ export class Keyspace {
   /** Commands call this after a change, with the events that Redis emits and in the same order. */
   notify(eventClass: EventClass, event: string, key: string): void {
     this.onEvent?.(eventClass, event, key);
+    this.pubsub.notify(eventClass, event, key);
   }
 
   /** Brings `usedBytes` up to date with the entry's value. */
@@ -175,10 +179,11 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
+    this.pubsub.counts.dropExpired(this.timeMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
-      this.remove(first);
+      this.#expire(first);
     }
   }
 
@@ -201,6 +206,11 @@ export class Keyspace {
     });
     this.#views.add(view);
     return view;
+  }
+
+  #expire(entry: Entry): void {
+    this.remove(entry);
+    this.pubsub.notify('expired', 'expired', entry.key);
   }
 
   #add(entry: Entry): void {

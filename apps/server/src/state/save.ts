@@ -29,6 +29,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
+ *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
  *     end     kind 0, key count
  *
  * `version` is the group's application version, and selects the format. So far there is only one.
@@ -56,6 +57,13 @@ function* encodeBlocks(
       writeEntryHeader(entry, writer);
       if (typeof entry.value === 'string') writer.text(entry.value);
       else yield* writeItems(view, entry, entry.value, writer);
+      if (writer.isFull) yield writer.take();
+    }
+    for (const record of view.pubsubRecords) {
+      for (const field of record) {
+        if (typeof field === 'string') writer.text(field);
+        else writer.number(field);
+      }
       if (writer.isFull) yield writer.take();
     }
     writer.number(snapshotEntryKinds.end);

@@ -17,6 +17,9 @@ const types = ['string', 'number', 'list', 'hash', 'set', 'small-hash', 'small-s
 const samples: Readonly<Record<string, string>> = {
   ping: 'a',
   echo: 'a',
+  publish: 'a b',
+  spublish: 'a b',
+  pubsub: 'CHANNELS * | SHARDCHANNELS | NUMSUB a b c | NUMPAT | HELP',
   unwatch: '',
   select: '0',
   get: '$',

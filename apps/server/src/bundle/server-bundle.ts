@@ -1,0 +1,19 @@
+/** Encodes a command that the server itself proposes, as a bundle with RESP2 replies. */
+import { Args } from '../args.ts';
+import type { StateCommand } from '../state-commands/command.ts';
+import { BundleWriter } from './bundle-writer.ts';
+
+/** Strings are latin1. */
+export function encodeServerBundle(
+  command: StateCommand,
+  values: readonly (number | string)[],
+): Buffer {
+  const words = values.map(String);
+  const args = new Args();
+  args.clear(Buffer.from(words.join(''), 'latin1'));
+  let end = 0;
+  for (const { length } of words) args.add(end, (end += length));
+  const bundle = new BundleWriter(2, 0);
+  bundle.add(command.id, args);
+  return bundle.bytes;
+}

@@ -1,0 +1,278 @@
+/**
+ * Delivers messages to the subscribers on this server. The state machine only appends to a queue,
+ * which the broker processes in bounded portions. A change of subscriptions goes through the log
+ * and then through the same queue, so it takes effect at a definite position among the messages.
+ */
+import type { Replica } from '@rsl/core';
+import type { ClientLimits } from '../client-limits.ts';
+import { globSteps, matchesGlob } from '../glob.ts';
+import type { KeyValueMachine } from '../key-value-machine.ts';
+import type { RespVersion } from '../resp/reply-writer.ts';
+import type { PubSubListener } from '../state/pubsub/pubsub-state.ts';
+import {
+  kindOfTopic,
+  subscriptionLimits,
+  type TopicId,
+  type TopicKind,
+  topicKinds,
+  weightOf,
+} from '../state/pubsub/subscription-counts.ts';
+import { bytesPerStep, workLimits } from '../state/work.ts';
+import { CommandError } from '../state-commands/command.ts';
+import { Registrar } from './registrar.ts';
+import { encodePush, type Subscriber, type Topic } from './subscriber.ts';
+
+/** Describes one of the six commands that subscribe or unsubscribe. */
+export interface SubscriptionChange {
+  readonly name: string;
+  readonly topicKind: TopicKind;
+  readonly isAdding: boolean;
+}
+
+interface Message {
+  readonly kind: TopicKind;
+  readonly channel: string;
+  readonly payload: string;
+}
+
+/** Yields the steps of work that it has done since it last yielded. */
+type Task = Generator<number, void, undefined>;
+
+const stepsPerTurn = 200_000;
+const stepsPerPush = 4;
+const stepsPerConfirmation = 20_000;
+const bytesOf = ({ channel, payload }: Message): number => channel.length + payload.length + 128;
+
+export class Broker implements PubSubListener {
+  readonly #replica: Replica;
+  readonly #limits: ClientLimits;
+  readonly #timer: NodeJS.Timeout;
+  #registrar: Registrar;
+  readonly #topics = new Map<TopicId, Topic>();
+  readonly #patterns = new Set<Topic>();
+  #weight = 0;
+  /** Those with a subscription or a pending command. */
+  readonly #subscribers = new Set<Subscriber>();
+  #queue: (Message | (() => void))[] = [];
+  #queuedBytes = 0;
+  #task: Task | undefined;
+  /** The channels of the messages that did not fit in the queue. */
+  readonly #overflowed = new Set<Topic>();
+  #havePatternsOverflowed = false;
+
+  constructor(replica: Replica, machine: KeyValueMachine, limits: ClientLimits) {
+    this.#replica = replica;
+    this.#limits = limits;
+    this.#registrar = this.#createRegistrar();
+    machine.keyspace.pubsub.listener = this;
+    // The first update also clears the counts that this member had before it restarted.
+    const renew = (): void => {
+      const registration = machine.keyspace.pubsub.counts.registrations.get(replica.id);
+      if (this.#topics.size + (registration?.counts.size ?? 0) > 0) this.#registrar.update();
+    };
+    this.#timer = setInterval(renew, limits.subscriptionRenewalMs).unref();
+    renew();
+  }
+
+  /** Also sends a message to this server's subscribers alone, if the server itself calls it. */
+  onMessage(kind: TopicKind, channel: string, payload: string): void {
+    if (this.#topics.size === 0) return;
+    const topic = this.#topics.get(`${kind}${channel}`);
+    const mayMatch = kind === topicKinds.channel && this.#patterns.size > 0;
+    if (topic === undefined && !mayMatch) return;
+    if (this.#queuedBytes < this.#limits.messageQueueBytesMax) {
+      const message = { kind, channel, payload };
+      this.#queuedBytes += bytesOf(message);
+      return this.#enqueue(message);
+    }
+    if (topic !== undefined) this.#overflowed.add(topic);
+    this.#havePatternsOverflowed ||= mayMatch;
+  }
+
+  onRegistered(token: string, sequence: number): void {
+    for (const confirm of this.#registrar.takeCallbacks(token, sequence)) this.#enqueue(confirm);
+  }
+
+  onSnapshotLoaded(): void {
+    this.#dropAll('the server loaded a snapshot, which contains no messages');
+  }
+
+  /**
+   * Resolves once the confirmations have been pushed, and never if the subscriber is removed first.
+   * A subscriber may have one call pending. Rejects with CommandError if a limit is exceeded.
+   */
+  async change(subscriber: Subscriber, change: SubscriptionChange, names: string[]): Promise<void> {
+    const { isAdding, name: command, topicKind: kind } = change;
+    const ids =
+      names.length > 0
+        ? names.map((name): TopicId => `${kind}${name}`)
+        : [...subscriber.topics].map(({ id }) => id).filter((id) => kindOfTopic(id) === kind);
+    if (ids.length === 0) return subscriber.pushConfirmation(command, kind, null);
+    if (isAdding) this.#checkLimits(ids);
+    this.#subscribers.add(subscriber);
+    for (const id of ids) {
+      const topic = this.#topics.get(id) ?? (isAdding ? this.#addTopic(id) : undefined);
+      if (topic !== undefined) this.#setRequested(subscriber, topic, isAdding);
+    }
+    await new Promise<void>((resolve) => {
+      const confirm = (): void => {
+        for (const id of ids) {
+          if (subscriber.confirm !== confirm) return;
+          const topic = this.#topics.get(id);
+          if (topic !== undefined) this.#settle(subscriber, topic);
+          subscriber.pushConfirmation(command, kind, id.slice(1));
+        }
+        subscriber.confirm = undefined;
+        if (!subscriber.isSubscribed) this.#subscribers.delete(subscriber);
+        resolve();
+      };
+      subscriber.confirm = confirm;
+      this.#registrar.update(confirm);
+    });
+  }
+
+  /** Ends all subscriptions at once, without confirmations. The group's counts follow soon. */
+  remove(subscriber: Subscriber): void {
+    if (!this.#subscribers.delete(subscriber)) return;
+    if (subscriber.confirm !== undefined) this.#registrar.cancel(subscriber.confirm);
+    subscriber.confirm = undefined;
+    for (const topic of subscriber.topics) {
+      this.#setRequested(subscriber, topic, false);
+      this.#settle(subscriber, topic);
+    }
+    this.#registrar.update();
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#registrar.close();
+  }
+
+  #createRegistrar(): Registrar {
+    return new Registrar(this.#replica, this.#limits.timeoutMs, (reason) => this.#dropAll(reason));
+  }
+
+  #checkLimits(ids: readonly TopicId[]): void {
+    const { nameBytesMax, weightMax } = subscriptionLimits;
+    if (ids.some((id) => id.length - 1 > nameBytesMax)) {
+      throw new CommandError(`ERR a channel or pattern may have at most ${nameBytesMax} bytes`);
+    }
+    if (this.#registrar.pendingWeight > 2 * weightMax) {
+      throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
+    }
+    let weight = this.#weight;
+    for (const id of new Set(ids)) if (!this.#topics.has(id)) weight += weightOf(id);
+    if (weight <= weightMax) return;
+    throw new CommandError(
+      `ERR too many channels and patterns on this server (${weight} of ${weightMax} bytes); ` +
+        'unsubscribe from some, or use another server',
+    );
+  }
+
+  #addTopic(id: TopicId): Topic {
+    const topic: Topic = { id, requested: new Set(), confirmed: new Set() };
+    this.#topics.set(id, topic);
+    if (kindOfTopic(id) === topicKinds.pattern) this.#patterns.add(topic);
+    this.#weight += weightOf(id);
+    return topic;
+  }
+
+  #setRequested(subscriber: Subscriber, topic: Topic, isRequested: boolean): void {
+    if (isRequested) {
+      topic.requested.add(subscriber);
+      subscriber.topics.add(topic);
+    } else topic.requested.delete(subscriber);
+    this.#registrar.setCount(topic.id, topic.requested.size);
+  }
+
+  /** Starts or stops delivery, as the subscriber has requested. */
+  #settle(subscriber: Subscriber, topic: Topic): void {
+    const { confirmed, id, requested } = topic;
+    const sizeBefore = confirmed.size;
+    if (requested.has(subscriber)) confirmed.add(subscriber);
+    else {
+      confirmed.delete(subscriber);
+      subscriber.topics.delete(topic);
+    }
+    subscriber.counts[kindOfTopic(id)] += confirmed.size - sizeBefore;
+    if (confirmed.size + requested.size > 0) return;
+    this.#topics.delete(id);
+    this.#patterns.delete(topic);
+    this.#weight -= weightOf(id);
+  }
+
+  #dropAll(reason: string): void {
+    this.#registrar.close();
+    drop(this.#subscribers, reason);
+    this.#registrar = this.#createRegistrar();
+  }
+
+  #enqueue(item: Message | (() => void)): void {
+    this.#queue.push(item);
+    if (this.#task !== undefined) return;
+    this.#task = this.#processQueue();
+    setImmediate(this.#runTurn, this.#task);
+  }
+
+  readonly #runTurn = (task: Task): void => {
+    const patterns = this.#havePatternsOverflowed ? this.#patterns : [];
+for (const topic of [...this.#overflowed, ...patterns]) {
+      drop([...topic.requested, ...topic.confirmed], 'messages arrive faster than they are sent');
+    }
+    this.#overflowed.clear();
+    this.#havePatternsOverflowed = false;
+    for (let steps = 0; steps < stepsPerTurn; ) {
+      const next = task.next();
+      if (next.done === true) return;
+      steps += next.value;
+    }
+    setImmediate(this.#runTurn, task);
+  };
+
+  *#processQueue(): Task {
+    while (this.#queue.length > 0) {
+      const items = this.#queue.reverse();
+      this.#queue = [];
+      for (let item = items.pop(); item !== undefined; item = items.pop()) {
+        if (typeof item === 'function') {
+          item();
+          yield stepsPerConfirmation;
+        } else {
+          yield* this.#deliver(item);
+          this.#queuedBytes -= bytesOf(item);
+        }
+      }
+    }
+    this.#task = undefined;
+  }
+
+  *#deliver({ kind, channel, payload }: Message): Task {
+    const isShard = kind === topicKinds.shard;
+    const topic = this.#topics.get(`${kind}${channel}`);
+    if (topic) yield* fanOut(topic, [isShard ? 'smessage' : 'message', channel, payload]);
+    if (isShard) return;
+    for (const pattern of this.#patterns) {
+      const glob = pattern.id.slice(1);
+      const steps = globSteps(glob, 1, channel.length);
+      // PUBLISH would have been refused, but a keyspace notification cannot be.
+      if (steps > workLimits.stepsMax) drop(pattern.confirmed, 'a pattern is too costly to match');
+      else if (matchesGlob(glob, channel)) {
+        yield* fanOut(pattern, ['pmessage', glob, channel, payload]);
+      }
+      yield 1 + steps;
+    }
+  }
+}
+
+function* fanOut({ confirmed }: Topic, items: readonly string[]): Task {
+  const encoded: Partial<Record<RespVersion, Buffer>> = {};
+  for (const { connection } of confirmed) {
+    const bytes = (encoded[connection.respVersion] ??= encodePush(connection.respVersion, items));
+    connection.push(bytes);
+    yield stepsPerPush + bytes.length / bytesPerStep;
+  }
+}
+
+function drop(subscribers: Iterable<Subscriber>, reason: string): void {
+  for (const { connection } of subscribers) connection.dropSubscriber(reason);
+}

@@ -1,0 +1,120 @@
+/**
+ * Keeps this server's subscriber counts in the replicated state. It proposes one numbered update
+ * at a time, and repeats the update until its outcome is known.
+ */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Replica } from '@rsl/core';
+import { encodeServerBundle } from '../bundle/server-bundle.ts';
+import { type TopicId, weightOf } from '../state/pubsub/subscription-counts.ts';
+import { registerCommand } from '../state-commands/pubsub.ts';
+
+/** An update ends with the topic that takes it past this size. */
+const updateBytes = 32 * 1024;
+const retryDelayMs = 50;
+
+export class Registrar {
+  /** The total weight of the topics whose counts have not been proposed yet. */
+  pendingWeight = 0;
+  readonly #token = randomUUID();
+  readonly #replica: Replica;
+  readonly #timeoutMs: number;
+  readonly #onLost: (reason: string) => void;
+  /** The counts that have not been proposed yet, and the callbacks that wait for them. */
+  readonly #changes = new Map<TopicId, number>();
+  readonly #callbacks = new Set<() => void>();
+  /** The callbacks that wait for the update with the number `#sequence`. */
+  #proposedCallbacks: (() => void)[] = [];
+  #sequence = 0;
+  #hasRegisteredTopics = false;
+  #isRequested = false;
+  #isRunning = false;
+  #isClosed = false;
+
+  /** `onLost` is called if an update is refused, or does not succeed within `timeoutMs`. */
+  constructor(replica: Replica, timeoutMs: number, onLost: (reason: string) => void) {
+    this.#replica = replica;
+    this.#timeoutMs = timeoutMs;
+    this.#onLost = onLost;
+  }
+
+  setCount(id: TopicId, count: number): void {
+    if (!this.#changes.has(id)) this.pendingWeight += weightOf(id);
+    this.#changes.set(id, count);
+  }
+
+  /** Proposes the changes so far. Without changes, it renews the registration. */
+  update(callback?: () => void): void {
+    if (callback !== undefined) this.#callbacks.add(callback);
+    this.#isRequested = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
+    this.#run().catch((error: unknown) => {
+      if (!this.#isClosed) this.#onLost(error instanceof Error ? error.message : String(error));
+    });
+  }
+
+  cancel(callback: () => void): void {
+    this.#callbacks.delete(callback);
+  }
+
+  /** Returns the callbacks whose changes are complete once the given update has been applied. */
+  takeCallbacks(token: string, sequence: number): (() => void)[] {
+    const isAwaited = token === this.#token && sequence === this.#sequence;
+    return isAwaited ? this.#proposedCallbacks.splice(0) : [];
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #run(): Promise<void> {
+    while (this.#isRequested) {
+      const [updates, callbacks] = [splitChanges(this.#changes), [...this.#callbacks]];
+      this.#isRequested = false;
+      this.#changes.clear();
+this.pendingWeight = 0;
+      this.#callbacks.clear();
+      for (const pairs of updates) {
+        if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
+        const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
+        const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
+        const reply = await this.#propose(encodeServerBundle(registerCommand, words));
+        if (!reply.startsWith(':')) throw new Error(reply.slice(1));
+        this.#hasRegisteredTopics = reply !== ':0';
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  async #propose(bundle: Buffer): Promise<string> {
+    const deadlineMs = performance.now() + this.#timeoutMs;
+    while (!this.#isClosed) {
+      try {
+        const timeoutMs = Math.max(1, Math.ceil(deadlineMs - performance.now()));
+        const reply = await this.#replica.propose(bundle, { timeoutMs });
+        return Buffer.from(reply).toString('latin1').trimEnd();
+      } catch (error) {
+        if (performance.now() + retryDelayMs >= deadlineMs) throw error;
+        await delay(retryDelayMs, undefined, { ref: false });
+      }
+    }
+    throw new Error('the registrar is closed');
+  }
+}
+
+/** Removals come first, so that no update in between exceeds the limit on a server's topics. */
+function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[][] {
+  let pairs: (number | string)[] = [];
+  const updates = [pairs];
+  let bytes = 0;
+  for (const [id, count] of [...changes].sort(([, a], [, b]) => a - b)) {
+    if (bytes >= updateBytes) {
+      updates.push((pairs = []));
+      bytes = 0;
+    }
+    pairs.push(id, count);
+    bytes += id.length + 8;
+  }
+  return updates;
+}

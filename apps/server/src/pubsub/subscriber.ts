@@ -1,0 +1,63 @@
+/** The subscriptions of one connection, and the encoding of what is pushed to it. */
+import type { RespVersion } from '../resp/reply-writer.ts';
+import { type TopicId, type TopicKind, topicKinds } from '../state/pubsub/subscription-counts.ts';
+
+export interface SubscriberConnection {
+  readonly respVersion: RespVersion;
+  /** Sends the bytes at once, even if commands are pending. May close the connection. */
+  push(bytes: Buffer): void;
+  /** Closes the connection, because it would otherwise miss messages. */
+  dropSubscriber(reason: string): void;
+}
+
+/** A channel or pattern that has subscribers on this server. */
+export interface Topic {
+  readonly id: TopicId;
+  /** The subscribers according to the commands so far, whether or not they are confirmed. */
+  readonly requested: Set<Subscriber>;
+  /** The subscribers that receive messages. */
+  readonly confirmed: Set<Subscriber>;
+}
+
+export class Subscriber {
+  readonly connection: SubscriberConnection;
+  /** The topics that have this subscriber as requested, confirmed or both. */
+  readonly topics = new Set<Topic>();
+  /** The confirmed subscriptions. */
+  readonly counts: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
+  /** Completes the command that is waiting for the log, if there is one. */
+  confirm: (() => void) | undefined;
+
+  constructor(connection: SubscriberConnection) {
+    this.connection = connection;
+  }
+
+  get isSubscribed(): boolean {
+    return this.topics.size > 0;
+  }
+
+  /** A subscription is an entry in three sets. */
+  get memoryBytes(): number {
+    return 128 * this.topics.size;
+  }
+
+  /** As in Redis, channels and patterns are counted together, and shard channels apart. */
+  pushConfirmation(command: string, kind: TopicKind, name: string | null): void {
+    const { connection, counts } = this;
+    const { channel, pattern, shard } = topicKinds;
+    const count = kind === shard ? counts[shard] : counts[channel] + counts[pattern];
+    connection.push(encodePush(connection.respVersion, [command, name, count]));
+  }
+}
+
+export function encodePush(
+  version: RespVersion,
+  items: readonly (string | number | null)[],
+): Buffer {
+  let text = `${version === 2 ? '*' : '>'}${items.length}\r\n`;
+  for (const item of items) {
+    if (item === null) text += version === 2 ? '$-1\r\n' : '_\r\n';
+    else text += typeof item === 'number' ? `:${item}\r\n` : `$${item.length}\r\n${item}\r\n`;
+  }
+  return Buffer.from(text, 'latin1');
+}

@@ -1,0 +1,52 @@
+/** The commands that subscribe and unsubscribe, and the rules for a subscribed RESP2 client. */
+import type { Args } from '../args.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { formatWrongArity } from '../state/error-messages.ts';
+import { topicKinds } from '../state/pubsub/subscription-counts.ts';
+import type { RedisCommand, SubscriptionCommand } from './command-types.ts';
+
+const families = [
+  ['', topicKinds.channel, 'channels'],
+  ['p', topicKinds.pattern, 'patterns'],
+  ['s', topicKinds.shard, 'shard channels'],
+] as const;
+
+export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun]) =>
+  [true, false].map(
+    (isAdding): SubscriptionCommand => ({
+      kind: 'subscription',
+      name: `${prefix}${isAdding ? '' : 'un'}subscribe`,
+      topicKind,
+      isAdding,
+      arity: isAdding ? -2 : -1,
+      keys: topicKind === topicKinds.shard ? [1, -1, 1] : [0, 0, 0],
+      flags: ['pubsub', 'noscript', 'loading', 'stale'],
+      group: 'pubsub',
+      role: 'read-only',
+      summary: isAdding ? `Subscribes to ${noun}.` : `Unsubscribes from some or all ${noun}.`,
+      difference: 'Not allowed in a transaction.',
+    }),
+  ),
+);
+
+const commandsWithSubcommands = ['acl', 'client', 'cluster', 'command', 'config', 'object', 'pubsub', 'script'];
+
+/** RESP2 cannot distinguish a message from a reply, so a subscriber may run only a few commands. */
+export const runsWhileSubscribed = ({ kind, name }: RedisCommand): boolean =>
+  kind === 'subscription' || name === 'quit' || name === 'reset';
+
+/** Answers any other command of a RESP2 subscriber. */
+export function replyWhileSubscribed({ name }: RedisCommand, args: Args, reply: ReplySink): void {
+  if (name !== 'ping') {
+    const hasSubcommand = args.count > 0 && commandsWithSubcommands.includes(name);
+    const fullName = hasSubcommand ? `${name}|${args.text(0).slice(0, 128).toLowerCase()}` : name;
+    return reply.error(
+      `ERR Can't execute '${fullName}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / ` +
+        'RESET are allowed in this context',
+    );
+  }
+  if (args.count > 1) return reply.error(formatWrongArity(name));
+  reply.array(2);
+  reply.bulk('pong');
+  reply.bulk(args.count === 0 ? '' : args.text(0));
+}

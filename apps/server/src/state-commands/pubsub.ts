@@ -1,0 +1,212 @@
+/** PUBLISH, SPUBLISH and PUBSUB, and the commands with which servers change pub/sub's state. */
+import type { Args } from '../args.ts';
+import { globSteps, matchesGlob } from '../glob.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { formatWrongArity, notAnInteger, syntaxError } from '../state/error-messages.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import {
+  isTopicId,
+  subscriptionLimits,
+  type TopicId,
+  type TopicKind,
+  topicKinds,
+  weightOf,
+} from '../state/pubsub/subscription-counts.ts';
+import type { Work } from '../state/work.ts';
+import { CommandError, type StateCommand } from './command.ts';
+
+const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'pubsub' } as const;
+const flags = ['pubsub', 'loading', 'stale', 'fast'];
+
+export const pubsubCommands: readonly StateCommand[] = [
+  {
+    ...defaults,
+    name: 'publish',
+    id: 215,
+    arity: 3,
+    flags,
+    summary: 'Sends a message to the subscribers on all replicas, and returns their number.',
+    difference: 'The subscribers of a server that has failed are counted for up to 15 s.',
+    estimate({ pubsub }, args, work) {
+      work.itemSteps += pubsub.counts.matchSteps(args.length(0));
+    },
+    execute: publish(topicKinds.channel),
+  },
+  {
+    ...defaults,
+    name: 'spublish',
+    id: 216,
+    arity: 3,
+    keys: [1, 1, 1],
+    flags,
+    summary: 'Sends a message to the subscribers of a shard channel, and returns their number.',
+    estimate: 'arguments',
+    execute: publish(topicKinds.shard),
+  },
+  {
+    ...defaults,
+    kind: 'read',
+    name: 'pubsub',
+    id: 217,
+    arity: -2,
+    flags: [],
+    summary: 'Lists channels or counts subscribers, across all replicas.',
+    difference: 'In a transaction, a bad subcommand fails at `EXEC` instead of aborting it.',
+    estimate: estimateInspection,
+    execute: inspect,
+  },
+];
+
+const internal = {
+  ...defaults,
+  flags: ['write', 'admin'],
+  role: 'admin',
+  estimate: 'arguments',
+} as const;
+
+/**
+ * The arguments are the member's ID, its token, the number of the update, OPEN or UPDATE, and pairs
+ * of a topic and its new count. UPDATE fails if the member's earlier counts have been dropped.
+ * Repeating an update has no effect. The reply is the number of topics that the member has.
+ */
+export const registerCommand: StateCommand = {
+  ...internal,
+  name: 'rsl.subscriptions',
+  id: 218,
+  arity: -5,
+  summary: 'Updates and renews the subscriber counts of a member.',
+  execute: register,
+};
+
+export const eventFlagsCommand: StateCommand = {
+  ...internal,
+  name: 'rsl.keyspace-events',
+  id: 219,
+  arity: 2,
+  summary: 'Sets notify-keyspace-events to a bit set.',
+  execute({ pubsub }, args, reply) {
+    pubsub.eventFlags = requireNatural(args, 0);
+    reply.simple('OK');
+  },
+};
+
+function publish(kind: TopicKind): StateCommand['execute'] {
+  return ({ pubsub }, args, reply) => {
+    const channel = args.text(0);
+    const receivers = pubsub.counts.countReceivers(kind, channel);
+    if (receivers > 0) pubsub.listener?.onMessage(kind, channel, args.text(1));
+    reply.integer(receivers);
+  };
+}
+
+const usages = [
+  'CHANNELS [pattern]',
+  'NUMSUB [channel ...]',
+  'NUMPAT',
+  'SHARDCHANNELS [pattern]',
+  'SHARDNUMSUB [channel ...]',
+  'HELP',
+];
+const sortStepsPerName = 4;
+
+function estimateInspection({ pubsub: { counts } }: Keyspace, args: Args, work: Work): void {
+  const isShard = args.is(0, 'SHARDCHANNELS');
+  if (!isShard && !args.is(0, 'CHANNELS')) {
+    const itemCount = args.is(0, 'HELP') ? usages.length : args.count;
+    work.itemSteps += itemCount;
+    work.replyBytes += 32 * itemCount;
+    return;
+  }
+  const kind = isShard ? topicKinds.shard : topicKinds.channel;
+  const [{ size }, bytes] = [counts.totals(kind), counts.nameBytes[kind]];
+  work.itemSteps += sortStepsPerName * size;
+  if (args.count > 1) work.itemSteps += globSteps(args.text(1), size, bytes);
+  work.replyBytes += bytes + 16 * size;
+}
+
+function inspect({ pubsub: { counts } }: Keyspace, args: Args, reply: ReplySink): void {
+  const given = args.text(0).slice(0, 128);
+  const subcommand = given.toLowerCase();
+  const rest = args.texts(1);
+  const kind = subcommand.startsWith('shard') ? topicKinds.shard : topicKinds.channel;
+  const totals = counts.totals(kind);
+  switch (subcommand) {
+    case 'channels':
+    case 'shardchannels': {
+      if (rest.length > 1) {
+        throw new CommandError(
+          `ERR unknown subcommand or wrong number of arguments for '${given}'. Try PUBSUB HELP.`,
+        );
+      }
+      const [glob] = rest;
+      const names = [...totals.keys()].filter(
+        (name) => glob === undefined || matchesGlob(glob, name),
+      );
+      reply.array(names.length);
+      for (const name of names.sort()) reply.bulk(name);
+      return;
+    }
+    case 'numsub':
+    case 'shardnumsub':
+      reply.array(2 * rest.length);
+      for (const name of rest) {
+        reply.bulk(name);
+        reply.integer(totals.get(name) ?? 0);
+      }
+      return;
+    case 'numpat':
+    case 'help':
+      if (rest.length > 0) throw new CommandError(formatWrongArity(`pubsub|${subcommand}`));
+      if (subcommand === 'numpat') return reply.integer(counts.totals(topicKinds.pattern).size);
+      reply.array(usages.length);
+      for (const usage of usages) reply.simple(`PUBSUB ${usage}`);
+      return;
+    default:
+      throw new CommandError(`ERR unknown subcommand '${given}'. Try PUBSUB HELP.`);
+  }
+}
+
+function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): void {
+  const { counts } = pubsub;
+  const { lifetimeMs, registrationsMax, weightMax } = subscriptionLimits;
+  const member = requireNatural(args, 0);
+  const token = args.text(1);
+  const sequence = requireNatural(args, 2);
+  const changes = parseChanges(args);
+  const existing = counts.registrations.get(member);
+  const current = existing?.token === token ? existing : undefined;
+  if (current === undefined && !args.is(3, 'OPEN')) {
+    throw new CommandError('ERR the subscriptions of this server have expired');
+  }
+  if (current && sequence <= current.sequence) return reply.integer(current.counts.size);
+  let weight = current?.weight ?? 0;
+  for (const [id, count] of changes) {
+    weight += (Math.sign(count) - Math.sign(current?.counts.get(id) ?? 0)) * weightOf(id);
+  }
+  if (weight > weightMax || (!existing && counts.registrations.size >= registrationsMax)) {
+    throw new CommandError('ERR too many subscriptions');
+  }
+  const registration = current ?? counts.open(member, token);
+  registration.sequence = sequence;
+  registration.expireAtMs = timeMs + lifetimeMs;
+  for (const [id, count] of changes) counts.setCount(registration, id, count);
+  pubsub.listener?.onRegistered(token, sequence);
+  reply.integer(registration.counts.size);
+}
+
+function parseChanges(args: Args): Map<TopicId, number> {
+  const changes = new Map<TopicId, number>();
+  for (let i = 4; i < args.count; i += 2) {
+    const id = args.text(i);
+    if (!isTopicId(id) || i + 1 === args.count) throw new CommandError(syntaxError);
+    changes.set(id, requireNatural(args, i + 1));
+  }
+  return changes;
+}
+
+/** With at most 13 digits, the sum of all members' counts is exact. */
+function requireNatural(args: Args, index: number): number {
+  const text = args.text(index);
+  if (!/^\d{1,13}$/.test(text)) throw new CommandError(notAnInteger);
+  return Number(text);
+}

@@ -1,0 +1,35 @@
+/** Converts the setting `notify-keyspace-events` between its letters and a bit set. */
+
+/** Snapshots store the bits, so the order must not change. */
+const letters = 'g$lshzxetdnKEm';
+const bitOf = (letter: string): number => 1 << letters.indexOf(letter);
+/** `A` stands for all letters before `n`. */
+const allClasses = bitOf('n') - 1;
+
+export const classFlags = {
+  generic: bitOf('g'),
+  string: bitOf('$'),
+  list: bitOf('l'),
+  set: bitOf('s'),
+  hash: bitOf('h'),
+  zset: bitOf('z'),
+  expired: bitOf('x'),
+  new: bitOf('n'),
+} as const;
+
+export const channelFlags = { keyspace: bitOf('K'), keyevent: bitOf('E') } as const;
+
+/** Returns undefined if `text` has an unknown letter. */
+export function parseEventFlags(text: string): number | undefined {
+  let flags = 0;
+  for (const letter of text) {
+    if (letter !== 'A' && !letters.includes(letter)) return undefined;
+    flags |= letter === 'A' ? allClasses : bitOf(letter);
+  }
+  return flags;
+}
+
+export function formatEventFlags(flags: number): string {
+  if ((flags & allClasses) === allClasses) return `A${formatEventFlags(flags & ~allClasses)}`;
+  return letters.replace(/./g, (letter) => ((flags & bitOf(letter)) === 0 ? '' : letter));
+}

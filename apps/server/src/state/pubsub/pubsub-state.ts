@@ -1,0 +1,71 @@
+/** The replicated state of pub/sub, and the interface through which messages leave the machine. */
+import { type Cursor, MalformedError } from '../../encoding.ts';
+import { channelFlags, classFlags } from './event-flags.ts';
+import {
+  isTopicId,
+  SubscriptionCounts,
+  type TopicKind,
+  topicKinds,
+} from './subscription-counts.ts';
+
+/** Called during execution, in log order. A method must return quickly and must not throw. */
+export interface PubSubListener {
+  onMessage(kind: TopicKind, channel: string, payload: string): void;
+  /** An update of some server's subscriber counts has been applied. */
+  onRegistered(token: string, sequence: number): void;
+  /** A snapshot has replaced the state, so the messages of some slots were never reported. */
+  onSnapshotLoaded(): void;
+}
+
+/** The kinds of snapshot record. They are distinct from the kinds of the records for keys. */
+const recordKinds = { eventFlags: 14, registration: 15 } as const;
+
+export class PubSubState {
+  /** Belongs to this replica, and has no effect on the replicated state. */
+  listener: PubSubListener | undefined;
+  /** The setting `notify-keyspace-events`, as a bit set. */
+  eventFlags = 0;
+  readonly counts = new SubscriptionCounts();
+
+  notify(eventClass: keyof typeof classFlags, event: string, key: string): void {
+    const { eventFlags } = this;
+    if (eventFlags === 0 || (eventFlags & classFlags[eventClass]) === 0) return;
+    if ((eventFlags & channelFlags.keyspace) !== 0) {
+      this.listener?.onMessage(topicKinds.channel, `__keyspace@0__:${key}`, event);
+    }
+    if ((eventFlags & channelFlags.keyevent) !== 0) {
+      this.listener?.onMessage(topicKinds.channel, `__keyevent@0__:${event}`, key);
+    }
+  }
+
+  /** Copies the state as snapshot records, each of which is a list of fields. */
+  toRecords(): (number | string)[][] {
+    const records: (number | string)[][] = [];
+    if (this.eventFlags !== 0) records.push([recordKinds.eventFlags, this.eventFlags]);
+    for (const [member, { token, sequence, expireAtMs, counts }] of this.counts.registrations) {
+      const record = [recordKinds.registration, member, token, sequence, expireAtMs, counts.size];
+      for (const [id, count] of counts) record.push(id, count);
+      records.push(record);
+    }
+    return records;
+  }
+
+  /** Reads the rest of a snapshot record. Returns false if `kind` does not belong to pub/sub. */
+  readRecord(kind: number, cursor: Cursor): boolean {
+    if (kind === recordKinds.eventFlags) this.eventFlags = cursor.readVarint();
+    else if (kind === recordKinds.registration) this.#readRegistration(cursor);
+    else return false;
+    return true;
+  }
+
+  #readRegistration(cursor: Cursor): void {
+    const registration = this.counts.open(cursor.readVarint(), cursor.readString());
+    registration.sequence = cursor.readVarint();
+    registration.expireAtMs = cursor.readVarint();
+    for (let remaining = cursor.readVarint(); remaining > 0; remaining--) {
+      const id = cursor.readString();
+      if (!isTopicId(id)) throw new MalformedError('unknown kind of subscription in snapshot');
+      this.counts.setCount(registration, id, cursor.readVarint());
+    }
+  }
+}

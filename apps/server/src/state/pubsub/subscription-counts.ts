@@ -1,0 +1,121 @@
+/**
+ * The number of subscribers of each channel and pattern in the whole group, as replicated state.
+ * The replies of PUBLISH and PUBSUB must be equal on all replicas, so they cannot use the local
+ * connections. Instead, each server keeps a *registration* of its own counts in the log.
+ */
+import { globSteps, matchesGlob } from '../../glob.ts';
+
+/** A *topic* is a channel, a pattern or a shard channel. */
+export const topicKinds = { channel: 'c', pattern: 'p', shard: 's' } as const;
+export type TopicKind = (typeof topicKinds)[keyof typeof topicKinds];
+/** The kind of a topic, followed by its name. */
+export type TopicId = `${TopicKind}${string}`;
+
+export const kindOfTopic = (id: TopicId): TopicKind => id[0] as TopicKind;
+export const isTopicId = (text: string): text is TopicId => /^[cps]/.test(text);
+
+export const subscriptionLimits = {
+  nameBytesMax: 8 * 1024,
+  /** For the distinct topics of one server, as `weightOf` counts them. */
+  weightMax: 16 * 1024 * 1024,
+  registrationsMax: 256,
+  /** A registration is dropped after this much replicated time without an update. */
+  lifetimeMs: 15_000,
+} as const;
+
+/** A channel weighs about its memory. A pattern weighs more, since every message is matched. */
+export const weightOf = (id: TopicId): number =>
+  kindOfTopic(id) === topicKinds.pattern ? 256 * (id.length + 15) : id.length + 255;
+
+export interface Registration {
+  /** A random string that the server replaces when it restarts or drops all its subscribers. */
+  readonly token: string;
+  /** The number of the last update that was applied. */
+  sequence: number;
+  expireAtMs: number;
+  weight: number;
+  readonly counts: Map<TopicId, number>;
+}
+
+export class SubscriptionCounts {
+  /** By member ID. Only this class may change the map and the counts. */
+  readonly registrations = new Map<number, Registration>();
+  /** The total length of the topics' names, by kind. */
+  readonly nameBytes: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
+  readonly #totals: Record<TopicKind, Map<string, number>> = {
+    c: new Map(),
+    p: new Map(),
+    s: new Map(),
+  };
+  /** The steps to match all patterns: a fixed part, and a part for 16 bytes of a channel name. */
+  readonly #matchSteps = { fixed: 0, per16Bytes: 0 };
+
+  /** Subscribers by name. The order differs between replicas, so it must not affect a reply. */
+  totals(kind: TopicKind): ReadonlyMap<string, number> {
+    return this.#totals[kind];
+  }
+
+  /** Infinity if there is no registration. */
+  get nextExpiryMs(): number {
+    let first = Infinity;
+    if (this.registrations.size === 0) return first;
+    for (const { expireAtMs } of this.registrations.values()) first = Math.min(first, expireAtMs);
+    return first;
+  }
+
+  /** Bounds the work of `countReceivers` for a channel name of this length. */
+  matchSteps(channelBytes: number): number {
+    return this.#matchSteps.fixed + Math.ceil((this.#matchSteps.per16Bytes * channelBytes) / 16);
+  }
+
+  countReceivers(kind: TopicKind, channel: string): number {
+    let receivers = this.#totals[kind].get(channel) ?? 0;
+    if (kind === topicKinds.shard) return receivers;
+    for (const [pattern, count] of this.#totals[topicKinds.pattern]) {
+      if (matchesGlob(pattern, channel)) receivers += count;
+    }
+    return receivers;
+  }
+
+  /** Replaces the member's registration with an empty one. */
+  open(member: number, token: string): Registration {
+    this.#drop(member);
+    const registration = { token, sequence: 0, expireAtMs: 0, weight: 0, counts: new Map() };
+    this.registrations.set(member, registration);
+    return registration;
+  }
+
+  setCount(registration: Registration, id: TopicId, count: number): void {
+    const [kind, name] = [kindOfTopic(id), id.slice(1)];
+    const totals = this.#totals[kind];
+    const previous = registration.counts.get(id) ?? 0;
+    registration.weight += store(registration.counts, id, count) * weightOf(id);
+    const added = store(totals, name, (totals.get(name) ?? 0) + count - previous);
+    this.nameBytes[kind] += added * name.length;
+    if (kind !== topicKinds.pattern) return;
+    this.#matchSteps.fixed += added * globSteps(name, 1, 0);
+    this.#matchSteps.per16Bytes += added * globSteps(name, 0, 16);
+  }
+
+  dropExpired(timeMs: number): void {
+    if (this.registrations.size === 0) return;
+    for (const [member, { expireAtMs }] of this.registrations) {
+      if (expireAtMs <= timeMs) this.#drop(member);
+    }
+  }
+
+  #drop(member: number): void {
+    const registration = this.registrations.get(member);
+    if (registration === undefined) return;
+    for (const id of registration.counts.keys()) this.setCount(registration, id, 0);
+    this.registrations.delete(member);
+  }
+}
+
+/** A count of 0 deletes the key. Returns the change in the number of keys. */
+function store<Key>(counts: Map<Key, number>, key: Key, count: number): number {
+  const { size } = counts;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+  return counts.size - size;
+}
