@@ -216,7 +216,7 @@ export class Broker implements PubSubListener {
 
   readonly #runTurn = (task: Task): void => {
     const patterns = this.#havePatternsOverflowed ? this.#patterns : [];
-for (const topic of [...this.#overflowed, ...patterns]) {
+    for (const topic of [...this.#overflowed, ...patterns]) {
       drop([...topic.requested, ...topic.confirmed], 'messages arrive faster than they are sent');
     }
     this.#overflowed.clear();

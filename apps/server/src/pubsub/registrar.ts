@@ -73,7 +73,7 @@ export class Registrar {
       const [updates, callbacks] = [splitChanges(this.#changes), [...this.#callbacks]];
       this.#isRequested = false;
       this.#changes.clear();
-this.pendingWeight = 0;
+      this.pendingWeight = 0;
       this.#callbacks.clear();
       for (const pairs of updates) {
         if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;

@@ -29,7 +29,16 @@ export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun])
   ),
 );
 
-const commandsWithSubcommands = ['acl', 'client', 'cluster', 'command', 'config', 'object', 'pubsub', 'script'];
+const commandsWithSubcommands = [
+  'acl',
+  'client',
+  'cluster',
+  'command',
+  'config',
+  'object',
+  'pubsub',
+  'script',
+];
 
 /** RESP2 cannot distinguish a message from a reply, so a subscriber may run only a few commands. */
 export const runsWhileSubscribed = ({ kind, name }: RedisCommand): boolean =>

@@ -93,9 +93,9 @@ export const eventFlagsCommand: StateCommand = {
 function publish(kind: TopicKind): StateCommand['execute'] {
   return ({ pubsub }, args, reply) => {
     const channel = args.text(0);
-    const receivers = pubsub.counts.countReceivers(kind, channel);
-    if (receivers > 0) pubsub.listener?.onMessage(kind, channel, args.text(1));
-    reply.integer(receivers);
+    // Even a message without counted receivers is reported, since local counts may have expired.
+    pubsub.listener?.onMessage(kind, channel, args.text(1));
+    reply.integer(pubsub.counts.countReceivers(kind, channel));
   };
 }
 

@@ -29,5 +29,7 @@ export const stateCommands: readonly StateCommand[] = [
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [...stateCommands, claimCommand, memoryLimitCommand, registerCommand, eventFlagsCommand].find((command) => command.id === id),
+    [...stateCommands, claimCommand, memoryLimitCommand, registerCommand, eventFlagsCommand].find(
+      (command) => command.id === id,
+    ),
 );

@@ -28,7 +28,10 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter; readonly pubsub: PubSubState },
+    source: Pick<KeyspaceView, Copied> & {
+      readonly workMeter: WorkMeter;
+      readonly pubsub: PubSubState;
+    },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
