@@ -26,6 +26,28 @@ test('a write acknowledged by one replica is visible on all replicas', async () 
   }
 });
 
+test('BLMOVE gives each item to one client, and the clients of all replicas get items', async () => {
+  const producer = await cluster.client(cluster.leader() ?? 1);
+  const received = clients.map((): number[] => []);
+  const consumers = clients.map(async (client, i) => {
+    while (true) {
+      const item = Number(await client.call('BLMOVE', 'jobs', 'done', 'LEFT', 'RIGHT', 0));
+      if (item === -1) return;
+      expect(item).not.toBeNaN();
+      received[i]?.push(item);
+    }
+  });
+  const items: number[] = [];
+  for (let item = 0; received.some(({ length }) => length < 3); item++) {
+    items.push(item);
+    await producer.call('RPUSH', 'jobs', item);
+    expect(await producer.call('BLPOP', 'done', 0)).toEqual(['done', String(item)]);
+  }
+  await producer.call('RPUSH', 'jobs', -1, -1, -1);
+  await Promise.all(consumers);
+  expect(received.flat().sort((a, b) => a - b)).toEqual(items);
+});
+
 test('INFO shows the health of every member, on the leader only', async () => {
   await clients[0]?.call('SET', 'a', '1');
   const infos = await Promise.all(
