@@ -130,13 +130,13 @@ const userOf = ({ principal }: ClientContext): string =>
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
   const { counts, isSubscribed } = client.subscriber;
-  const flags = `${isSubscribed ? 'P' : ''}${client.readLevel === 'linearizable' ? '' : 'r'}`;
+  const flags = `${isSubscribed ? 'P' : ''}${client.blocked ? 'b' : ''}`;
   const fields = {
     id: client.id,
     addr: client.address,
     name: client.name,
     age: ageSeconds,
-    flags: `${client.blocked ? 'b' : ''}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',
+    flags: `${flags}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',
     db: 0,
     sub: counts[topicKinds.channel],
     psub: counts[topicKinds.pattern],
