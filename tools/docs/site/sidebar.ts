@@ -14,6 +14,7 @@ const sections = {
   Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
   'Building a service': `guide/machines guide/locks guide/queues guide/large-state guide/testing
     guide/redis-blocking
+    guide/redis-pubsub
     guide/simulation guide/tls`,
   'Running in production': `guide/deployment guide/security security guide/monitoring
     guide/dashboard guide/operations guide/backup guide/reconfiguration guide/leadership
