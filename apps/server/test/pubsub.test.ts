@@ -105,7 +105,7 @@ test('a subscriber receives exactly the messages that counted it', async () => {
   expect(counts).toEqual([':0', ':1', ':1', ':0']);
 });
 
-test('counts survive a snapshot, ignore old updates, and end with a restart or silence', async () => {
+test('counts survive a snapshot, ignore old updates, and end on restart or expiry', async () => {
   const original = new Database();
   register(original, '1 x 2 OPEN ca 2 pa* 1');
   register(original, '2 y 1 OPEN ca 4');
@@ -176,7 +176,7 @@ test('a full queue disconnects only the subscribers that may miss a message', as
   expect(await client.reply()).toEqual(['message', 'b', '1']);
 });
 
-test('a large subscription survives a failed proposal, and an excessive one is refused', async () => {
+test('a large subscription survives a failed proposal, and a larger one is refused', async () => {
   const { server, subscriber, client } = await start();
   const names = Array.from({ length: 100 }, (_, i) => String(i).padEnd(1_000, '-'));
   expect(textOf(await subscriber.call('PSUBSCRIBE', ...names))).toMatch(/^ERR too many/);
@@ -186,7 +186,7 @@ test('a large subscription survives a failed proposal, and an excessive one is r
   expect(await client.call('PUBSUB', 'CHANNELS')).toHaveLength(101);
 });
 
-test('a costly pattern refuses PUBLISH, but never a write that it would be notified of', async () => {
+test('a costly pattern refuses PUBLISH, but never a write with a notification', async () => {
   const { subscriber, client } = await start();
   const long = 'a'.repeat(100_000);
   await subscriber.call('PSUBSCRIBE', `*${'a'.repeat(8_000)}b`);

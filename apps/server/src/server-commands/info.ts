@@ -1,4 +1,5 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS, RSL.GROUP and RSL.METRICS. */
+import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { formatReplicaAddress } from '../members/member-list.ts';
@@ -138,7 +139,10 @@ const sections: Readonly<
   }),
   Snapshots: ({ snapshots }): InfoFields =>
     snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
-  Stats: ({ counters, machine: { refusals } }, status) => ({
+  Stats: ({ counters, machine: { keyspace, refusals } }, status) => ({
+    pubsub_channels: keyspace.pubsub.counts.totals(topicKinds.channel).size,
+    pubsub_patterns: keyspace.pubsub.counts.totals(topicKinds.pattern).size,
+    pubsubshard_channels: keyspace.pubsub.counts.totals(topicKinds.shard).size,
     work_refusals: refusals['too-costly'] + refusals.busy,
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
