@@ -210,7 +210,7 @@ export class BundleExecutor {
     const watchedCount = cursor.readVarint();
     for (let i = 0; i < watchedCount; i++) {
       const key = cursor.readString();
-      if (keyspace.versionOf(key) !== cursor.readVarint()) return this.#reply.nullArray();
+      if (keyspace.hasChangedSince(key, cursor.readVarint())) return this.#reply.nullArray();
     }
     const count = cursor.readVarint();
     // The loop below does not stop at the end of the data, so reject an impossible count here.

@@ -3,12 +3,10 @@
  * comes from timestamps in the log and is therefore the same on all replicas.
  */
 import type { Args } from '../args.ts';
-import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
-import { formatInvalidExpiry } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { stateLimits } from '../state/state-limits.ts';
 import { CommandError, type StateCommand } from './command.ts';
+import { computeExpireAtMs, lateExpiryDifference, type TimeFormat } from './parsing/expiry-time.ts';
 import { requireInteger } from './values.ts';
 
 const writeDefaults = {
@@ -29,7 +27,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     summary: 'Sets the time to live of a key in seconds.',
     estimate: 'arguments',
-    execute: (keyspace, args, reply) => expire(keyspace, args, 1_000, reply),
+    execute: createExpire('expire','EX'),difference: lateExpiryDifference,
   },
   {
     ...writeDefaults,
@@ -39,7 +37,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     summary: 'Sets the time to live of a key in milliseconds.',
     estimate: 'arguments',
-    execute: (keyspace, args, reply) => expire(keyspace, args, 1, reply),
+    execute: createExpire('pexpire','PX'),difference: lateExpiryDifference,
   },
   {
     ...readDefaults,
@@ -49,10 +47,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
-    execute(keyspace, args, reply) {
-      const ttlMs = timeToLiveMs(keyspace, args);
-      reply.integer(ttlMs < 0 ? ttlMs : Math.floor((ttlMs + 500) / 1_000));
-    },
+execute: (keyspace, args, reply) => reply.integer(toSeconds(expiryMsSince(keyspace.timeMs, keyspace, args))),
   },
   {
     ...readDefaults,
@@ -62,7 +57,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
-    execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
+    execute: (keyspace, args, reply) => reply.integer(expiryMsSince(keyspace.timeMs, keyspace, args)),
   },
   {
     ...writeDefaults,
@@ -74,36 +69,48 @@ export const expiryCommands: readonly StateCommand[] = [
     estimate: 'arguments',
     execute(keyspace, args, reply) {
       const existing = keyspace.find(args.text(0));
-      if (existing === undefined || existing.expireAtMs === 0) return reply.integer(0);
-      const entry = keyspace.makeWritable(existing);
-      keyspace.expiries.setExpiry(entry, 0);
-      keyspace.markChanged(entry);
-      reply.integer(1);
-    },
-  },
+reply.integer(existing !== undefined && persist(keyspace, existing) ? 1 : 0);},},
+{
+...writeDefaults, name:'expireat', id:90, version:1, arity:-3, difference: lateExpiryDifference, summary:'Sets the expiry of a key to a Unix time in seconds.', estimate:'arguments', execute: createExpire('expireat','EXAT')},
+{
+...writeDefaults, name:'pexpireat', id:91, version:1, arity:-3, difference: lateExpiryDifference, summary:'Sets the expiry of a key to a Unix time in milliseconds.', estimate:'arguments', execute: createExpire('pexpireat','PXAT')},
+{
+...readDefaults, name:'expiretime', id:92, version:1, arity:2, kind:'read', summary:'Returns the expiry of a key as a Unix time in seconds.', estimate:'arguments', execute: (keyspace, args, reply)=>reply.integer(toSeconds(expiryMsSince(keyspace.timeOffsetMs, keyspace, args)))},
+{
+...readDefaults, name:'pexpiretime', id:93, version:1, arity:2, kind:'read', summary:'Returns the expiry of a key as a Unix time in milliseconds.', estimate:'arguments', execute: (keyspace, args, reply)=>reply.integer(expiryMsSince(keyspace.timeOffsetMs, keyspace, args))},
 ];
 
-/** Returns the time that is `durationMs` from now. The duration may be negative. */
-export function computeExpireAtMs(keyspace: Keyspace, durationMs: number, command: string): number {
-  const timeMs = keyspace.timeMs + durationMs;
-  if (Math.abs(timeMs) <= stateLimits.expireAtMsMax) return timeMs;
-  throw new CommandError(formatInvalidExpiry(command));
+/** Deletes the key if the time has passed. */
+export function expireAt(keyspace: Keyspace, existing: ReadonlyEntry, expireAtMs: number): void {
+const hasPassed = expireAtMs <= keyspace.timeMs;
+if (hasPassed) keyspace.remove(existing);
+else changeExpiry(keyspace, existing, expireAtMs);
+keyspace.notify('generic', hasPassed ? 'del' : 'expire', existing.key);
 }
 
-function expire(keyspace: Keyspace, args: Args, unitMs: number, reply: ReplySink): void {
-  const isAllowed = parseCondition(args);
-  const command = unitMs === 1 ? 'pexpire' : 'expire';
-  const durationMs = Number(requireInteger(args.text(1))) * unitMs;
-  const newExpireAtMs = computeExpireAtMs(keyspace, durationMs, command);
-  const existing = keyspace.find(args.text(0));
-  if (existing === undefined || !isAllowed(existing, newExpireAtMs)) return reply.integer(0);
-  if (newExpireAtMs <= keyspace.timeMs) keyspace.remove(existing);
-  else {
-    const entry = keyspace.makeWritable(existing);
-    keyspace.expiries.setExpiry(entry, newExpireAtMs);
-    keyspace.markChanged(entry);
-  }
-  reply.integer(1);
+/** Removes the expiry of a key. Returns false if the key had none. */
+export function persist(keyspace: Keyspace, existing: ReadonlyEntry): boolean {
+if (existing.expireAtMs === 0) return false;
+changeExpiry(keyspace, existing, 0);
+keyspace.notify('generic', 'persist', existing.key);
+return true;
+}
+
+function changeExpiry(keyspace: Keyspace, existing: ReadonlyEntry, expireAtMs: number): void {
+const entry = keyspace.makeWritable(existing);
+keyspace.expiries.setExpiry(entry, expireAtMs);
+keyspace.markChanged(entry);
+}
+
+function createExpire(command: string, format: TimeFormat): StateCommand['execute'] {
+return (keyspace, args, reply) => {
+const isAllowed = parseCondition(args);
+const expireAtMs = computeExpireAtMs(keyspace, requireInteger(args.text(1)), format, command);
+const existing = keyspace.find(args.text(0));
+if (existing === undefined || !isAllowed(existing, expireAtMs)) return reply.integer(0);
+expireAt(keyspace, existing, expireAtMs);
+reply.integer(1);
+};
 }
 
 /** Parses NX, XX, GT and LT into a predicate that decides whether the expiry may change. */
@@ -130,8 +137,11 @@ function parseCondition(args: Args): (existing: ReadonlyEntry, timeMs: number) =
   };
 }
 
-function timeToLiveMs(keyspace: Keyspace, args: Args): number {
+/** Returns −1 if the key does not expire, and −2 if it is missing. */
+function expiryMsSince(originMs: number, keyspace: Keyspace, args: Args): number {
   const entry = keyspace.find(args.text(0));
   if (entry === undefined) return -2;
-  return entry.expireAtMs === 0 ? -1 : entry.expireAtMs - keyspace.timeMs;
+  return entry.expireAtMs === 0 ? -1 : entry.expireAtMs - originMs;
 }
+
+const toSeconds = (ms: number): number => (ms < 0 ? ms : Math.round(ms / 1_000));

@@ -1,11 +1,14 @@
-/** The commands that increment and decrement 64-bit integers stored as strings. */
+/** The commands that increment and decrement numbers stored as strings. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { addInt64, type Integer, negateInt64 } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { wouldOverflow } from '../state/error-messages.ts';
+import { withSlack } from '../state/memory-model.ts';
+import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { requireInteger, checkKeyLimit, stringOf } from './values.ts';
+import { addLongDoubles, longDoubleLengthMax, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
+import { requireInteger, checkKeyLimit, stringOf, stringOrEmpty } from './values.ts';
 
 const sharedSpec = {
   kind: 'write',
@@ -59,6 +62,8 @@ export const numberCommands: readonly StateCommand[] = [
       addTo(keyspace, args, delta, reply);
     },
   },
+{
+...sharedSpec, name:'incrbyfloat', id:89, version:1, arity:3,  summary:'Adds a floating-point number to the value of a key. A missing key counts as 0.', estimate:estimateAddFloat, execute: addFloat},
 ];
 
 function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink): void {
@@ -69,5 +74,23 @@ function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink)
   if (oldValue === undefined) checkKeyLimit(keyspace, 1);
   const digits = String(newValue);
   keyspace.put(key, digits);
-  reply.integerString(digits);
+keyspace.notify('string','incrby',key);reply.integerString(digits);
+}
+
+function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
+work.itemSteps += longDoubleSteps(stringOrEmpty(keyspace, args.text(0))) + longDoubleSteps(args.text(1));
+work.replyBytes += longDoubleLengthMax;
+work.growthBytes += withSlack(longDoubleLengthMax);
+}
+
+function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+const key = args.text(0);
+const oldValue = stringOf(keyspace.find(key));
+const [a, b] = [parseLongDouble(oldValue ?? '0'), parseLongDouble(args.text(1))];
+if (a === undefined || b === undefined) throw new CommandError(notAFloat);
+const sum = addLongDoubles(a, b);
+if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+keyspace.put(key, sum);
+keyspace.notify('string', 'incrbyfloat', key);
+reply.bulk(sum);
 }

@@ -1,20 +1,20 @@
-/** The SET command and its options. */
+/** The SET command, and the commands that share its options: SETEX, PSETEX and GETEX. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { formatInvalidExpiry, syntaxError } from '../state/error-messages.ts';
+import { syntaxError } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { computeExpireAtMs } from './expiry.ts';
-import { checkKeyLimit, estimateString, requireInteger, stringOf } from './values.ts';
+import { expireAt, persist } from './expiry.ts';
+import { lateExpiryDifference, parsePositiveExpiry, type TimeFormat, timeFormats } from './parsing/expiry-time.ts';
+import { checkKeyLimit, estimateString, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
   returnsOldValue: boolean;
-  keepsExpiry: boolean;
-  /** The index of the time-to-live argument, or 0 if there is none. */
-  expiryArgument: number;
-  expiryUnitMs: number;
+expiry: TimeFormat | 'KEEPTTL' | 'PERSIST' | undefined;
+/** The argument of EX, PX, EXAT or PXAT. */
+time: string;
 }
 
 export const setStringCommand: StateCommand = {
@@ -27,14 +27,14 @@ export const setStringCommand: StateCommand = {
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
-  estimate: estimateSet,
+difference: lateExpiryDifference,estimate: estimateSet,
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
     if (keyspace.isFull && keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
     if (entry.expireAtMs !== 0) keyspace.expiries.setExpiry(entry, 0);
-    reply.simple('OK');
+keyspace.notify('string','set',key);reply.simple('OK');
   },
 };
 
@@ -45,8 +45,8 @@ function estimateSet(keyspace: Keyspace, args: Args, work: Work): void {
 }
 
 function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const options = parseOptions(args);
-  const expireAtMs = parseExpiry(keyspace, args, options);
+  const options = parseOptions(args,'set');
+  const expireAtMs = parseExpiry(keyspace, options,'set');
   const key = args.text(0);
   const oldEntry = keyspace.find(key);
   const oldValue = options.returnsOldValue ? stringOf(oldEntry) : undefined;
@@ -54,52 +54,75 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const isSkipped = options.condition === (oldEntry === undefined ? 'XX' : 'NX');
   if (!isSkipped) {
     if (oldEntry === undefined) checkKeyLimit(keyspace, 1);
-    const entry = keyspace.put(key, args.text(1));
-    if (!options.keepsExpiry) keyspace.expiries.setExpiry(entry, expireAtMs);
+setString(keyspace,key,args.text(1),options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
   }
   if (oldValue !== undefined) reply.bulk(oldValue);
   else if (isSkipped || options.returnsOldValue) reply.null();
   else reply.simple('OK');
 }
 
-/** Returns the expiry time, or 0 for none. Unlike EXPIRE, SET requires a positive time to live. */
-function parseExpiry(keyspace: Keyspace, args: Args, options: SetOptions): number {
-  if (options.expiryArgument === 0) return 0;
-  const ttl = requireInteger(args.text(options.expiryArgument));
-  if (ttl <= 0) throw new CommandError(formatInvalidExpiry('set'));
-  return computeExpireAtMs(keyspace, Number(ttl) * options.expiryUnitMs, 'set');
+/** Stores a string and emits the events of SET. An `expireAtMs` of 0 means never. */
+export function setString(keyspace: Keyspace, key: string, value: string, expireAtMs: number | 'keep' = 0): void {
+const entry = keyspace.put(key, value);
+keyspace.notify('string', 'set', key);
+if (expireAtMs === 'keep') return;
+keyspace.expiries.setExpiry(entry, expireAtMs);
+if (expireAtMs === 0) return;
+keyspace.notify('generic', 'expire', key);
+if (expireAtMs > keyspace.timeMs) return;
+keyspace.remove(entry);
+keyspace.notify('expired', 'expired', key);
 }
 
-function parseOptions(args: Args): SetOptions {
-  const options: SetOptions = {
-    condition: 'none',
-    returnsOldValue: false,
-    keepsExpiry: false,
-    expiryArgument: 0,
-    expiryUnitMs: 0,
-  };
-  for (let i = 2; i < args.count; i++) {
-    if (!applyOption(options, args, i)) throw new CommandError(syntaxError);
-    if (options.expiryArgument === i + 1) i++;
-  }
-  return options;
+export function createSetEx(command: string, format: TimeFormat): StateCommand['execute'] {
+return (keyspace, args, reply) => {
+const key = args.text(0);
+const expireAtMs = parsePositiveExpiry(keyspace, args.text(1), format, command);
+if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+setString(keyspace, key, args.text(2), expireAtMs);
+reply.simple('OK');
+};
 }
 
-/** Returns false if the option at argument `i` is invalid or conflicts with an earlier option. */
-function applyOption(options: SetOptions, args: Args, i: number): boolean {
-  if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
-  else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
-  else if (args.is(i, 'GET')) options.returnsOldValue = true;
-  else if (args.is(i, 'KEEPTTL') && options.expiryArgument === 0) options.keepsExpiry = true;
-  else return applyExpiryOption(options, args, i);
-  return true;
+export function getEx(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+const options = parseOptions(args, 'getex');
+const entry = keyspace.find(args.text(0));
+const value = stringOf(entry);
+if (entry === undefined || value === undefined) return reply.null();
+const expireAtMs = parseExpiry(keyspace, options, 'getex');
+if (options.expiry === 'PERSIST') persist(keyspace, entry);
+else if (expireAtMs !== 0) expireAt(keyspace, entry, expireAtMs);
+reply.bulk(value);
 }
 
-function applyExpiryOption(options: SetOptions, args: Args, i: number): boolean {
-  const unitMs = args.is(i, 'EX') ? 1_000 : args.is(i, 'PX') ? 1 : 0;
-  const hasOtherUnit = options.expiryArgument !== 0 && options.expiryUnitMs !== unitMs;
-  if (unitMs === 0 || options.keepsExpiry || hasOtherUnit || i + 1 >= args.count) return false;
-  options.expiryArgument = i + 1;
-  options.expiryUnitMs = unitMs;
-  return true;
+/** Returns the expiry time, or 0 for none. */
+function parseExpiry(keyspace: Keyspace, { expiry, time }: SetOptions, command: string): number {
+if (expiry === undefined || expiry === 'KEEPTTL' || expiry === 'PERSIST') return 0;
+return parsePositiveExpiry(keyspace, time, expiry, command);
+}
+
+const expiryOptions = {
+set: [...timeFormats, 'KEEPTTL'], getex: [...timeFormats, 'PERSIST'] } as const;
+
+/** An option may be repeated, but must not conflict with an earlier one. */
+function parseOptions(args: Args, command: 'set' | 'getex'): SetOptions {
+const options: SetOptions = { condition: 'none', returnsOldValue: false, expiry: undefined, time: '' };
+for (let i = command === 'set' ? 2 : 1; i < args.count; i++) {
+if (command === 'set' && applyFlag(options, args, i)) continue;
+const expiry = expiryOptions[command].find((name) => args.is(i, name));
+options.expiry ??= expiry;
+if (expiry === undefined || expiry !== options.expiry) throw new CommandError(syntaxError);
+if (expiry === 'KEEPTTL' || expiry === 'PERSIST') continue;
+if (++i === args.count) throw new CommandError(syntaxError);
+options.time = args.text(i);
+}
+return options;
+}
+
+function applyFlag(options: SetOptions, args: Args, i: number): boolean {
+if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
+else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
+else if (args.is(i, 'GET')) options.returnsOldValue = true;
+else return false;
+return true;
 }

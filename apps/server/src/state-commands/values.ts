@@ -40,6 +40,12 @@ export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | unde
   throw new CommandError(wrongType);
 }
 
+/** For estimates, which must not throw: a missing key or another type counts as empty. */
+export function stringOrEmpty(keyspace: Keyspace, key: string): string {
+const value = keyspace.find(key)?.value;
+return typeof value === 'string' ? value : '';
+}
+
 /** The estimate of a command that replies with the string at its first argument. */
 export function estimateString(keyspace: Keyspace, args: Args, work: Work): void {
   work.addString(keyspace.find(args.text(0))?.value);

@@ -3,6 +3,7 @@ import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
+import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { WorkMeter } from './work.ts';
 
 type LargeValue = LargeHash | LargeSet;
@@ -16,6 +17,7 @@ export class KeyspaceView {
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
+readonly removedKeys: readonly number[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -26,7 +28,7 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter },
+    source: Pick<KeyspaceView, Copied> & { readonly removedKeys: RemovedKeys; readonly workMeter: WorkMeter },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
@@ -37,6 +39,7 @@ export class KeyspaceView {
     this.size = source.size;
     this.usedBytes = source.usedBytes;
     this.memoryLimits = source.memoryLimits;
+this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
     this.generation = generation;

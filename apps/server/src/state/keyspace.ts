@@ -12,6 +12,7 @@ import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { ReplicatedRandom } from './random.ts';
 import { stateLimits } from './state-limits.ts';
+import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
 /** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
@@ -43,6 +44,7 @@ export interface KeyObserver {
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
   readonly random = new ReplicatedRandom();
+readonly removedKeys = new RemovedKeys();
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
@@ -77,10 +79,28 @@ export class Keyspace {
     return this.#find(key);
   }
 
-  /** Returns the value of `changes` at the key's last change, or 0 if the key does not exist. */
-  versionOf(key: string): number {
-    return this.#find(key)?.version ?? 0;
-  }
+/** Returns the entry at an index below `size`, or undefined if it has expired. */
+entryAt(index: number): ReadonlyEntry | undefined {
+const entry = this.#table.at(index);
+return this.#isExpired(entry) ? undefined : entry;
+}
+
+/** For WATCH: the value of `changes` at the key's last change, or now if the key is missing. */
+versionOf(key: string): number {
+return this.#find(key)?.version ?? this.changes;
+}
+
+  /**
+   * Whether the key has changed since `versionOf` returned `version`. For a key that stayed
+   * missing, the result can also be true once `removedKeys` has forgotten a key written since then.
+   */
+hasChangedSince(key: string, version: number): boolean {
+const entry = this.#index.get(key);
+if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
+// A removal counts as a change, so a key removed before WATCH had a lower version.
+const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
+return lastVersion > 0 && lastVersion >= version;
+}
 
   /** Returns `current` or a copy that replaces it. Commands may change only the returned entry. */
   makeWritable(current: ReadonlyEntry): Entry {
@@ -135,6 +155,7 @@ export class Keyspace {
       () => this.#index.get(current.key) === current,
       'keyspace-1 only the current entry of a key is removed, never an older one held by a view',
     );
+this.removedKeys.add(current.key, current.version);
     this.#index.delete(current.key);
     this.#table.remove(current as Entry);
     this.expiries.remove(current as Entry);
@@ -143,6 +164,8 @@ export class Keyspace {
   }
 
   clear(): void {
+if (this.size > removedKeysMin) this.removedKeys.addUnknown(this.changes);
+else { for (let i = 0; i < this.size; i++) { const { key, version } = this.#table.at(i); this.removedKeys.add(key, version); } }
     this.#index.clear();
     this.#table.clear();
     this.expiries.clear();

@@ -14,6 +14,7 @@ export const snapshotEntryKinds = {
   set: 4,
   largeHash: 5,
   largeSet: 6,
+removedKeys: 10,
 } as const;
 
 const blockBytes = 64 * 1024;
@@ -29,6 +30,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
+ *     removed kind 10, then the numbers of `RemovedKeys`; present once a key has been removed
  *     end     kind 0, key count
  *
  * `version` is the group's application version, and selects the format. So far there is only one.
@@ -58,6 +60,8 @@ function* encodeBlocks(
       else yield* writeItems(view, entry, entry.value, writer);
       if (writer.isFull) yield writer.take();
     }
+if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
+for (const number of view.removedKeys) writer.number(number);
     writer.number(snapshotEntryKinds.end);
     writer.number(view.size);
     yield writer.take();

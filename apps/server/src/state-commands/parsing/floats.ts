@@ -66,7 +66,9 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): string {
   const sum = a === 'infinite' || b === 'infinite' ? undefined : add(a, b);
   if (sum === undefined) throw new CommandError('ERR increment would produce NaN or Infinity');
   const scaled = divideToEven(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
-  return (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
+  const text = (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
+// The result is stored, and a concatenation of slices takes more memory than its length implies.
+return Buffer.from(text,'latin1').toString('latin1');
 }
 
 /** The steps of work that an operand of `addLongDoubles` causes. 1e4900 has 4,901 digits. */

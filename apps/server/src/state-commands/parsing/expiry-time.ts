@@ -1,0 +1,44 @@
+/** Converts the times in commands to the expiry clock, which is `Keyspace.timeMs`. */
+import { formatInvalidExpiry } from '../../state/error-messages.ts';
+import type { Integer } from '../../state/integers.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { stateLimits } from '../../state/state-limits.ts';
+import { CommandError } from '../command.ts';
+import { requireInteger } from '../values.ts';
+
+/** Named after the options of SET: a duration or a Unix time, in seconds or milliseconds. */
+export const timeFormats = ['EX', 'PX', 'EXAT', 'PXAT'] as const;
+export type TimeFormat = (typeof timeFormats)[number];
+
+export const lateExpiryDifference =
+  'An expiry time after 2^53 − 1 ms (in about 285,000 years) is reduced to that time.';
+
+/** The result may be in the past. Throws CommandError if the Unix time overflows 64 bits. */
+export function computeExpireAtMs(
+  { timeMs, timeOffsetMs }: Keyspace,
+  time: Integer,
+  format: TimeFormat,
+  command: string,
+): number {
+  const unitMs = format === 'EX' || format === 'EXAT' ? 1_000 : 1;
+  const originMs = format === 'EX' || format === 'PX' ? timeMs : timeOffsetMs;
+  if (typeof time === 'bigint') {
+    const ms = time * BigInt(unitMs);
+    if (ms < -(2n ** 63n) || ms + BigInt(originMs - timeOffsetMs) >= 2n ** 63n) {
+      throw new CommandError(formatInvalidExpiry(command));
+    }
+  }
+  return Math.min(originMs + Number(time) * unitMs, stateLimits.expireAtMsMax);
+}
+
+/** Unlike EXPIRE, the string commands require a positive time. */
+export function parsePositiveExpiry(
+  keyspace: Keyspace,
+  text: string,
+  format: TimeFormat,
+  command: string,
+): number {
+  const time = requireInteger(text);
+  if (time <= 0) throw new CommandError(formatInvalidExpiry(command));
+  return computeExpireAtMs(keyspace, time, format, command);
+}

@@ -1,0 +1,64 @@
+/** GETRANGE and SETRANGE, which read and overwrite a part of a string. */
+import type { Args } from '../../args.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import { stringTooLong } from '../../state/error-messages.ts';
+import { parseInteger } from '../../state/integers.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { withSlack } from '../../state/memory-model.ts';
+import { stateLimits } from '../../state/state-limits.ts';
+import type { Work } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { checkKeyLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
+
+const copiedBytesPerStep = 256;
+
+export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {
+  const { length } = stringOrEmpty(keyspace, args.text(0));
+  const indexAt = (i: number): number => Number(parseInteger(args.text(i)) ?? 0);
+  const [start, end] = resolveRange(indexAt(1), indexAt(2), length);
+  // V8 copies the whole string if APPEND has left it in fragments.
+  work.itemSteps += Math.floor(length / copiedBytesPerStep);
+  work.replyBytes += Math.max(0, end - start);
+}
+
+export function getRange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const first = Number(requireInteger(args.text(1)));
+  const last = Number(requireInteger(args.text(2)));
+  const value = stringOf(keyspace.find(args.text(0))) ?? '';
+  reply.bulk(value.slice(...resolveRange(first, last, value.length)));
+}
+
+/** As in Redis, an index before the start of the string selects the first byte. */
+function resolveRange(first: number, last: number, length: number): [start: number, end: number] {
+  if (first < 0 && first > last) return [0, 0];
+  const resolve = (index: number): number => (index < 0 ? Math.max(0, length + index) : index);
+  return [resolve(first), Math.min(length, resolve(last) + 1)];
+}
+
+export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): void {
+  const offset = Number(parseInteger(args.text(1)) ?? -1);
+  const end = offset + args.length(2);
+  if (offset < 0 || end === offset || end > stateLimits.stringBytesMax) return;
+  const { length } = stringOrEmpty(keyspace, args.text(0));
+  work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
+  work.growthBytes += withSlack(Math.max(0, offset - length));
+}
+
+export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const offset = Number(requireInteger(args.text(1)));
+  if (offset < 0) throw new CommandError('ERR offset is out of range');
+  const key = args.text(0);
+  const existing = keyspace.find(key);
+  const oldValue = stringOf(existing) ?? '';
+  if (args.length(2) === 0) return reply.integer(oldValue.length);
+  const length = Math.max(oldValue.length, offset + args.length(2));
+  if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
+  if (existing === undefined) checkKeyLimit(keyspace, 1);
+  // A concatenation of slices would keep the old value in memory.
+  const bytes = Buffer.alloc(length);
+  bytes.write(oldValue, 'latin1');
+  args.bytes.copy(bytes, offset, args.start(2), args.end(2));
+  keyspace.put(key, bytes.toString('latin1'));
+  keyspace.notify('string', 'setrange', key);
+  reply.integer(length);
+}

@@ -1,0 +1,66 @@
+/** Remembers recently removed keys, so that WATCH notices a key that is created and removed. */
+import type { Cursor } from '../../encoding.ts';
+
+/** At least this many of the last removed keys are remembered, and at most twice as many. */
+export const removedKeysMin = 16_384;
+/** Only this many bytes at each end of a key are hashed, which bounds the work of expiry. */
+const hashedBytesPerEnd = 512;
+
+/** Part of the replicated state. A key's *version* is the number of its last change. */
+export class RemovedKeys {
+  /** The highest version of a removed key, by the key's hash. */
+  #newer = new Map<number, number>();
+  #older = new Map<number, number>();
+  #forgottenVersionMax = 0;
+
+  add(key: string, version: number): void {
+    const hash = hashOf(key);
+    this.#newer.set(hash, Math.max(version, this.#newer.get(hash) ?? 0));
+    if (this.#newer.size < removedKeysMin) return;
+    for (const forgotten of this.#older.values()) this.addUnknown(forgotten);
+    this.#older = this.#newer;
+    this.#newer = new Map();
+  }
+
+  /** Records that any key may have been removed with a version of up to `versionMax`. */
+  addUnknown(versionMax: number): void {
+    this.#forgottenVersionMax = Math.max(this.#forgottenVersionMax, versionMax);
+  }
+
+  /** An upper bound on the key's version when it was last removed. 0 means that it never was. */
+  versionMaxOf(key: string): number {
+    const hash = hashOf(key);
+    const remembered = Math.max(this.#newer.get(hash) ?? 0, this.#older.get(hash) ?? 0);
+    return Math.max(remembered, this.#forgottenVersionMax);
+  }
+
+  /** Returns the numbers that `load` reads, or none if no key was ever removed. */
+  save(): number[] {
+    if (this.#forgottenVersionMax + this.#older.size + this.#newer.size === 0) return [];
+    const numbers = [this.#forgottenVersionMax];
+    for (const versions of [this.#older, this.#newer]) {
+      numbers.push(versions.size);
+      for (const [hash, version] of versions) numbers.push(hash, version);
+    }
+    return numbers;
+  }
+
+  load(cursor: Cursor): void {
+    this.#forgottenVersionMax = cursor.readVarint();
+    for (const versions of [this.#older, this.#newer]) {
+      for (let count = cursor.readVarint(); count > 0; count--) {
+        versions.set(cursor.readVarint(), cursor.readVarint());
+      }
+    }
+  }
+}
+
+/** FNV-1a, cut to 31 bits so that V8 does not allocate it. Snapshots contain the result. */
+function hashOf(key: string): number {
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < key.length; i++) {
+    if (i === hashedBytesPerEnd) i = Math.max(i, key.length - hashedBytesPerEnd);
+    hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
+  }
+  return hash & 0x7fffffff;
+}
