@@ -378,7 +378,7 @@ export class Connection implements ClientContext {
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
       : formatWrongArity(command.name);
-if (error !== undefined) return this.#rejectCommand(command, error);
+    if (error !== undefined) return this.#rejectCommand(command, error);
     if (this.#transaction === undefined) this.#handle(command);
     else this.#handleInTransaction(command, this.#transaction);
   }
@@ -539,13 +539,13 @@ if (error !== undefined) return this.#rejectCommand(command, error);
     this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
   }
 
-/** A rejected EXEC ends the transaction. Any other rejected command makes its EXEC fail. */
-#rejectCommand(command: RedisCommand, error: string): void {
-this.#isTransactionAborted = true;
-if (command.kind !== 'exec') return this.#replyError(error);
-this.#endTransaction();
-this.#replyError(`EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`);
-}
+  /** A rejected EXEC ends the transaction. Any other rejected command makes its EXEC fail. */
+  #rejectCommand(command: RedisCommand, error: string): void {
+    this.#isTransactionAborted = true;
+    if (command.kind !== 'exec') return this.#replyError(error);
+    this.#endTransaction();
+    this.#replyError(`EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`);
+  }
 
   #rejectUnknown(nameStart: number, nameEnd: number): void {
     const { args } = this.#parser;

@@ -27,7 +27,8 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     summary: 'Sets the time to live of a key in seconds.',
     estimate: 'arguments',
-    execute: createExpire('expire','EX'),difference: lateExpiryDifference,
+    execute: createExpire('expire', 'EX'),
+    difference: lateExpiryDifference,
   },
   {
     ...writeDefaults,
@@ -37,7 +38,8 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     summary: 'Sets the time to live of a key in milliseconds.',
     estimate: 'arguments',
-    execute: createExpire('pexpire','PX'),difference: lateExpiryDifference,
+    execute: createExpire('pexpire', 'PX'),
+    difference: lateExpiryDifference,
   },
   {
     ...readDefaults,
@@ -47,7 +49,8 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
-execute: (keyspace, args, reply) => reply.integer(toSeconds(expiryMsSince(keyspace.timeMs, keyspace, args))),
+    execute: (keyspace, args, reply) =>
+      reply.integer(toSeconds(expiryMsSince(keyspace.timeMs, keyspace, args))),
   },
   {
     ...readDefaults,
@@ -57,7 +60,8 @@ execute: (keyspace, args, reply) => reply.integer(toSeconds(expiryMsSince(keyspa
     arity: 2,
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
-    execute: (keyspace, args, reply) => reply.integer(expiryMsSince(keyspace.timeMs, keyspace, args)),
+    execute: (keyspace, args, reply) =>
+      reply.integer(expiryMsSince(keyspace.timeMs, keyspace, args)),
   },
   {
     ...writeDefaults,
@@ -69,48 +73,88 @@ execute: (keyspace, args, reply) => reply.integer(toSeconds(expiryMsSince(keyspa
     estimate: 'arguments',
     execute(keyspace, args, reply) {
       const existing = keyspace.find(args.text(0));
-reply.integer(existing !== undefined && persist(keyspace, existing) ? 1 : 0);},},
-{
-...writeDefaults, name:'expireat', id:90, version:1, arity:-3, difference: lateExpiryDifference, summary:'Sets the expiry of a key to a Unix time in seconds.', estimate:'arguments', execute: createExpire('expireat','EXAT')},
-{
-...writeDefaults, name:'pexpireat', id:91, version:1, arity:-3, difference: lateExpiryDifference, summary:'Sets the expiry of a key to a Unix time in milliseconds.', estimate:'arguments', execute: createExpire('pexpireat','PXAT')},
-{
-...readDefaults, name:'expiretime', id:92, version:1, arity:2, kind:'read', summary:'Returns the expiry of a key as a Unix time in seconds.', estimate:'arguments', execute: (keyspace, args, reply)=>reply.integer(toSeconds(expiryMsSince(keyspace.timeOffsetMs, keyspace, args)))},
-{
-...readDefaults, name:'pexpiretime', id:93, version:1, arity:2, kind:'read', summary:'Returns the expiry of a key as a Unix time in milliseconds.', estimate:'arguments', execute: (keyspace, args, reply)=>reply.integer(expiryMsSince(keyspace.timeOffsetMs, keyspace, args))},
+      reply.integer(existing !== undefined && persist(keyspace, existing) ? 1 : 0);
+    },
+  },
+  {
+    ...writeDefaults,
+    name: 'expireat',
+    id: 90,
+    version: 1,
+    arity: -3,
+    difference: lateExpiryDifference,
+    summary: 'Sets the expiry of a key to a Unix time in seconds.',
+    estimate: 'arguments',
+    execute: createExpire('expireat', 'EXAT'),
+  },
+  {
+    ...writeDefaults,
+    name: 'pexpireat',
+    id: 91,
+    version: 1,
+    arity: -3,
+    difference: lateExpiryDifference,
+    summary: 'Sets the expiry of a key to a Unix time in milliseconds.',
+    estimate: 'arguments',
+    execute: createExpire('pexpireat', 'PXAT'),
+  },
+  {
+    ...readDefaults,
+    name: 'expiretime',
+    id: 92,
+    version: 1,
+    arity: 2,
+    kind: 'read',
+    summary: 'Returns the expiry of a key as a Unix time in seconds.',
+    estimate: 'arguments',
+    execute: (keyspace, args, reply) =>
+      reply.integer(toSeconds(expiryMsSince(keyspace.timeOffsetMs, keyspace, args))),
+  },
+  {
+    ...readDefaults,
+    name: 'pexpiretime',
+    id: 93,
+    version: 1,
+    arity: 2,
+    kind: 'read',
+    summary: 'Returns the expiry of a key as a Unix time in milliseconds.',
+    estimate: 'arguments',
+    execute: (keyspace, args, reply) =>
+      reply.integer(expiryMsSince(keyspace.timeOffsetMs, keyspace, args)),
+  },
 ];
 
 /** Deletes the key if the time has passed. */
 export function expireAt(keyspace: Keyspace, existing: ReadonlyEntry, expireAtMs: number): void {
-const hasPassed = expireAtMs <= keyspace.timeMs;
-if (hasPassed) keyspace.remove(existing);
-else changeExpiry(keyspace, existing, expireAtMs);
-keyspace.notify('generic', hasPassed ? 'del' : 'expire', existing.key);
+  const hasPassed = expireAtMs <= keyspace.timeMs;
+  if (hasPassed) keyspace.remove(existing);
+  else changeExpiry(keyspace, existing, expireAtMs);
+  keyspace.notify('generic', hasPassed ? 'del' : 'expire', existing.key);
 }
 
 /** Removes the expiry of a key. Returns false if the key had none. */
 export function persist(keyspace: Keyspace, existing: ReadonlyEntry): boolean {
-if (existing.expireAtMs === 0) return false;
-changeExpiry(keyspace, existing, 0);
-keyspace.notify('generic', 'persist', existing.key);
-return true;
+  if (existing.expireAtMs === 0) return false;
+  changeExpiry(keyspace, existing, 0);
+  keyspace.notify('generic', 'persist', existing.key);
+  return true;
 }
 
 function changeExpiry(keyspace: Keyspace, existing: ReadonlyEntry, expireAtMs: number): void {
-const entry = keyspace.makeWritable(existing);
-keyspace.expiries.setExpiry(entry, expireAtMs);
-keyspace.markChanged(entry);
+  const entry = keyspace.makeWritable(existing);
+  keyspace.expiries.setExpiry(entry, expireAtMs);
+  keyspace.markChanged(entry);
 }
 
 function createExpire(command: string, format: TimeFormat): StateCommand['execute'] {
-return (keyspace, args, reply) => {
-const isAllowed = parseCondition(args);
-const expireAtMs = computeExpireAtMs(keyspace, requireInteger(args.text(1)), format, command);
-const existing = keyspace.find(args.text(0));
-if (existing === undefined || !isAllowed(existing, expireAtMs)) return reply.integer(0);
-expireAt(keyspace, existing, expireAtMs);
-reply.integer(1);
-};
+  return (keyspace, args, reply) => {
+    const isAllowed = parseCondition(args);
+    const expireAtMs = computeExpireAtMs(keyspace, requireInteger(args.text(1)), format, command);
+    const existing = keyspace.find(args.text(0));
+    if (existing === undefined || !isAllowed(existing, expireAtMs)) return reply.integer(0);
+    expireAt(keyspace, existing, expireAtMs);
+    reply.integer(1);
+  };
 }
 
 /** Parses NX, XX, GT and LT into a predicate that decides whether the expiry may change. */

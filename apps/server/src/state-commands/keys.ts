@@ -1,54 +1,100 @@
 /** The commands that apply to keys of any type. */
-import { syntaxError } from '../state/error-messages.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import type { Args } from '../args.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import type { StateCommand } from './command.ts';
+import { deleteKeys, flush } from './keys/delete.ts';
+import { dump, estimateDump, estimateRestore, restore } from './keys/dump.ts';
+import { typeOf } from './keys/items.ts';
+import { describeMemory, describeObject, estimateDescription } from './keys/object.ts';
+import { copy, estimateCopy, estimateRename, move, rename } from './keys/rename.ts';
+import {
+  estimateKeys,
+  estimateRandomKey,
+  estimateScan,
+  listKeys,
+  randomKey,
+  scan,
+} from './keys/scan.ts';
+import { createSort } from './keys/sort.ts';
+
+const write = { kind: 'write', keys: [1, 1, 1], flags: ['write'], group: 'generic' } as const;
+const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
+const flushDefaults = { ...write, keys: [0, 0, 0], group: 'server', role: 'admin' } as const;
+
+const renameDifference = 'When memory is full, a key cannot get a longer name.';
+const dumpDifference = 'Payloads have their own format, and cannot be exchanged with Redis.';
+const sortDifference =
+  'ALPHA compares bytes, as Redis does in the C locale. With a BY pattern that has no `*`, ' +
+  'the members of a set are in that order too.';
 
 export const keyCommands: readonly StateCommand[] = [
   {
+    ...write,
     name: 'del',
     id: 30,
     version: 1,
-    kind: 'write',
     arity: -2,
     keys: [1, -1, 1],
-    flags: ['write'],
-    group: 'generic',
     summary: 'Deletes one or more keys.',
     estimate: 'arguments',
-    execute(keyspace, args, reply) {
-      let deleted = 0;
-      for (let i = 0; i < args.count; i++) {
-        const entry = keyspace.find(args.text(i));
-        if (entry === undefined) continue;
-        keyspace.remove(entry);
-        deleted++;
-      }
-      reply.integer(deleted);
-    },
+    execute: deleteKeys,
   },
   {
+    ...write,
+    name: 'unlink',
+    id: 94,
+    version: 1,
+    arity: -2,
+    keys: [1, -1, 1],
+    flags: ['write', 'fast'],
+    summary: 'Deletes one or more keys, like DEL.',
+    estimate: 'arguments',
+    execute: deleteKeys,
+  },
+  {
+    ...read,
     name: 'exists',
     id: 31,
     version: 1,
-    kind: 'read',
     arity: -2,
     keys: [1, -1, 1],
     flags: ['readonly', 'fast'],
-    group: 'generic',
     summary: 'Counts how many of the keys exist. A repeated key counts each time.',
     estimate: 'arguments',
+    execute: countExisting,
+  },
+  {
+    ...read,
+    name: 'touch',
+    id: 95,
+    version: 1,
+    arity: -2,
+    keys: [1, -1, 1],
+    flags: ['readonly', 'fast'],
+    summary: 'Counts how many of the keys exist, like EXISTS.',
+    estimate: 'arguments',
+    execute: countExisting,
+  },
+  {
+    ...read,
+    name: 'type',
+    id: 96,
+    version: 1,
+    arity: 2,
+    flags: ['readonly', 'fast'],
+    summary: 'Returns the type of the value of a key, or none.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
-      let count = 0;
-      for (let i = 0; i < args.count; i++) {
-        if (keyspace.find(args.text(i)) !== undefined) count++;
-      }
-      reply.integer(count);
+      const entry = keyspace.find(args.text(0));
+      reply.simple(entry === undefined ? 'none' : typeOf(entry));
     },
   },
   {
+    ...read,
     name: 'dbsize',
     id: 32,
     version: 1,
-    kind: 'read',
     arity: 1,
     keys: [0, 0, 0],
     flags: ['readonly', 'fast'],
@@ -58,22 +104,193 @@ export const keyCommands: readonly StateCommand[] = [
     execute: (keyspace, _, reply) => reply.integer(keyspace.size),
   },
   {
+    ...flushDefaults,
     name: 'flushall',
     id: 33,
     version: 1,
-    kind: 'write',
     arity: -1,
-    keys: [0, 0, 0],
-    flags: ['write'],
-    group: 'server',
-    role: 'admin',
     summary: 'Removes all keys.',
     estimate: 'arguments',
+    execute: flush,
+  },
+  {
+    ...flushDefaults,
+    name: 'flushdb',
+    id: 97,
+    version: 1,
+    arity: -1,
+    summary: 'Removes all keys, like FLUSHALL.',
+    estimate: 'arguments',
+    execute: flush,
+  },
+  {
+    ...write,
+    name: 'rename',
+    id: 98,
+    version: 1,
+    arity: 3,
+    keys: [1, 2, 1],
+    difference: renameDifference,
+    summary: 'Renames a key, and replaces any key that has the new name.',
+    estimate: estimateRename,
     execute(keyspace, args, reply) {
-      const isValid = args.count === 0 || args.is(0, 'ASYNC') || args.is(0, 'SYNC');
-      if (args.count > 1 || !isValid) throw new CommandError(syntaxError);
-      keyspace.clear();
+      rename(keyspace, args, 'replace');
       reply.simple('OK');
     },
   },
+  {
+    ...write,
+    name: 'renamenx',
+    id: 99,
+    version: 1,
+    arity: 3,
+    keys: [1, 2, 1],
+    flags: ['write', 'fast'],
+    difference: renameDifference,
+    summary: 'Renames a key only if no key has the new name.',
+    estimate: estimateRename,
+    execute: (keyspace, args, reply) => reply.integer(rename(keyspace, args, 'skip') ? 1 : 0),
+  },
+  {
+    ...write,
+    name: 'copy',
+    id: 100,
+    version: 1,
+    arity: -3,
+    keys: [1, 2, 1],
+    flags: ['write', 'denyoom'],
+    difference: 'Only database 0 exists.',
+    summary: 'Copies the value and the expiry of a key to another key.',
+    estimate: estimateCopy,
+    execute: copy,
+  },
+  {
+    ...write,
+    name: 'move',
+    id: 101,
+    version: 1,
+    arity: 3,
+    flags: ['write', 'fast'],
+    difference: 'Always fails, because only database 0 exists.',
+    summary: 'Moves a key to another database.',
+    estimate: 'arguments',
+    execute: move,
+  },
+  {
+    ...read,
+    name: 'keys',
+    id: 102,
+    version: 1,
+    arity: 2,
+    keys: [0, 0, 0],
+    difference: 'Exceeds the work limit at a few hundred thousand keys. Use SCAN.',
+    summary: 'Returns all keys that match a pattern.',
+    estimate: estimateKeys,
+    execute: listKeys,
+  },
+  {
+    ...read,
+    name: 'scan',
+    id: 103,
+    version: 1,
+    arity: -2,
+    keys: [0, 0, 0],
+    difference:
+      'A scan can miss a key that a transaction or script deletes and creates again. After ' +
+      'READONLY, it can miss keys if it continues on a replica that is further behind.',
+    summary: 'Returns some keys, and a cursor from which any replica can continue.',
+    estimate: estimateScan,
+    execute: scan,
+  },
+  {
+    ...read,
+    name: 'randomkey',
+    id: 104,
+    version: 1,
+    arity: 1,
+    keys: [0, 0, 0],
+    summary: 'Returns a random key.',
+    estimate: estimateRandomKey,
+    execute: randomKey,
+  },
+  {
+    ...write,
+    ...createSort('write'),
+    name: 'sort',
+    id: 105,
+    version: 1,
+    arity: -2,
+    flags: ['write', 'denyoom', 'movablekeys'],
+    summary: 'Sorts the items of a list, set or sorted set, and returns or stores them.',
+    difference: sortDifference,
+  },
+  {
+    ...read,
+    ...createSort('read'),
+    name: 'sort_ro',
+    id: 106,
+    version: 1,
+    arity: -2,
+    flags: ['readonly', 'movablekeys'],
+    summary: 'Returns the sorted items of a list, set or sorted set.',
+    difference: sortDifference,
+  },
+  {
+    ...read,
+    name: 'dump',
+    id: 107,
+    version: 1,
+    arity: 2,
+    difference: dumpDifference,
+    summary: 'Returns the value of a key as a payload for RESTORE.',
+    estimate: estimateDump,
+    execute: dump,
+  },
+  {
+    ...write,
+    name: 'restore',
+    id: 108,
+    version: 1,
+    arity: -4,
+    flags: ['write', 'denyoom'],
+    difference: `${dumpDifference} IDLETIME and FREQ have no effect.`,
+    summary: 'Creates a key from a payload that DUMP returned.',
+    estimate: estimateRestore,
+    execute: restore,
+  },
+  {
+    ...read,
+    name: 'object',
+    id: 109,
+    version: 1,
+    arity: -2,
+    keys: [0, 0, 0],
+    flags: [],
+    difference:
+      'ENCODING depends only on the current value, and is never listpack or intset. IDLETIME is ' +
+      'always 0, and REFCOUNT is always 1.',
+    summary: 'Describes how the value of a key is stored.',
+    estimate: estimateDescription,
+    execute: describeObject,
+  },
+  {
+    ...read,
+    name: 'memory',
+    id: 110,
+    version: 1,
+    arity: -2,
+    keys: [0, 0, 0],
+    flags: [],
+    group: 'server',
+    difference: 'Has only USAGE and HELP. USAGE is what the key counts towards `--max-memory`.',
+    summary: 'Returns the memory that a key takes.',
+    estimate: estimateDescription,
+    execute: describeMemory,
+  },
 ];
+
+function countExisting(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  let count = 0;
+  for (let i = 0; i < args.count; i++) if (keyspace.find(args.text(i)) !== undefined) count++;
+  reply.integer(count);
+}

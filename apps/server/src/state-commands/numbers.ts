@@ -7,7 +7,13 @@ import { wouldOverflow } from '../state/error-messages.ts';
 import { withSlack } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { addLongDoubles, longDoubleLengthMax, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
+import {
+  addLongDoubles,
+  longDoubleLengthMax,
+  longDoubleSteps,
+  notAFloat,
+  parseLongDouble,
+} from './parsing/floats.ts';
 import { requireInteger, checkKeyLimit, stringOf, stringOrEmpty } from './values.ts';
 
 const sharedSpec = {
@@ -62,8 +68,16 @@ export const numberCommands: readonly StateCommand[] = [
       addTo(keyspace, args, delta, reply);
     },
   },
-{
-...sharedSpec, name:'incrbyfloat', id:89, version:1, arity:3,  summary:'Adds a floating-point number to the value of a key. A missing key counts as 0.', estimate:estimateAddFloat, execute: addFloat},
+  {
+    ...sharedSpec,
+    name: 'incrbyfloat',
+    id: 89,
+    version: 1,
+    arity: 3,
+    summary: 'Adds a floating-point number to the value of a key. A missing key counts as 0.',
+    estimate: estimateAddFloat,
+    execute: addFloat,
+  },
 ];
 
 function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink): void {
@@ -74,23 +88,25 @@ function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink)
   if (oldValue === undefined) checkKeyLimit(keyspace, 1);
   const digits = String(newValue);
   keyspace.put(key, digits);
-keyspace.notify('string','incrby',key);reply.integerString(digits);
+  keyspace.notify('string', 'incrby', key);
+  reply.integerString(digits);
 }
 
 function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
-work.itemSteps += longDoubleSteps(stringOrEmpty(keyspace, args.text(0))) + longDoubleSteps(args.text(1));
-work.replyBytes += longDoubleLengthMax;
-work.growthBytes += withSlack(longDoubleLengthMax);
+  work.itemSteps +=
+    longDoubleSteps(stringOrEmpty(keyspace, args.text(0))) + longDoubleSteps(args.text(1));
+  work.replyBytes += longDoubleLengthMax;
+  work.growthBytes += withSlack(longDoubleLengthMax);
 }
 
 function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-const key = args.text(0);
-const oldValue = stringOf(keyspace.find(key));
-const [a, b] = [parseLongDouble(oldValue ?? '0'), parseLongDouble(args.text(1))];
-if (a === undefined || b === undefined) throw new CommandError(notAFloat);
-const sum = addLongDoubles(a, b);
-if (oldValue === undefined) checkKeyLimit(keyspace, 1);
-keyspace.put(key, sum);
-keyspace.notify('string', 'incrbyfloat', key);
-reply.bulk(sum);
+  const key = args.text(0);
+  const oldValue = stringOf(keyspace.find(key));
+  const [a, b] = [parseLongDouble(oldValue ?? '0'), parseLongDouble(args.text(1))];
+  if (a === undefined || b === undefined) throw new CommandError(notAFloat);
+  const sum = addLongDoubles(a, b);
+  if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+  keyspace.put(key, sum);
+  keyspace.notify('string', 'incrbyfloat', key);
+  reply.bulk(sum);
 }

@@ -6,15 +6,20 @@ import { syntaxError } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expireAt, persist } from './expiry.ts';
-import { lateExpiryDifference, parsePositiveExpiry, type TimeFormat, timeFormats } from './parsing/expiry-time.ts';
+import {
+  lateExpiryDifference,
+  parsePositiveExpiry,
+  type TimeFormat,
+  timeFormats,
+} from './parsing/expiry-time.ts';
 import { checkKeyLimit, estimateString, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
   returnsOldValue: boolean;
-expiry: TimeFormat | 'KEEPTTL' | 'PERSIST' | undefined;
-/** The argument of EX, PX, EXAT or PXAT. */
-time: string;
+  expiry: TimeFormat | 'KEEPTTL' | 'PERSIST' | undefined;
+  /** The argument of EX, PX, EXAT or PXAT. */
+  time: string;
 }
 
 export const setStringCommand: StateCommand = {
@@ -27,14 +32,16 @@ export const setStringCommand: StateCommand = {
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
-difference: lateExpiryDifference,estimate: estimateSet,
+  difference: lateExpiryDifference,
+  estimate: estimateSet,
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
     if (keyspace.isFull && keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
     if (entry.expireAtMs !== 0) keyspace.expiries.setExpiry(entry, 0);
-keyspace.notify('string','set',key);reply.simple('OK');
+    keyspace.notify('string', 'set', key);
+    reply.simple('OK');
   },
 };
 
@@ -45,8 +52,8 @@ function estimateSet(keyspace: Keyspace, args: Args, work: Work): void {
 }
 
 function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const options = parseOptions(args,'set');
-  const expireAtMs = parseExpiry(keyspace, options,'set');
+  const options = parseOptions(args, 'set');
+  const expireAtMs = parseExpiry(keyspace, options, 'set');
   const key = args.text(0);
   const oldEntry = keyspace.find(key);
   const oldValue = options.returnsOldValue ? stringOf(oldEntry) : undefined;
@@ -54,7 +61,7 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const isSkipped = options.condition === (oldEntry === undefined ? 'XX' : 'NX');
   if (!isSkipped) {
     if (oldEntry === undefined) checkKeyLimit(keyspace, 1);
-setString(keyspace,key,args.text(1),options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
+    setString(keyspace, key, args.text(1), options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
   }
   if (oldValue !== undefined) reply.bulk(oldValue);
   else if (isSkipped || options.returnsOldValue) reply.null();
@@ -62,67 +69,79 @@ setString(keyspace,key,args.text(1),options.expiry === 'KEEPTTL' ? 'keep' : expi
 }
 
 /** Stores a string and emits the events of SET. An `expireAtMs` of 0 means never. */
-export function setString(keyspace: Keyspace, key: string, value: string, expireAtMs: number | 'keep' = 0): void {
-const entry = keyspace.put(key, value);
-keyspace.notify('string', 'set', key);
-if (expireAtMs === 'keep') return;
-keyspace.expiries.setExpiry(entry, expireAtMs);
-if (expireAtMs === 0) return;
-keyspace.notify('generic', 'expire', key);
-if (expireAtMs > keyspace.timeMs) return;
-keyspace.remove(entry);
-keyspace.notify('expired', 'expired', key);
+export function setString(
+  keyspace: Keyspace,
+  key: string,
+  value: string,
+  expireAtMs: number | 'keep' = 0,
+): void {
+  const entry = keyspace.put(key, value);
+  keyspace.notify('string', 'set', key);
+  if (expireAtMs === 'keep') return;
+  keyspace.expiries.setExpiry(entry, expireAtMs);
+  if (expireAtMs === 0) return;
+  keyspace.notify('generic', 'expire', key);
+  if (expireAtMs > keyspace.timeMs) return;
+  keyspace.remove(entry);
+  keyspace.notify('expired', 'expired', key);
 }
 
 export function createSetEx(command: string, format: TimeFormat): StateCommand['execute'] {
-return (keyspace, args, reply) => {
-const key = args.text(0);
-const expireAtMs = parsePositiveExpiry(keyspace, args.text(1), format, command);
-if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
-setString(keyspace, key, args.text(2), expireAtMs);
-reply.simple('OK');
-};
+  return (keyspace, args, reply) => {
+    const key = args.text(0);
+    const expireAtMs = parsePositiveExpiry(keyspace, args.text(1), format, command);
+    if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+    setString(keyspace, key, args.text(2), expireAtMs);
+    reply.simple('OK');
+  };
 }
 
 export function getEx(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-const options = parseOptions(args, 'getex');
-const entry = keyspace.find(args.text(0));
-const value = stringOf(entry);
-if (entry === undefined || value === undefined) return reply.null();
-const expireAtMs = parseExpiry(keyspace, options, 'getex');
-if (options.expiry === 'PERSIST') persist(keyspace, entry);
-else if (expireAtMs !== 0) expireAt(keyspace, entry, expireAtMs);
-reply.bulk(value);
+  const options = parseOptions(args, 'getex');
+  const entry = keyspace.find(args.text(0));
+  const value = stringOf(entry);
+  if (entry === undefined || value === undefined) return reply.null();
+  const expireAtMs = parseExpiry(keyspace, options, 'getex');
+  if (options.expiry === 'PERSIST') persist(keyspace, entry);
+  else if (expireAtMs !== 0) expireAt(keyspace, entry, expireAtMs);
+  reply.bulk(value);
 }
 
 /** Returns the expiry time, or 0 for none. */
 function parseExpiry(keyspace: Keyspace, { expiry, time }: SetOptions, command: string): number {
-if (expiry === undefined || expiry === 'KEEPTTL' || expiry === 'PERSIST') return 0;
-return parsePositiveExpiry(keyspace, time, expiry, command);
+  if (expiry === undefined || expiry === 'KEEPTTL' || expiry === 'PERSIST') return 0;
+  return parsePositiveExpiry(keyspace, time, expiry, command);
 }
 
 const expiryOptions = {
-set: [...timeFormats, 'KEEPTTL'], getex: [...timeFormats, 'PERSIST'] } as const;
+  set: [...timeFormats, 'KEEPTTL'],
+  getex: [...timeFormats, 'PERSIST'],
+} as const;
 
 /** An option may be repeated, but must not conflict with an earlier one. */
 function parseOptions(args: Args, command: 'set' | 'getex'): SetOptions {
-const options: SetOptions = { condition: 'none', returnsOldValue: false, expiry: undefined, time: '' };
-for (let i = command === 'set' ? 2 : 1; i < args.count; i++) {
-if (command === 'set' && applyFlag(options, args, i)) continue;
-const expiry = expiryOptions[command].find((name) => args.is(i, name));
-options.expiry ??= expiry;
-if (expiry === undefined || expiry !== options.expiry) throw new CommandError(syntaxError);
-if (expiry === 'KEEPTTL' || expiry === 'PERSIST') continue;
-if (++i === args.count) throw new CommandError(syntaxError);
-options.time = args.text(i);
-}
-return options;
+  const options: SetOptions = {
+    condition: 'none',
+    returnsOldValue: false,
+    expiry: undefined,
+    time: '',
+  };
+  for (let i = command === 'set' ? 2 : 1; i < args.count; i++) {
+    if (command === 'set' && applyFlag(options, args, i)) continue;
+    const expiry = expiryOptions[command].find((name) => args.is(i, name));
+    options.expiry ??= expiry;
+    if (expiry === undefined || expiry !== options.expiry) throw new CommandError(syntaxError);
+    if (expiry === 'KEEPTTL' || expiry === 'PERSIST') continue;
+    if (++i === args.count) throw new CommandError(syntaxError);
+    options.time = args.text(i);
+  }
+  return options;
 }
 
 function applyFlag(options: SetOptions, args: Args, i: number): boolean {
-if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
-else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
-else if (args.is(i, 'GET')) options.returnsOldValue = true;
-else return false;
-return true;
+  if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
+  else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
+  else if (args.is(i, 'GET')) options.returnsOldValue = true;
+  else return false;
+  return true;
 }

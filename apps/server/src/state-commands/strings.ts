@@ -11,7 +11,12 @@ import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
 import { checkKeyLimit, estimateString, stringOf } from './values.ts';
 
-const write = { kind: 'write', keys: [1,1,1], flags: ['write','denyoom'], group: 'string' } as const;
+const write = {
+  kind: 'write',
+  keys: [1, 1, 1],
+  flags: ['write', 'denyoom'],
+  group: 'string',
+} as const;
 const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
 
 export const stringCommands: readonly StateCommand[] = [
@@ -97,7 +102,8 @@ export const stringCommands: readonly StateCommand[] = [
         entry.append(args.text(1));
         keyspace.markChanged(entry);
       }
-      keyspace.notify('string','append',key);reply.integer(length);
+      keyspace.notify('string', 'append', key);
+      reply.integer(length);
     },
   },
   {
@@ -148,38 +154,128 @@ export const stringCommands: readonly StateCommand[] = [
     estimate: 'arguments',
     execute(keyspace, args, reply) {
       if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('mset'));
-setPairs(keyspace,args);      reply.simple('OK');
+      setPairs(keyspace, args);
+      reply.simple('OK');
     },
   },
-{
-...write, name:'msetnx', id:80, version:1, arity:-3, keys:[1,-1,2], summary:'Sets the string values of one or more keys only if none of them exists.', estimate:'arguments', execute(keyspace, args, reply){
-if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('msetnx'));
-for (let i = 0; i < args.count; i += 2) { if (keyspace.find(args.text(i)) !== undefined) return reply.integer(0); }
-setPairs(keyspace,args); reply.integer(1);}},
-{
-...write, name:'setex', id:81, version:1, arity:4, difference: lateExpiryDifference, summary:'Sets the string value of a key, and its time to live in seconds.', estimate:'arguments', execute: createSetEx('setex','EX')},
-{
-...write, name:'psetex', id:82, version:1, arity:4, difference: lateExpiryDifference, summary:'Sets the string value of a key, and its time to live in milliseconds.', estimate:'arguments', execute: createSetEx('psetex','PX')},
-{
-...write, name:'getex', id:83, version:1, arity:-2, flags:['write','fast'],difference: lateExpiryDifference, summary:'Returns the string value of a key, and sets or removes its expiry.', estimate:estimateString, execute: getEx},
-{
-...write, name:'getdel', id:84, version:1, arity:2, flags:['write','fast'], summary:'Returns the string value of a key, and deletes the key.', estimate:estimateString, execute(keyspace, args, reply){
-const entry = keyspace.find(args.text(0)); const value = stringOf(entry);
-if (entry === undefined || value === undefined) return reply.null();
-keyspace.remove(entry); keyspace.notify('generic','del',entry.key); reply.bulk(value);}},
-{
-...read, name:'getrange', id:85, version:1, arity:4,  summary:'Returns the bytes of a string between two indexes, inclusive.', estimate:estimateGetRange, execute: getRange},
-{
-...read, name:'substr', id:86, version:1, arity:4,  summary:'The old name of GETRANGE.', estimate:estimateGetRange, execute: getRange},
-{
-...write, name:'setrange', id:87, version:1, arity:4, difference:'Takes time in proportion to the whole string, which has at most 32 MiB.', summary:'Writes into a string at an offset, and fills any gap with zero bytes.', estimate:estimateSetRange, execute: setRange},
-{
-...read, name:'lcs', id:88, version:1, arity:-3, keys:[1,2,1],difference:'The work limit allows two strings of about 4,200 bytes each.', summary:'Returns the longest common subsequence of two strings.', estimate:estimateLcs, execute: lcs},
+  {
+    ...write,
+    name: 'msetnx',
+    id: 80,
+    version: 1,
+    arity: -3,
+    keys: [1, -1, 2],
+    summary: 'Sets the string values of one or more keys only if none of them exists.',
+    estimate: 'arguments',
+    execute(keyspace, args, reply) {
+      if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('msetnx'));
+      for (let i = 0; i < args.count; i += 2) {
+        if (keyspace.find(args.text(i)) !== undefined) return reply.integer(0);
+      }
+      setPairs(keyspace, args);
+      reply.integer(1);
+    },
+  },
+  {
+    ...write,
+    name: 'setex',
+    id: 81,
+    version: 1,
+    arity: 4,
+    difference: lateExpiryDifference,
+    summary: 'Sets the string value of a key, and its time to live in seconds.',
+    estimate: 'arguments',
+    execute: createSetEx('setex', 'EX'),
+  },
+  {
+    ...write,
+    name: 'psetex',
+    id: 82,
+    version: 1,
+    arity: 4,
+    difference: lateExpiryDifference,
+    summary: 'Sets the string value of a key, and its time to live in milliseconds.',
+    estimate: 'arguments',
+    execute: createSetEx('psetex', 'PX'),
+  },
+  {
+    ...write,
+    name: 'getex',
+    id: 83,
+    version: 1,
+    arity: -2,
+    flags: ['write', 'fast'],
+    difference: lateExpiryDifference,
+    summary: 'Returns the string value of a key, and sets or removes its expiry.',
+    estimate: estimateString,
+    execute: getEx,
+  },
+  {
+    ...write,
+    name: 'getdel',
+    id: 84,
+    version: 1,
+    arity: 2,
+    flags: ['write', 'fast'],
+    summary: 'Returns the string value of a key, and deletes the key.',
+    estimate: estimateString,
+    execute(keyspace, args, reply) {
+      const entry = keyspace.find(args.text(0));
+      const value = stringOf(entry);
+      if (entry === undefined || value === undefined) return reply.null();
+      keyspace.remove(entry);
+      keyspace.notify('generic', 'del', entry.key);
+      reply.bulk(value);
+    },
+  },
+  {
+    ...read,
+    name: 'getrange',
+    id: 85,
+    version: 1,
+    arity: 4,
+    summary: 'Returns the bytes of a string between two indexes, inclusive.',
+    estimate: estimateGetRange,
+    execute: getRange,
+  },
+  {
+    ...read,
+    name: 'substr',
+    id: 86,
+    version: 1,
+    arity: 4,
+    summary: 'The old name of GETRANGE.',
+    estimate: estimateGetRange,
+    execute: getRange,
+  },
+  {
+    ...write,
+    name: 'setrange',
+    id: 87,
+    version: 1,
+    arity: 4,
+    difference: 'Takes time in proportion to the whole string, which has at most 32 MiB.',
+    summary: 'Writes into a string at an offset, and fills any gap with zero bytes.',
+    estimate: estimateSetRange,
+    execute: setRange,
+  },
+  {
+    ...read,
+    name: 'lcs',
+    id: 88,
+    version: 1,
+    arity: -3,
+    keys: [1, 2, 1],
+    difference: 'The work limit allows two strings of about 4,200 bytes each.',
+    summary: 'Returns the longest common subsequence of two strings.',
+    estimate: estimateLcs,
+    execute: lcs,
+  },
 ];
 
 function setPairs(keyspace: Keyspace, args: Args): void {
-checkKeyLimit(keyspace, args.count / 2);
-for (let i = 0; i < args.count; i += 2) setString(keyspace, args.text(i), args.text(i + 1));
+  checkKeyLimit(keyspace, args.count / 2);
+  for (let i = 0; i < args.count; i += 2) setString(keyspace, args.text(i), args.text(i + 1));
 }
 
 function estimateStrings(keyspace: Keyspace, args: Args, work: Work): void {

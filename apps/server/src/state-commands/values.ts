@@ -42,8 +42,8 @@ export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | unde
 
 /** For estimates, which must not throw: a missing key or another type counts as empty. */
 export function stringOrEmpty(keyspace: Keyspace, key: string): string {
-const value = keyspace.find(key)?.value;
-return typeof value === 'string' ? value : '';
+  const value = keyspace.find(key)?.value;
+  return typeof value === 'string' ? value : '';
 }
 
 /** The estimate of a command that replies with the string at its first argument. */

@@ -22,8 +22,10 @@ export class EntryTable {
     return this.#size;
   }
 
-/** `index` must be less than `size`. */
-at(index: number): Entry { return this.#shards[index >> shardBits]?.[index % shardEntries] as Entry; }
+  /** `index` must be less than `size`. */
+  at(index: number): Entry {
+    return this.#shards[index >> shardBits]?.[index % shardEntries] as Entry;
+  }
 
   add(entry: Entry): void {
     this.#put(entry, this.#size++);

@@ -17,7 +17,7 @@ export class KeyspaceView {
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
-readonly removedKeys: readonly number[];
+  readonly removedKeys: readonly number[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -28,7 +28,10 @@ readonly removedKeys: readonly number[];
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & { readonly removedKeys: RemovedKeys; readonly workMeter: WorkMeter },
+    source: Pick<KeyspaceView, Copied> & {
+      readonly removedKeys: RemovedKeys;
+      readonly workMeter: WorkMeter;
+    },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
@@ -39,7 +42,7 @@ readonly removedKeys: readonly number[];
     this.size = source.size;
     this.usedBytes = source.usedBytes;
     this.memoryLimits = source.memoryLimits;
-this.removedKeys = source.removedKeys.save();
+    this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
     this.generation = generation;

@@ -44,7 +44,7 @@ export interface KeyObserver {
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
   readonly random = new ReplicatedRandom();
-readonly removedKeys = new RemovedKeys();
+  readonly removedKeys = new RemovedKeys();
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
@@ -79,28 +79,28 @@ readonly removedKeys = new RemovedKeys();
     return this.#find(key);
   }
 
-/** Returns the entry at an index below `size`, or undefined if it has expired. */
-entryAt(index: number): ReadonlyEntry | undefined {
-const entry = this.#table.at(index);
-return this.#isExpired(entry) ? undefined : entry;
-}
+  /** Returns the entry at an index below `size`, or undefined if it has expired. */
+  entryAt(index: number): ReadonlyEntry | undefined {
+    const entry = this.#table.at(index);
+    return this.#isExpired(entry) ? undefined : entry;
+  }
 
-/** For WATCH: the value of `changes` at the key's last change, or now if the key is missing. */
-versionOf(key: string): number {
-return this.#find(key)?.version ?? this.changes;
-}
+  /** For WATCH: the value of `changes` at the key's last change, or now if the key is missing. */
+  versionOf(key: string): number {
+    return this.#find(key)?.version ?? this.changes;
+  }
 
   /**
    * Whether the key has changed since `versionOf` returned `version`. For a key that stayed
    * missing, the result can also be true once `removedKeys` has forgotten a key written since then.
    */
-hasChangedSince(key: string, version: number): boolean {
-const entry = this.#index.get(key);
-if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-// A removal counts as a change, so a key removed before WATCH had a lower version.
-const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
-return lastVersion > 0 && lastVersion >= version;
-}
+  hasChangedSince(key: string, version: number): boolean {
+    const entry = this.#index.get(key);
+    if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
+    // A removal counts as a change, so a key removed before WATCH had a lower version.
+    const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
+    return lastVersion > 0 && lastVersion >= version;
+  }
 
   /** Returns `current` or a copy that replaces it. Commands may change only the returned entry. */
   makeWritable(current: ReadonlyEntry): Entry {
@@ -131,6 +131,19 @@ return lastVersion > 0 && lastVersion >= version;
     return entry;
   }
 
+  /**
+   * Gives the key the value of `source`, which neither the keyspace nor a view may hold. A key that
+   * exists keeps its place in the table, so that a scan does not miss it.
+   */
+  adopt(key: string, source: Entry, expireAtMs: number): void {
+    const entry = this.put(key, '');
+    entry.value = source.value;
+    entry.fragmentCount = source.fragmentCount;
+    entry.itemTextBytes = source.itemTextBytes;
+    this.expiries.setExpiry(entry, expireAtMs);
+    this.markChanged(entry);
+  }
+
   /** Call it after changing an entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
@@ -155,7 +168,7 @@ return lastVersion > 0 && lastVersion >= version;
       () => this.#index.get(current.key) === current,
       'keyspace-1 only the current entry of a key is removed, never an older one held by a view',
     );
-this.removedKeys.add(current.key, current.version);
+    this.removedKeys.add(current.key, current.version);
     this.#index.delete(current.key);
     this.#table.remove(current as Entry);
     this.expiries.remove(current as Entry);
@@ -164,8 +177,13 @@ this.removedKeys.add(current.key, current.version);
   }
 
   clear(): void {
-if (this.size > removedKeysMin) this.removedKeys.addUnknown(this.changes);
-else { for (let i = 0; i < this.size; i++) { const { key, version } = this.#table.at(i); this.removedKeys.add(key, version); } }
+    if (this.size > removedKeysMin) this.removedKeys.addUnknown(this.changes);
+    else {
+      for (let i = 0; i < this.size; i++) {
+        const { key, version } = this.#table.at(i);
+        this.removedKeys.add(key, version);
+      }
+    }
     this.#index.clear();
     this.#table.clear();
     this.expiries.clear();

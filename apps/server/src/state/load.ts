@@ -105,7 +105,8 @@ class Loader {
   #readKey(): void {
     const kind = this.#cursor.readVarint();
     if (kind === snapshotEntryKinds.end) return this.#readEnd();
-if (kind === snapshotEntryKinds.removedKeys) return this.#keyspace.removedKeys.load(this.#cursor);
+    if (kind === snapshotEntryKinds.removedKeys)
+      return this.#keyspace.removedKeys.load(this.#cursor);
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();

@@ -14,7 +14,7 @@ export const snapshotEntryKinds = {
   set: 4,
   largeHash: 5,
   largeSet: 6,
-removedKeys: 10,
+  removedKeys: 10,
 } as const;
 
 const blockBytes = 64 * 1024;
@@ -60,8 +60,8 @@ function* encodeBlocks(
       else yield* writeItems(view, entry, entry.value, writer);
       if (writer.isFull) yield writer.take();
     }
-if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
-for (const number of view.removedKeys) writer.number(number);
+    if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
+    for (const number of view.removedKeys) writer.number(number);
     writer.number(snapshotEntryKinds.end);
     writer.number(view.size);
     yield writer.take();

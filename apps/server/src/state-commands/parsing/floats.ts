@@ -67,8 +67,8 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): string {
   if (sum === undefined) throw new CommandError('ERR increment would produce NaN or Infinity');
   const scaled = divideToEven(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
   const text = (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
-// The result is stored, and a concatenation of slices takes more memory than its length implies.
-return Buffer.from(text,'latin1').toString('latin1');
+  // The result is stored, and a concatenation of slices takes more memory than its length implies.
+  return Buffer.from(text, 'latin1').toString('latin1');
 }
 
 /** The steps of work that an operand of `addLongDoubles` causes. 1e4900 has 4,901 digits. */

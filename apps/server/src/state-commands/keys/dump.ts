@@ -1,0 +1,134 @@
+/**
+ * DUMP and RESTORE. A payload has a signature, the name of the type, the number of strings, the
+ * strings, and a little-endian CRC-32 of all that. Numbers and the lengths of strings are varints.
+ */
+import { crc32 } from 'node:zlib';
+import type { Args } from '../../args.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { Cursor, MalformedError, varintLength, writeVarint } from '../../encoding.ts';
+import type { Entry } from '../../state/entry.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import type { Work } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { computeExpireAtMs } from '../parsing/expiry-time.ts';
+import { checkKeyLimit, requireInteger } from '../values.ts';
+import { deleteKey } from './delete.ts';
+import { ignoreRejection } from './estimates.ts';
+import {
+  badData,
+  buildStepsOf,
+  createEntry,
+  overheadBytesOf,
+  stringCountOf,
+  stringsOf,
+  typeOf,
+} from './items.ts';
+
+/** The last byte is the version of the format. */
+const signature = 'RSL\x01';
+const checksumBytes = 4;
+const stepsPerString = 5;
+/** Covers the length prefix, and the digits of a score. */
+const extraBytesPerString = 16;
+
+export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {
+  const entry = keyspace.find(args.text(0));
+  if (entry === undefined) return;
+  const count = stringCountOf(entry);
+  work.itemSteps += count * stepsPerString;
+  work.replyBytes += entry.itemTextBytes + (count + 2) * extraBytesPerString;
+  work.addString(entry.value);
+}
+
+export function dump(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const entry = keyspace.find(args.text(0));
+  if (entry === undefined) reply.null();
+  else reply.bulk(encodePayload(typeOf(entry), stringsOf(entry)));
+}
+
+export function encodePayload(type: string, strings: readonly string[]): string {
+  const headerBytes = signature.length + 1 + type.length + varintLength(strings.length);
+  const end = strings.reduce((sum, { length }) => sum + varintLength(length) + length, headerBytes);
+  const bytes = Buffer.alloc(end + checksumBytes);
+  let offset = bytes.write(signature, 'latin1');
+  const writeString = (text: string): void => {
+    offset = writeVarint(bytes, offset, text.length);
+    offset += bytes.write(text, offset, 'latin1');
+  };
+  writeString(type);
+  offset = writeVarint(bytes, offset, strings.length);
+  for (const text of strings) writeString(text);
+  bytes.writeUInt32LE(crc32(bytes.subarray(0, end)), end);
+  return bytes.toString('latin1');
+}
+
+export const estimateRestore = ignoreRejection((_, args, work) =>
+  readPayload(args, (type, count) => {
+    work.itemSteps += buildStepsOf(type, count, args.length(2));
+    work.growthBytes += overheadBytesOf(type, count);
+  }),
+);
+
+export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const options = parseOptions(args);
+  const key = args.text(0);
+  if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+  else if (!options.has('REPLACE')) {
+    throw new CommandError('BUSYKEY Target key name already exists.');
+  }
+  const time = requireInteger(args.text(1));
+  if (time < 0) throw new CommandError('ERR Invalid TTL value, must be >= 0');
+  const source = readPayload(args, readEntry);
+  const format = options.has('ABSTTL') ? 'PXAT' : 'PX';
+  const expireAtMs = time === 0 ? 0 : computeExpireAtMs(keyspace, time, format, 'restore');
+  if (expireAtMs !== 0 && expireAtMs <= keyspace.timeMs) deleteKey(keyspace, key);
+  else {
+    keyspace.adopt(key, source, expireAtMs);
+    keyspace.notify('generic', 'restore', key);
+  }
+  reply.simple('OK');
+}
+
+/** Checks the signature and the checksum, and calls `read` with a cursor at the first string. */
+function readPayload<T>(args: Args, read: (type: string, count: number, cursor: Cursor) => T): T {
+  const bytes = args.bytes.subarray(args.start(2), args.end(2));
+  const end = bytes.length - checksumBytes;
+  const hasSignature = bytes.toString('latin1', 0, signature.length) === signature;
+  if (!hasSignature || crc32(bytes.subarray(0, end)) !== bytes.readUInt32LE(end)) {
+    throw new CommandError('ERR DUMP payload version or checksum are wrong');
+  }
+  try {
+    const cursor = new Cursor().reset(bytes, signature.length, end);
+    const [type, count] = [cursor.readString(), cursor.readVarint()];
+    if (count === 0 || count > end - cursor.offset) throw new CommandError(badData);
+    return read(type, count, cursor);
+  } catch (error) {
+    throw error instanceof MalformedError ? new CommandError(badData) : error;
+  }
+}
+
+function readEntry(type: string, count: number, cursor: Cursor): Entry {
+  const strings = Array.from({ length: count }, () => cursor.readString());
+  if (cursor.offset < cursor.end) throw new CommandError(badData);
+  return createEntry(type, strings);
+}
+
+/** IDLETIME and FREQ are checked but have no effect, because keys are never evicted. */
+function parseOptions(args: Args): Set<string> {
+  const options = new Set<string>();
+  for (let i = 3; i < args.count; i++) {
+    const option = args.text(i).toUpperCase();
+    options.add(option);
+    if (option === 'REPLACE' || option === 'ABSTTL') continue;
+    const isAllowed =
+      option === 'FREQ' ? !options.has('IDLETIME') : option === 'IDLETIME' && !options.has('FREQ');
+    if (!isAllowed || ++i === args.count) throw new CommandError(syntaxError);
+    const value = requireInteger(args.text(i));
+    if (option === 'FREQ' && (value < 0 || value > 255)) {
+      throw new CommandError('ERR Invalid FREQ value, must be >= 0 and <= 255');
+    }
+    if (value < 0) throw new CommandError('ERR Invalid IDLETIME value, must be >= 0');
+  }
+  return options;
+}
