@@ -4,6 +4,7 @@ import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
 import type { RemovedKeys } from './watch/removed-keys.ts';
+import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { WorkMeter } from './work.ts';
 
 type LargeValue = LargeHash | LargeSet;
@@ -18,6 +19,7 @@ export class KeyspaceView {
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
   readonly removedKeys: readonly number[];
+  readonly pubsubRecords: readonly (readonly (number | string)[])[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -31,6 +33,7 @@ export class KeyspaceView {
     source: Pick<KeyspaceView, Copied> & {
       readonly removedKeys: RemovedKeys;
       readonly workMeter: WorkMeter;
+      readonly pubsub: PubSubState;
     },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
@@ -45,6 +48,7 @@ export class KeyspaceView {
     this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
+    this.pubsubRecords = source.pubsub.toRecords();
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

@@ -31,6 +31,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
  *     removed kind 10, then the numbers of `RemovedKeys`; present once a key has been removed
+ *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
  *     end     kind 0, key count
  *
  * `version` is the group's application version, and selects the format. So far there is only one.
@@ -62,6 +63,13 @@ function* encodeBlocks(
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
     for (const number of view.removedKeys) writer.number(number);
+    for (const record of view.pubsubRecords) {
+      for (const field of record) {
+        if (typeof field === 'string') writer.text(field);
+        else writer.number(field);
+      }
+      if (writer.isFull) yield writer.take();
+    }
     writer.number(snapshotEntryKinds.end);
     writer.number(view.size);
     yield writer.take();
