@@ -112,7 +112,14 @@ test('listing a large set also counts the hashing of its members', () => {
 test('a set of 200,000 members of 64 bytes is within the limit for one command', () => {
   const value = Object.create(LargeSet.prototype, { size: { value: 200_000 } }) as LargeSet;
   const work = new Work();
-  work.addAllItems({ key: '', value, version: 1, expireAtMs: 0, itemTextBytes: 200_000 * 64 });
+  work.addAllItems({
+    key: '',
+    value,
+    version: 1,
+    expireAtMs: 0,
+    estimatedBytes: 0,
+    itemTextBytes: 200_000 * 64,
+  });
   expect(work.steps).toBeLessThanOrEqual(realLimits.stepsMax);
 });
 
