@@ -22,6 +22,7 @@ export interface ReadonlyEntry {
   readonly version: number;
   readonly expireAtMs: number;
   readonly itemTextBytes: number;
+  readonly estimatedBytes: number;
 }
 
 /**

@@ -3,6 +3,7 @@ import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
+import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { WorkMeter } from './work.ts';
 
@@ -17,6 +18,7 @@ export class KeyspaceView {
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
+  readonly removedKeys: readonly number[];
   readonly pubsubRecords: readonly (readonly (number | string)[])[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
@@ -29,6 +31,7 @@ export class KeyspaceView {
 
   constructor(
     source: Pick<KeyspaceView, Copied> & {
+      readonly removedKeys: RemovedKeys;
       readonly workMeter: WorkMeter;
       readonly pubsub: PubSubState;
     },
@@ -42,6 +45,7 @@ export class KeyspaceView {
     this.size = source.size;
     this.usedBytes = source.usedBytes;
     this.memoryLimits = source.memoryLimits;
+    this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
     this.pubsubRecords = source.pubsub.toRecords();

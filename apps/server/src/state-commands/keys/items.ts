@@ -1,0 +1,96 @@
+/**
+ * Converts a value of any type to and from a flat array of strings. A hash alternates fields and
+ * values, and a sorted set alternates members and scores.
+ */
+import { Entry, type ReadonlyEntry, type Value } from '../../state/entry.ts';
+import { List } from '../../state/list.ts';
+import { memoryModel } from '../../state/memory-model.ts';
+import { stateLimits } from '../../state/state-limits.ts';
+import { CommandError } from '../command.ts';
+
+export const badData = 'ERR Bad data format';
+
+interface CollectionType {
+  readonly stringsPerItem: 1 | 2;
+  /** The memory and the work that adding an item takes, apart from its text. */
+  readonly itemBytes: number;
+  readonly itemSteps: number;
+  create(): Value;
+  add(entry: Entry, first: string, second: string): unknown;
+}
+
+const collectionTypes = new Map(
+  Object.entries<CollectionType>({
+    list: {
+      stringsPerItem: 1,
+      itemBytes: memoryModel.listItemBytes,
+      itemSteps: 3,
+      create: () => new List(),
+      add: (entry, item) => entry.pushItem('right', item),
+    },
+    set: {
+      stringsPerItem: 1,
+      itemBytes: memoryModel.setMemberBytes,
+      itemSteps: 10,
+      create: () => new Set(),
+      add: (entry, member) => entry.addMember(member),
+    },
+    hash: {
+      stringsPerItem: 2,
+      itemBytes: memoryModel.hashFieldBytes,
+      itemSteps: 12,
+      create: () => new Map(),
+      add: (entry, field, value) => entry.setField(field, value),
+    },
+  }),
+);
+
+const hashedBytesPerStep = 32;
+
+export function typeOf({ value }: ReadonlyEntry): string {
+  if (typeof value === 'string') return 'string';
+  return 'length' in value ? 'list' : 'get' in value ? 'hash' : 'set';
+}
+
+export function stringCountOf(entry: ReadonlyEntry): number {
+  const { value } = entry;
+  if (typeof value === 'string') return 1;
+  if ('length' in value) return value.length;
+  return typeOf(entry) === 'set' ? value.size : 2 * value.size;
+}
+
+export function stringsOf({ value }: ReadonlyEntry): string[] {
+  if (typeof value === 'string') return [value];
+  if ('length' in value) return Array.from({ length: value.length }, (_, i) => value.at(i));
+  return [...value].flat();
+}
+
+/** The work of `createEntry`. */
+export function buildStepsOf(type: string, stringCount: number, textBytes: number): number {
+  const { itemSteps = 3, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
+  return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / hashedBytesPerStep);
+}
+
+/** The memory that the items take, apart from their text. */
+export function overheadBytesOf(type: string, stringCount: number): number {
+  const { itemBytes = 0, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
+  return Math.ceil(stringCount / stringsPerItem) * itemBytes;
+}
+
+/** Returns an entry for `Keyspace.adopt`. Throws CommandError if the strings are no such value. */
+export function createEntry(type: string, strings: readonly string[]): Entry {
+  const [text = ''] = strings;
+  if (type === 'string' && strings.length === 1 && text.length <= stateLimits.stringBytesMax) {
+    // The copy has none of the fragments that APPEND may have left in the original.
+    return new Entry('', Buffer.from(text, 'latin1').toString('latin1'), 0);
+  }
+  const collection = collectionTypes.get(type);
+  if (collection === undefined) throw new CommandError(badData);
+  const entry = new Entry('', collection.create(), 0);
+  for (let i = 0; i < strings.length; i += collection.stringsPerItem) {
+    collection.add(entry, strings[i] as string, strings[i + 1] ?? '');
+  }
+  // The counts differ if an item is repeated or incomplete.
+  if (stringCountOf(entry) !== strings.length) throw new CommandError(badData);
+  return entry;
+}
