@@ -2,8 +2,7 @@
  * A *claim* announces that a client of some server has been blocked on a key since a given slot.
  * Claims only delay the pops of newer clients, so servers need not agree on them or save them.
  */
-import { Args } from '../args.ts';
-import { BundleWriter } from '../bundle/bundle-writer.ts';
+import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
 /** How long an item is left for the client with the claim, which may have gone. */
@@ -50,12 +49,5 @@ export class Claims {
   }
 }
 
-export function encodeClaim(key: string, sinceSlot: number): Buffer {
-  const args = new Args();
-  args.clear(Buffer.from(`${key}${sinceSlot}`, 'latin1'));
-  args.add(0, key.length);
-  args.add(key.length, args.bytes.length);
-  const bundle = new BundleWriter(2, 0);
-  bundle.add(claimCommand.id, args);
-  return bundle.bytes;
-}
+export const encodeClaim = (key: string, sinceSlot: number): Buffer =>
+  encodeServerBundle(claimCommand, [key, sinceSlot]);

@@ -10,6 +10,7 @@ import { List } from '../state/list.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { estimatePop, move, parseMove, popFirst } from './lists/ends.ts';
 import { estimateWith, findFirst, type PopRequest, parseMultiPop } from './lists/requests.ts';
+import { longDoubleLengthMax, parseDouble } from './parsing/floats.ts';
 import { requireInteger } from './values.ts';
 
 const lists = {
@@ -45,8 +46,8 @@ function popOrBlock<Request extends PopRequest>(
 }
 
 function parseTimeoutMs(text: string): number {
-  const seconds = Number(text);
-  if (Number.isNaN(seconds)) throw new CommandError('ERR timeout is not a float or out of range');
+  const seconds = text.length > longDoubleLengthMax ? undefined : parseDouble(text);
+  if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
   // Redis gives the same error for a timeout that overflows 64 bits.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
@@ -61,7 +62,7 @@ const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): voi
   popFirst(keyspace, request, 'item', reply);
 
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
-const difference = `${orderDifference} A client that wakes up checks all of its keys again, in order.`;
+const difference = `${orderDifference} A woken client checks all of its keys again, in order.`;
 const flags = ['write', 'noscript', 'blocking'];
 const popSpec = { arity: -3, keys: [1, -2, 1], flags, difference } as const;
 const multiPopSpec = {

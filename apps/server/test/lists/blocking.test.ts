@@ -44,6 +44,9 @@ test.each([
   ['BRPOPLPUSH q q 0', 'RPUSH q 1 2', '2'],
   ['BLMPOP 0 2 a q RIGHT COUNT 5', 'RPUSH q 1 2', ['q', ['2', '1']]],
   ['BLPOP q 0', 'RPUSH a 1; RPOPLPUSH a q', ['q', '1']],
+  ['BLPOP q 0', 'RPUSH a 1; RENAME a q', ['q', '1']],
+  ['BLPOP q 0', 'RPUSH a 1; COPY a q', ['q', '1']],
+  ['BLPOP q 0', 'SADD a 1; SORT a STORE q', ['q', '1']],
 ])('%s is woken by %s', async (command, writes, expected) => {
   const { block, execute } = await start();
   const client = await block(command);
@@ -161,6 +164,18 @@ test('waiters get an error once the replica cannot confirm that it is current', 
   replica.failNext(new ClosedError('stopped'));
   vi.advanceTimersByTime(5_000);
   expect(JSON.stringify(await client.reply())).toContain('RSL_CLOSED');
+});
+
+test('a waiter claims its key after losing twice', async () => {
+  const { block, execute, replica } = await start();
+  await block('BLPOP q 0');
+  const propose = vi.spyOn(replica, 'propose');
+  for (let losses = 0; losses < 2; losses++) {
+    expect(propose).not.toHaveBeenCalled();
+    execute('RPUSH q 1', 'BLPOP q 0');
+    await setImmediate();
+  }
+  expect(propose.mock.calls.map(([bundle]) => bundle)).toEqual([encodeClaim('q', 0)]);
 });
 
 test('the claim of a client that has gone delays an item by 50 ms', async () => {
