@@ -179,8 +179,11 @@ export class BundleExecutor {
     command.estimate(this.keyspace, args, work.reset(stepsLeft));
     const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
     this.#stepsLeft[kind] -= fits ? work.steps : work.scannedItems;
-    if (fits) return this.#charge();
+    const { memoryLimits, usedBytes } = this.keyspace;
+    const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.overshootBytesMax - usedBytes);
+    if (fits && hasRoom) return this.#charge();
     this.#budget.chargeEstimate(work);
+    if (!hasRoom) this.#refuse('memory', formatRefusal('memory', work));
     this.#refuse(
       'too-costly',
       'ERR too much work: earlier commands of the transaction have used up its work budget',

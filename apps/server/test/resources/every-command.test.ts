@@ -143,7 +143,7 @@ test('every command stays within its estimate, and counts memory as a load does'
     // The shortcuts admit only what the estimate admits.
     expect(mayTakeSteps(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
-    expect(isFarFromLimit(keyspace, args), title).toBe(false);
+    expect(!mayTakeSteps(command, args) && isFarFromLimit(keyspace, args), title).toBe(false);
     keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
     keyspace.freeze();
