@@ -26,7 +26,7 @@ test('a write acknowledged by one replica is visible on all replicas', async () 
   }
 });
 
-test('BLMOVE gives each item to one client, and the clients of all replicas get items', async () => {
+test('BLMOVE gives each item to one client, and serves the clients of all replicas', async () => {
   const producer = await cluster.client(cluster.leader() ?? 1);
   const received = clients.map((): number[] => []);
   const consumers = clients.map(async (client, i) => {

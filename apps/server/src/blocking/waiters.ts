@@ -37,7 +37,7 @@ export class Waiters implements KeyObserver {
   readonly #claims = new Claims((key) => this.onChanged(key));
   /** The waiters that have a claim in flight. */
   readonly #claimants = new Set<Waiter>();
-  #quorumTimer: NodeJS.Timeout | undefined;
+  #isCheckingQuorum = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, timeoutMs: number) {
     this.#replica = replica;
@@ -145,14 +145,16 @@ export class Waiters implements KeyObserver {
     first.losses = lossesBeforeClaim - 1;
     this.#claimants.add(first);
     // A claim affects only fairness, so its failure needs no handling.
-    const done = (): void => void this.#claimants.delete(first);
+    const release = (): void => void this.#claimants.delete(first);
     this.#replica
       .propose(encodeClaim(key, first.sinceSlot), { timeoutMs: this.#timeoutMs })
-      .then(done, done);
+      .then(release, release);
   }
 
   #scheduleQuorumCheck(): void {
-    this.#quorumTimer ??= setTimeout(() => void this.#checkQuorum(), this.#timeoutMs / 2).unref();
+    if (this.#isCheckingQuorum) return;
+    this.#isCheckingQuorum = true;
+    setTimeout(() => void this.#checkQuorum(), this.#timeoutMs / 2).unref();
   }
 
   /** A replica that is cut off sees no pushes, so its clients must learn to try another one. */
@@ -165,7 +167,7 @@ export class Waiters implements KeyObserver {
       const waiting = [...this.#all].filter((waiter) => waiter.isWaiting);
       if (!isBusy) for (const waiter of waiting) waiter.fail(error);
     }
-    this.#quorumTimer = undefined;
+    this.#isCheckingQuorum = false;
     if (this.#all.size > 0) this.#scheduleQuorumCheck();
   }
 }
