@@ -4,7 +4,9 @@ import type { ReadLevel } from '@rsl/core';
 import type { BufferAccount, BufferBudget, WorkShare } from '@rsl/core/internal';
 import type { User } from '@rsl/core/client';
 import { Args } from '../args.ts';
+import { BlockedCommand } from '../blocking/blocked-command.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
+import { Subscriber } from '../pubsub/subscriber.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
@@ -19,9 +21,16 @@ import {
   type RedisCommand,
   requiredRoleOf,
   type ServerContext,
+  type SubscriptionCommand,
 } from '../server-commands/command-types.ts';
+import { replyWhileSubscribed, runsWhileSubscribed } from '../server-commands/subscriptions.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import {
+  type BlockingRequest,
+  CommandError,
+  matchesArity,
+  type StateCommand,
+} from '../state-commands/command.ts';
 import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
@@ -62,6 +71,7 @@ export class Connection implements ClientContext {
   readonly address: string;
   readonly connectedAtMs = Date.now();
   readonly server: ServerContext;
+  readonly subscriber: Subscriber = new Subscriber(this);
   name = '';
   libraryName = '';
   libraryVersion = '';
@@ -83,6 +93,8 @@ export class Connection implements ClientContext {
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   #isCheckingPassword = false;
+  /** Stops parsing, because the outcome decides which commands the client may send next. */
+  #isChangingSubscriptions = false;
   /** What a guest has sent so far. Undefined unless the client is a guest. */
   #guestUsage: { bytes: number; commands: number } | undefined;
   #isPumping = false;
@@ -148,6 +160,7 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
+    if (this.#isChangingSubscriptions) return false;
     // Input that has arrived takes memory anyway, so it still forms whole bundles between two runs.
     if (this.#account.isOverShare && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
@@ -158,7 +171,27 @@ export class Connection implements ClientContext {
     return this.#access.principal;
   }
 
+  get blocked(): BlockedCommand | undefined {
+    return this.#pipeline.blocked;
+  }
+
+  push(bytes: Buffer): void {
+    const { subscriberBytesMax } = this.server.limits;
+    if (this.#output.pendingBytes > subscriberBytesMax) {
+      return this.dropSubscriber(`the client has more than ${subscriberBytesMax} unread bytes`);
+    }
+    this.#output.appendMessage(bytes);
+    if (this.#output.reply.overflowed) this.#destroy('reply-too-large');
+  }
+
+  dropSubscriber(reason: string): void {
+    if (this.#isClosed) return;
+    this.server.refusals.add('subscriber-dropped', { remote: this.address, reason });
+    this.#destroy();
+  }
+
   reset(): void {
+    this.server.broker.remove(this.subscriber);
     this.#endTransaction();
     this.name = '';
     this.respVersion = 2;
@@ -187,6 +220,7 @@ export class Connection implements ClientContext {
     clearInterval(this.#lingerTimer);
     this.#access.logOut();
     this.#pipeline.close();
+    this.server.broker.remove(this.subscriber);
     this.#output.discard();
     this.#discardInput();
     this.#account.close();
@@ -224,12 +258,30 @@ export class Connection implements ClientContext {
       this.#isPumping = false;
     }
     this.#pipeline.advance();
+    this.#checkBlocked();
     if (this.#isEnding) this.#discardInput();
     this.#account.update();
     if (this.#isClosed) return;
     if (this.#isEnding) this.#endIfIdle();
-    else if (this.#hasCapacity) this.#socket.resume();
+    // Only a socket that is being read reveals that a blocked client has disconnected.
+    else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
     else this.#socket.pause();
+  }
+
+  /** A client that has finished sending may have gone, so no later item is popped for it. */
+  #checkBlocked(): void {
+    const { blocked } = this;
+    if (blocked === undefined) return;
+    const bytesMax = this.server.limits.blockedInputBytesMax;
+    const isClosing = this.#isEnding || this.#inputHasEnded;
+    if (!isClosing && this.#parser.bufferedBytes <= bytesMax) return;
+    const cause = isClosing
+      ? 'the connection is closing'
+      : `more than ${bytesMax} bytes of commands are waiting behind this one`;
+    this.#isEnding = true;
+    blocked.fail(
+      new CommandError(`UNBLOCKED ${cause}; nothing was popped, so reconnect and retry`),
+    );
   }
 
   /** A client that stays a guest keeps its usage, so that RESET does not renew its allowance. */
@@ -266,7 +318,7 @@ export class Connection implements ClientContext {
   #measure(): number {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
-    return inputBytes + this.#output.memoryBytes;
+    return inputBytes + this.#output.memoryBytes + this.subscriber.memoryBytes;
   }
 
   /** Explains the closing only if the error cannot be taken for the reply to an earlier command. */
@@ -304,6 +356,7 @@ export class Connection implements ClientContext {
     // A client that has only finished sending may take as long to read as any other.
     if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
+    this.server.broker.remove(this.subscriber);
     this.#output.flush();
     this.#socket.end();
   }
@@ -350,9 +403,9 @@ export class Connection implements ClientContext {
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
       : formatWrongArity(command.name);
-    if (error !== undefined) {
-      this.#isTransactionAborted = true;
-      return this.#replyError(error);
+    if (error !== undefined) return this.#rejectCommand(command, error);
+    if (this.subscriber.isSubscribed && this.respVersion === 2 && !runsWhileSubscribed(command)) {
+      return this.#replyWhileSubscribed(command);
     }
     if (this.#transaction === undefined) this.#handle(command);
     else this.#handleInTransaction(command, this.#transaction);
@@ -362,6 +415,7 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     switch (command.kind) {
       case 'write':
+        if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       // TTL and PTTL need the current time, so they are replicated like writes to get a timestamp.
       case 'timed-read':
@@ -378,6 +432,8 @@ export class Connection implements ClientContext {
         return this.#enqueueAsync(command);
       case 'login':
         return this.#logIn(command);
+      case 'subscription':
+        return this.#changeSubscriptions(command);
       case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
@@ -404,6 +460,7 @@ export class Connection implements ClientContext {
       case 'exec':
         return this.#exec(queued);
       case 'slot':
+      case 'subscription':
       case 'async':
       case 'login':
       case 'connection':
@@ -489,6 +546,23 @@ export class Connection implements ClientContext {
     this.#reply(complete);
   }
 
+  #changeSubscriptions(command: SubscriptionCommand): void {
+    const names = this.#parser.args.texts(0);
+    const bytes = names.reduce((sum, name) => sum + name.length + 64, 0);
+    this.#isChangingSubscriptions = true;
+    const change = async (): Promise<() => void> => {
+      await this.server.broker
+        .change(this.subscriber, command, names)
+        .finally(() => (this.#isChangingSubscriptions = false));
+      return () => {}; // The broker has pushed the confirmations, and there is no other reply.
+    };
+    this.#pipeline.enqueueAsync(change, this.respVersion, bytes);
+  }
+
+  #replyWhileSubscribed(command: RedisCommand): void {
+    this.#reply((reply) => replyWhileSubscribed(command, this.#parser.args, reply));
+  }
+
   #enqueueAsync(command: AsyncCommand): void {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = new Args();
@@ -499,8 +573,26 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }
 
+  #enqueueBlocking(id: number, parse: (args: Args) => BlockingRequest): void {
+    const { args } = this.#parser;
+    try {
+      const command = { id, args, version: this.respVersion };
+      this.#pipeline.enqueueBlocking(new BlockedCommand(this.server, parse(args), command));
+    } catch (error) {
+      this.#replyError(formatErrorReply(error));
+    }
+  }
+
   #enqueueRead(command: StateCommand): void {
     this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
+  }
+
+  /** A rejected EXEC ends the transaction. Any other rejected command makes its EXEC fail. */
+  #rejectCommand(command: RedisCommand, error: string): void {
+    this.#isTransactionAborted = true;
+    if (command.kind !== 'exec') return this.#replyError(error);
+    this.#endTransaction();
+    this.#replyError(`EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, '')}`);
   }
 
   #rejectUnknown(nameStart: number, nameEnd: number): void {

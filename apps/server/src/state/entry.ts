@@ -22,6 +22,7 @@ export interface ReadonlyEntry {
   readonly version: number;
   readonly expireAtMs: number;
   readonly itemTextBytes: number;
+  readonly estimatedBytes: number;
 }
 
 /**
@@ -76,6 +77,13 @@ export class Entry implements ReadonlyEntry {
     if (end === 'left') (this.value as List).unshift(item);
     else (this.value as List).push(item);
     this.itemTextBytes += item.length;
+  }
+
+  /** The list must have an item at `index`. */
+  setItem(index: number, item: string): void {
+    const items = this.value as List;
+    this.itemTextBytes += item.length - items.at(index).length;
+    items.set(index, item);
   }
 
   /** The list must not be empty. */

@@ -3,6 +3,8 @@ import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
+import type { RemovedKeys } from './watch/removed-keys.ts';
+import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { WorkMeter } from './work.ts';
 
 type LargeValue = LargeHash | LargeSet;
@@ -16,6 +18,8 @@ export class KeyspaceView {
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
+  readonly removedKeys: readonly number[];
+  readonly pubsubRecords: readonly (readonly (number | string)[])[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -26,7 +30,11 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter },
+    source: Pick<KeyspaceView, Copied> & {
+      readonly removedKeys: RemovedKeys;
+      readonly workMeter: WorkMeter;
+      readonly pubsub: PubSubState;
+    },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
@@ -37,8 +45,10 @@ export class KeyspaceView {
     this.size = source.size;
     this.usedBytes = source.usedBytes;
     this.memoryLimits = source.memoryLimits;
+    this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
+    this.pubsubRecords = source.pubsub.toRecords();
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

@@ -10,8 +10,10 @@ import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
+import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { stateLimits } from './state-limits.ts';
+import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
 /** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
@@ -28,9 +30,23 @@ export type EventClass =
   | 'expired'
   | 'new';
 
+/** Follows the keys on which this server's clients may be blocked. It must not change any. */
+export interface KeyObserver {
+  /** A collection was created or changed. */
+  onChanged(key: string): void;
+  /** A blocking command from any server has popped from the key. */
+  onServed(key: string): void;
+  /** A client of any server has been blocked since `sinceSlot`, and asks for the next item. */
+  onClaimed(key: string, sinceSlot: number): void;
+  /** A snapshot has replaced all keys. */
+  onLoaded(): void;
+}
+
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
+  readonly pubsub = new PubSubState();
   readonly random = new ReplicatedRandom();
+  readonly removedKeys = new RemovedKeys();
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
@@ -44,6 +60,7 @@ export class Keyspace {
   memoryLimits = new MemoryLimits();
   /** Limits the work of replicated commands. It drains with the expiry clock. */
   readonly workMeter = new WorkMeter();
+  keyObserver: KeyObserver | undefined;
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
@@ -64,9 +81,27 @@ export class Keyspace {
     return this.#find(key);
   }
 
-  /** Returns the value of `changes` at the key's last change, or 0 if the key does not exist. */
+  /** Returns the entry at an index below `size`, or undefined if it has expired. */
+  entryAt(index: number): ReadonlyEntry | undefined {
+    const entry = this.#table.at(index);
+    return this.#isExpired(entry) ? undefined : entry;
+  }
+
+  /** For WATCH: the value of `changes` at the key's last change, or now if the key is missing. */
   versionOf(key: string): number {
-    return this.#find(key)?.version ?? 0;
+    return this.#find(key)?.version ?? this.changes;
+  }
+
+  /**
+   * Whether the key has changed since `versionOf` returned `version`. For a key that stayed
+   * missing, the result can also be true once `removedKeys` has forgotten a key written since then.
+   */
+  hasChangedSince(key: string, version: number): boolean {
+    const entry = this.#index.get(key);
+    if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
+    // A removal counts as a change, so a key removed before WATCH had a lower version.
+    const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
+    return lastVersion > 0 && lastVersion >= version;
   }
 
   /** Returns `current` or a copy that replaces it. Commands may change only the returned entry. */
@@ -91,22 +126,38 @@ export class Keyspace {
       this.markChanged(entry);
       return entry;
     }
-    if (current !== undefined) this.remove(current);
+    if (current !== undefined) this.#expire(current);
+    this.pubsub.notify('new', 'new', key);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
     this.markChanged(entry);
     return entry;
   }
 
+  /**
+   * Gives the key the value of `source`, which neither the keyspace nor a view may hold. A key that
+   * exists keeps its place in the table, so that a scan does not miss it.
+   */
+  adopt(key: string, source: Entry, expireAtMs: number): void {
+    const entry = this.put(key, '');
+    entry.value = source.value;
+    entry.fragmentCount = source.fragmentCount;
+    entry.itemTextBytes = source.itemTextBytes;
+    this.expiries.setExpiry(entry, expireAtMs);
+    this.markChanged(entry);
+  }
+
   /** Call it after changing an entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.recount(entry);
+    if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
   }
 
   /** Commands call this after a change, with the events that Redis emits and in the same order. */
   notify(eventClass: EventClass, event: string, key: string): void {
     this.onEvent?.(eventClass, event, key);
+    this.pubsub.notify(eventClass, event, key);
   }
 
   /** Brings `usedBytes` up to date with the entry's value. */
@@ -121,6 +172,7 @@ export class Keyspace {
       () => this.#index.get(current.key) === current,
       'keyspace-1 only the current entry of a key is removed, never an older one held by a view',
     );
+    this.removedKeys.add(current.key, current.version);
     this.#index.delete(current.key);
     this.#table.remove(current as Entry);
     this.expiries.remove(current as Entry);
@@ -129,6 +181,13 @@ export class Keyspace {
   }
 
   clear(): void {
+    if (this.size > removedKeysMin) this.removedKeys.addUnknown(this.changes);
+    else {
+      for (let i = 0; i < this.size; i++) {
+        const { key, version } = this.#table.at(i);
+        this.removedKeys.add(key, version);
+      }
+    }
     this.#index.clear();
     this.#table.clear();
     this.expiries.clear();
@@ -161,10 +220,11 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
+    this.pubsub.counts.dropExpired(this.timeMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
-      this.remove(first);
+      this.#expire(first);
     }
   }
 
@@ -187,6 +247,11 @@ export class Keyspace {
     });
     this.#views.add(view);
     return view;
+  }
+
+  #expire(entry: Entry): void {
+    this.remove(entry);
+    this.pubsub.notify('expired', 'expired', entry.key);
   }
 
   #add(entry: Entry): void {

@@ -29,6 +29,15 @@ export class ReplicatedRandom {
     this.#drawCount = 0;
   }
 
+  /** Lets an estimate see the numbers that its command will draw. */
+  copy(): ReplicatedRandom {
+    const copy = new ReplicatedRandom();
+    copy.#slotSeed = this.#slotSeed;
+    copy.beginCommand(this.#bundleIndex, this.#position);
+    copy.#drawCount = this.#drawCount;
+    return copy;
+  }
+
   /** Returns an integer from 0 to `bound` − 1. `bound` is at most 2³². */
   below(bound: number): number {
     const seed = mix(mix(this.#slotSeed + this.#bundleIndex) + this.#position);

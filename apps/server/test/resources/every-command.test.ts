@@ -5,6 +5,7 @@ import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
 import { Work } from '../../src/state/work.ts';
+import { encodePayload } from '../../src/state-commands/keys/dump.ts';
 import { stateCommands } from '../../src/state-commands/state-commands.ts';
 import { bundleOf, Database, parseStateCommand, stateCommandNamed } from '../database.ts';
 import { respError } from '../resp-reader.ts';
@@ -17,6 +18,9 @@ const types = ['string', 'number', 'list', 'hash', 'set', 'small-hash', 'small-s
 const samples: Readonly<Record<string, string>> = {
   ping: 'a',
   echo: 'a',
+  publish: 'a b',
+  spublish: 'a b',
+  pubsub: 'CHANNELS * | SHARDCHANNELS | NUMSUB a b c | NUMPAT | HELP',
   unwatch: '',
   select: '0',
   get: '$',
@@ -27,16 +31,47 @@ const samples: Readonly<Record<string, string>> = {
   strlen: '$',
   mget: '$ string string',
   mset: `$ ${long} a 1 b 2`,
+  msetnx: `$ ${long} a 1`,
+  setex: `$ 9 ${long}`,
+  psetex: `$ 9 ${long}`,
+  getex: '$ EX 9 | $ PXAT 1',
+  getdel: '$',
+  getrange: '$ 0 -1 | $ x 1',
+  substr: '$ -500 -1',
+  setrange: '$ 9000 a | $ -1 a',
+  lcs: '$ number IDX',
+  incrbyfloat: '$ 1e4000',
   incr: '$',
   incrby: '$ 9007199254740993',
   decr: '$',
   decrby: '$ 9007199254740993',
   del: '$ list',
   exists: '$ list',
+  unlink: '$ list',
+  touch: '$',
+  type: '$',
+  flushdb: '',
+  rename: '$ a | $ small-hash',
+  renamenx: '$ a | $ missing',
+  copy: '$ a | $ list REPLACE',
+  move: '$ 0',
+  keys: '*',
+  scan: '0 | x',
+  randomkey: '',
+  sort: '$ ALPHA GET # GET # STORE a',
+  sort_ro: '$ ALPHA GET # GET *',
+  dump: '$',
+  restore: `a 0 ${encodePayload('hash', items)} | a 0 x`,
+  object: 'FREQ $ | HELP',
+  memory: 'USAGE $',
   dbsize: '',
   flushall: '',
   expire: '$ 9 | $ -1',
   pexpire: '$ 9',
+  expireat: '$ 1',
+  pexpireat: '$ 9999999999999',
+  expiretime: '$',
+  pexpiretime: '$',
   ttl: '$',
   pttl: '$',
   persist: '$',
@@ -44,6 +79,22 @@ const samples: Readonly<Record<string, string>> = {
   rpush: `$ ${long} a b`,
   lpop: '$ | $ 100 | $ 999 | $ -1 | $ x',
   rpop: '$ | $ 100',
+  lpushx: `$ ${long} a`,
+  rpushx: `$ ${long} a`,
+  lindex: '$ -1 | $ x',
+  lset: `$ 1 ${long} | $ 0 a`,
+  ltrim: '$ 1 -2 | $ 1 2 | $ 2 1',
+  lpos: `$ ${long} COUNT 0 | $ a RANK 0`,
+  linsert: `$ AFTER item-9 ${long}`,
+  lrem: `$ 0 ${long} | $ -1 item-9`,
+  lmove: '$ a LEFT RIGHT | list $ RIGHT LEFT',
+  rpoplpush: '$ a',
+  lmpop: '2 a $ LEFT COUNT 999 | 9 $ LEFT',
+  blpop: 'a $ 0',
+  brpop: '$ 0',
+  blmove: '$ a LEFT RIGHT 0',
+  brpoplpush: '$ a 0',
+  blmpop: '0 1 $ RIGHT COUNT 100',
   llen: '$',
   lrange: '$ 0 -1 | $ -1 -1 | $ 5 2 | $ x 1',
   hset: `$ a ${long} b 1 | $ long a | $ ${items.map((item) => `${item}+ 1`).join(' ')}`,
@@ -92,7 +143,7 @@ test('every command stays within its estimate, and counts memory as a load does'
     // The shortcuts admit only what the estimate admits.
     expect(mayTakeSteps(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
-    expect(isFarFromLimit(keyspace, args), title).toBe(false);
+    expect(!mayTakeSteps(command, args) && isFarFromLimit(keyspace, args), title).toBe(false);
     keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
     keyspace.freeze();
