@@ -27,6 +27,9 @@ catalogs:
     '@types/express':
       specifier: 5.0.6
       version: 5.0.6
+    '@types/functional-red-black-tree':
+      specifier: 1.0.6
+      version: 1.0.6
     '@types/markdown-it':
       specifier: 14.2.0
       version: 14.2.0
@@ -63,6 +66,9 @@ catalogs:
     fastify:
       specifier: 5.12.10
       version: 5.12.10
+    functional-red-black-tree:
+      specifier: 1.0.1
+      version: 1.0.1
     get-port:
       specifier: 7.2.0
       version: 7.2.0
@@ -318,6 +324,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      functional-red-black-tree:
+        specifier: 'catalog:'
+        version: 1.0.1
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -343,6 +352,9 @@ importers:
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
+      '@types/functional-red-black-tree':
+        specifier: 'catalog:'
+        version: 1.0.6
       get-port:
         specifier: 'catalog:'
         version: 7.2.0
@@ -2378,6 +2390,9 @@ packages:
   '@types/express@5.0.6':
     resolution: {integrity: sha512-sKYVuV7Sv9fbPIt/442koC7+IIwK5olP1KWeD88e/idgoJqDm3JV/YUiPwkoKK92ylff2MGxSz1CSjsXelx0YA==}
 
+  '@types/functional-red-black-tree@1.0.6':
+    resolution: {integrity: sha512-h7W9Mjozzx+HA9L7CSKAm3dSCa9vBea2U5kWfDuXedAjOb/Sy7VXWL4qUi7H03IJvwHEJ/vf2P2agw9XNTWZxg==}
+
   '@types/geojson@7946.0.16':
     resolution: {integrity: sha512-6C8nqWur3j98U6+lXDfTUWIfgvZU+EumvpHKcYjujKH7woYyLj2sUmff0tRhrqM7BohUw7Pz3ZB1jj2gW9Fvmg==}
 
@@ -3316,6 +3331,9 @@ packages:
 
   function-bind@1.1.2:
     resolution: {integrity: sha512-7XHNxH7qX9xG5mIwxkhumTox/MIRNcOgDrxWsMt2pAr23WHp6MrRlN7FBSFpCpr+oVO0F744iUgR82nJMfG2SA==}
+
+  functional-red-black-tree@1.0.1:
+    resolution: {integrity: sha512-dsKNQNdj6xA3T+QlADDA7mOSlX0qiMINjn0cgr+eGHGsbSHzTabcIogz2+p/iqP1Xs6EP/sS2SbqH+brGTbq0g==}
 
   get-caller-file@2.0.5:
     resolution: {integrity: sha512-DyFP3BM/3YHTQOCUL/w0OZHR0lpKeGrxotcHWcqNEdnltqFwXVfhEBQ94eIo34AfQpo0rGki4cyIiftY06h2Fg==}
@@ -6028,6 +6046,8 @@ snapshots:
       '@types/express-serve-static-core': 5.1.5
       '@types/serve-static': 2.2.0
 
+  '@types/functional-red-black-tree@1.0.6': {}
+
   '@types/geojson@7946.0.16': {}
 
   '@types/hast@3.0.5':
@@ -7000,6 +7020,8 @@ snapshots:
     optional: true
 
   function-bind@1.1.2: {}
+
+  functional-red-black-tree@1.0.1: {}
 
   get-caller-file@2.0.5: {}
 

@@ -21,6 +21,7 @@ catalog:
   '@peculiar/x509': 3.1.0
   '@types/cli-progress': 3.11.6
   '@types/express': 5.0.6
+  '@types/functional-red-black-tree': 1.0.6
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
   '@types/shell-quote': 1.7.5
@@ -33,6 +34,7 @@ catalog:
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
   fastify: 5.12.10
+  functional-red-black-tree: 1.0.1
   get-port: 7.2.0
   hdr-histogram-js: 3.0.1
   htmlparser2: 10.1.0

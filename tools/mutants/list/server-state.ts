@@ -27,24 +27,18 @@ const keyspace = inFile(
       find: 'this.expiries.replace(entry, replacement);',
       replace: '',
     },
-    {
-      name: 'modifies a large hash or set that a view shares',
-      rule: 'P9',
-      find: 'for (const view of this.#views) view.preserve(entry);',
-      replace: '',
-    },
   ],
 );
 
-const keyspaceView = inFile(
-  'apps/server/src/state/keyspace-view.ts',
+const itemTable = inFile(
+  'apps/server/src/state/collections/item-table.ts',
   [frozenViewsTest],
   [
     {
-      name: 'does not reuse the frozen view of a large hash or set',
+      name: 'modifies a large hash or set that a view shares',
       rule: 'P9',
-      find: 'if (frozen === undefined) this.#frozenItems.set(entry, (frozen = value.freeze()));',
-      replace: 'if (frozen === undefined) frozen = value.freeze();',
+      find: 'const cells = shard?.cells.slice() ?? [];',
+      replace: 'const cells = shard?.cells ?? [];',
     },
   ],
 );
@@ -75,23 +69,9 @@ const list = inFile(
   ],
 );
 
-const save = inFile(
-  'apps/server/src/state/save.ts',
-  [frozenViewsTest],
-  [
-    {
-      name: 'saves a large hash as a small one',
-      rule: 'P7',
-      find: 'return value instanceof LargeHash ? snapshotEntryKinds.largeHash',
-      replace: 'return value instanceof LargeHash ? snapshotEntryKinds.hash',
-    },
-  ],
-);
-
 export const serverStateMutants: readonly Mutant[] = [
   ...keyspace,
-  ...keyspaceView,
+  ...itemTable,
   ...entryTable,
   ...list,
-  ...save,
 ];

@@ -2,27 +2,32 @@
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { formatWrongArity } from '../state/error-messages.ts';
-import { LargeHash } from '../state/large-collections.ts';
-import type { Work } from '../state/work.ts';
+import { HashValue } from '../state/collections/item-table.ts';
+import { formatWrongArity, wouldOverflow } from '../state/error-messages.ts';
+import { addInt64, parseInteger } from '../state/integers.ts';
+import { framingBytes, type Work } from '../state/work.ts';
+import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
+import { planColumn, planScan } from './collections/listing.ts';
+import { planned } from './collections/plan.ts';
+import { planRandom } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { estimateAllItems, hashOf, checkItemLimit, checkKeyLimit } from './values.ts';
+import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
+import { estimateAllItems, hashOf, requireInteger } from './values.ts';
 
-const hash = { keys: [1, 1, 1], group: 'hash' } as const;
-const read = { ...hash, kind: 'read' } as const;
+const read = { kind: 'read', keys: [1, 1, 1], group: 'hash' } as const;
+const write = { ...read, kind: 'write' } as const;
 
 export const hashCommands: readonly StateCommand[] = [
   {
-    ...hash,
+    ...write,
     name: 'hset',
     id: 60,
     version: 1,
-    kind: 'write',
     arity: -4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets one or more fields of a hash; returns how many are new.',
     estimate: 'arguments',
-    execute: setFields,
+    execute: (keyspace, args, reply) => reply.integer(setFields(keyspace, args, 'hset')),
   },
   {
     ...read,
@@ -32,24 +37,20 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Returns the value of a field of a hash.',
-    estimate: estimateField,
-    execute(keyspace, args, reply) {
-      const value = hashOf(keyspace.find(args.text(0)))?.get(args.text(1));
-      if (value === undefined) reply.null();
-      else reply.bulk(value);
-    },
+    estimate: estimateFields,
+    execute: (keyspace, args, reply) => writeValue(reply, findField(keyspace, args)),
   },
   {
-    ...hash,
+    ...write,
     name: 'hdel',
     id: 62,
     version: 1,
-    kind: 'write',
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Deletes one or more fields of a hash, and the key if no fields remain.',
     estimate: 'arguments',
-    execute: deleteFields,
+    execute: (keyspace, args, reply) =>
+      reply.integer(removeItems(keyspace, args.text(0), HashValue, args.texts(1), 'hdel')),
   },
   {
     ...read,
@@ -62,10 +63,11 @@ export const hashCommands: readonly StateCommand[] = [
     estimate: estimateAllItems,
     execute(keyspace, args, reply) {
       const fields = hashOf(keyspace.find(args.text(0)));
-      reply.map(fields?.size ?? 0);
-      for (const [field, value] of fields ?? []) {
-        reply.bulk(field);
-        reply.bulk(value);
+      if (fields === undefined) return reply.map(0);
+      reply.map(fields.size);
+      for (let i = 0; i < fields.size; i++) {
+        reply.bulk(fields.nameAt(i));
+        reply.bulk(fields.valueAt(i));
       }
     },
   },
@@ -81,37 +83,197 @@ export const hashCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) =>
       reply.integer(hashOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
+  {
+    ...write,
+    name: 'hmset',
+    id: 120,
+    version: 1,
+    arity: -4,
+    flags: ['write', 'denyoom', 'fast'],
+    summary: 'Sets one or more fields of a hash; returns OK.',
+    estimate: 'arguments',
+    execute(keyspace, args, reply) {
+      setFields(keyspace, args, 'hmset');
+      reply.simple('OK');
+    },
+  },
+  {
+    ...write,
+    name: 'hsetnx',
+    id: 121,
+    version: 1,
+    arity: 4,
+    flags: ['write', 'denyoom', 'fast'],
+    summary: 'Sets a field of a hash unless the field exists.',
+    estimate: 'arguments',
+    execute: (keyspace, args, reply) =>
+      reply.integer(
+        findField(keyspace, args) === undefined ? setFields(keyspace, args, 'hsetnx') : 0,
+      ),
+  },
+  {
+    ...read,
+    name: 'hmget',
+    id: 122,
+    version: 1,
+    arity: -3,
+    flags: ['readonly', 'fast'],
+    summary: 'Returns the values of several fields of a hash.',
+    estimate: estimateFields,
+    execute(keyspace, args, reply) {
+      const fields = hashOf(keyspace.find(args.text(0)));
+      reply.array(args.count - 1);
+      for (const name of args.texts(1)) writeValue(reply, fields?.get(name));
+    },
+  },
+  {
+    ...read,
+    name: 'hexists',
+    id: 123,
+    version: 1,
+    arity: 3,
+    flags: ['readonly', 'fast'],
+    summary: 'Returns 1 if a hash has the field, and 0 otherwise.',
+    estimate: 'arguments',
+    execute: (keyspace, args, reply) =>
+      reply.integer(findField(keyspace, args) === undefined ? 0 : 1),
+  },
+  {
+    ...read,
+    name: 'hstrlen',
+    id: 124,
+    version: 1,
+    arity: 3,
+    flags: ['readonly', 'fast'],
+    summary: 'Returns the length in bytes of the value of a field.',
+    estimate: 'arguments',
+    execute: (keyspace, args, reply) => reply.integer(findField(keyspace, args)?.length ?? 0),
+  },
+  {
+    ...read,
+    name: 'hkeys',
+    id: 125,
+    version: 1,
+    arity: 2,
+    flags: ['readonly'],
+    summary: 'Lists the fields of a hash, without their values.',
+    ...planned(planColumn(HashValue, (fields, position) => fields.nameAt(position))),
+  },
+  {
+    ...read,
+    name: 'hvals',
+    id: 126,
+    version: 1,
+    arity: 2,
+    flags: ['readonly'],
+    summary: 'Lists the values of a hash, without their fields.',
+    ...planned(planColumn(HashValue, (fields, position) => fields.valueAt(position))),
+  },
+  {
+    ...write,
+    name: 'hincrby',
+    id: 127,
+    version: 1,
+    arity: 4,
+    flags: ['write', 'denyoom', 'fast'],
+    summary: 'Adds an integer to a field. A missing field counts as 0.',
+    estimate: 'arguments',
+    execute: addInteger,
+  },
+  {
+    ...write,
+    name: 'hincrbyfloat',
+    id: 128,
+    version: 1,
+    arity: 4,
+    flags: ['write', 'denyoom', 'fast'],
+    summary: 'Adds a floating-point number to a field. A missing field counts as 0.',
+    estimate: estimateAddFloat,
+    execute: addFloat,
+  },
+  {
+    ...read,
+    name: 'hrandfield',
+    id: 129,
+    version: 1,
+    arity: -2,
+    flags: ['readonly'],
+    summary: 'Chooses fields of a hash at random.',
+    ...planned(planRandom(HashValue, 'WITHVALUES')),
+  },
+  {
+    ...read,
+    name: 'hscan',
+    id: 130,
+    version: 1,
+    arity: -3,
+    flags: ['readonly'],
+    summary: 'Returns some fields and values of a hash, and a cursor for the rest.',
+    ...planned(planScan(HashValue)),
+  },
 ];
 
-function estimateField(keyspace: Keyspace, args: Args, work: Work): void {
-  const value = keyspace.find(args.text(0))?.value;
-  if (value instanceof Map || value instanceof LargeHash) work.addString(value.get(args.text(1)));
+const findField = (keyspace: Keyspace, args: Args): string | undefined =>
+  hashOf(keyspace.find(args.text(0)))?.get(args.text(1));
+
+function writeValue(reply: ReplySink, value: string | undefined): void {
+  if (value === undefined) reply.null();
+  else reply.bulk(value);
 }
 
-function setFields(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  if (args.count % 2 !== 1) throw new CommandError(formatWrongArity('hset'));
-  const current = keyspace.find(args.text(0));
-  const oldSize = hashOf(current)?.size ?? 0;
-  checkItemLimit(oldSize + (args.count - 1) / 2);
-  if (current === undefined) checkKeyLimit(keyspace, 1);
-  const entry =
-    current === undefined ? keyspace.put(args.text(0), new Map()) : keyspace.makeWritable(current);
+function estimateFields(keyspace: Keyspace, args: Args, work: Work): void {
+  const fields = keyspace.find(args.text(0))?.value;
+  if (!(fields instanceof HashValue)) return;
+  for (let i = 1; i < args.count; i++) work.addString(fields.get(args.text(i)));
+}
+
+/** Returns the number of new fields. */
+function setFields(keyspace: Keyspace, args: Args, command: string): number {
+  if (args.count % 2 !== 1) throw new CommandError(formatWrongArity(command));
+  const entry = openForAdding(keyspace, args.text(0), HashValue, (args.count - 1) / 2);
   let added = 0;
   for (let i = 1; i < args.count; i += 2) {
     if (entry.setField(args.text(i), args.text(i + 1))) added++;
   }
-  keyspace.markChanged(entry);
-  reply.integer(added);
+  finishChange(keyspace, entry, 'hset');
+  return added;
 }
 
-function deleteFields(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const current = keyspace.find(args.text(0));
-  if (current === undefined) return reply.integer(0);
-  const oldSize = hashOf(current)?.size;
-  const entry = keyspace.makeWritable(current);
-  let deleted = 0;
-  for (let i = 1; i < args.count; i++) if (entry.deleteField(args.text(i))) deleted++;
-  if (deleted === oldSize) keyspace.remove(entry);
-  else if (deleted > 0) keyspace.markChanged(entry);
-  reply.integer(deleted);
+function storeSum(keyspace: Keyspace, args: Args, sum: string, event: string): void {
+  const entry = openForAdding(keyspace, args.text(0), HashValue, 1);
+  entry.setField(args.text(1), sum);
+  finishChange(keyspace, entry, event);
+}
+
+function addInteger(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const delta = requireInteger(args.text(2));
+  const old = parseInteger(findField(keyspace, args) ?? '0');
+  if (old === undefined) throw new CommandError('ERR hash value is not an integer');
+  const sum = addInt64(old, delta)?.toString();
+  if (sum === undefined) throw new CommandError(wouldOverflow);
+  storeSum(keyspace, args, sum, 'hincrby');
+  reply.integerString(sum);
+}
+
+function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
+  const fields = keyspace.find(args.text(0))?.value;
+  const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
+  const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
+  // The steps grow with the number of digits, and so bound the length of the sum.
+  const sumBytesMax = 3 * steps;
+  work.itemSteps += steps;
+  work.replyBytes += sumBytesMax + framingBytes;
+  work.growthBytes += sumBytesMax;
+}
+
+function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const delta = parseLongDouble(args.text(2));
+  if (delta === undefined) throw new CommandError(notAFloat);
+  if (delta === 'infinite') throw new CommandError('ERR value is NaN or Infinity');
+  const old = parseLongDouble(findField(keyspace, args) ?? '0');
+  if (old === undefined) throw new CommandError('ERR hash value is not a float');
+  // The copy does not retain the strings from which the sum was sliced.
+  const sum = Buffer.from(addLongDoubles(old, delta), 'latin1').toString('latin1');
+  storeSum(keyspace, args, sum, 'hincrbyfloat');
+  reply.bulk(sum);
 }

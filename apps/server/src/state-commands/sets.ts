@@ -1,55 +1,63 @@
 /** The commands on sets. */
 import type { Args } from '../args.ts';
-import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
+import { SetValue } from '../state/collections/item-table.ts';
+import { memoryModel } from '../state/memory-model.ts';
+import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
+import { planCombination } from './collections/combinations.ts';
+import { planScan } from './collections/listing.ts';
+import { type Plan, planned, replyOnly } from './collections/plan.ts';
+import { planRandom, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
-import { estimateAllItems, setOf, checkItemLimit, checkKeyLimit } from './values.ts';
+import { checkItemLimit, checkKeyLimit, estimateAllItems, setOf } from './values.ts';
 
-const setDefaults = { keys: [1, 1, 1], group: 'set' } as const;
-const readDefaults = { ...setDefaults, kind: 'read' } as const;
+const read = { kind: 'read', keys: [1, 1, 1], group: 'set' } as const;
+const write = { ...read, kind: 'write' } as const;
 
 export const setCommands: readonly StateCommand[] = [
   {
-    ...setDefaults,
+    ...write,
     name: 'sadd',
     id: 70,
     version: 1,
-    kind: 'write',
     arity: -3,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds one or more members to a set; returns how many are new.',
     estimate: 'arguments',
-    execute: addMembers,
+    execute: (keyspace, args, reply) =>
+      reply.integer(addMembers(keyspace, args.text(0), args.texts(1))),
   },
   {
-    ...setDefaults,
+    ...write,
     name: 'srem',
     id: 71,
     version: 1,
-    kind: 'write',
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Removes one or more members from a set, and the key if no members remain.',
     estimate: 'arguments',
-    execute: removeMembers,
+    execute: (keyspace, args, reply) =>
+      reply.integer(removeItems(keyspace, args.text(0), SetValue, args.texts(1), 'srem')),
   },
   {
-    ...readDefaults,
+    ...read,
     name: 'smembers',
     id: 72,
     version: 1,
     arity: 2,
     flags: ['readonly'],
+    difference: 'A small set of integers is not returned in ascending order.',
     summary: 'Returns all members of a set.',
     estimate: estimateAllItems,
     execute(keyspace, args, reply) {
       const members = setOf(keyspace.find(args.text(0)));
-      reply.set(members?.size ?? 0);
-      for (const member of members ?? []) reply.bulk(member);
+      if (members === undefined) return reply.set(0);
+      reply.set(members.size);
+      for (let i = 0; i < members.size; i++) reply.bulk(members.nameAt(i));
     },
   },
   {
-    ...readDefaults,
+    ...read,
     name: 'scard',
     id: 73,
     version: 1,
@@ -61,7 +69,7 @@ export const setCommands: readonly StateCommand[] = [
       reply.integer(setOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
   {
-    ...readDefaults,
+    ...read,
     name: 'sismember',
     id: 74,
     version: 1,
@@ -72,29 +80,168 @@ export const setCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) =>
       reply.integer(setOf(keyspace.find(args.text(0)))?.has(args.text(1)) === true ? 1 : 0),
   },
+  {
+    ...read,
+    name: 'smismember',
+    id: 131,
+    version: 1,
+    arity: -3,
+    flags: ['readonly', 'fast'],
+    summary: 'Returns 1 for each member that belongs to the set, and 0 for each other.',
+    estimate: 'arguments',
+    execute(keyspace, args, reply) {
+      const members = setOf(keyspace.find(args.text(0)));
+      reply.array(args.count - 1);
+      for (const name of args.texts(1)) reply.integer(members?.has(name) === true ? 1 : 0);
+    },
+  },
+  {
+    ...write,
+    name: 'smove',
+    id: 132,
+    version: 1,
+    arity: 4,
+    flags: ['write', 'fast'],
+    keys: [1, 2, 1],
+    difference: 'Fails if memory is full and the destination does not exist.',
+    summary: 'Removes a member from one set and adds it to another.',
+    ...planned(planMove),
+  },
+  {
+    ...write,
+    name: 'spop',
+    id: 133,
+    version: 1,
+    arity: -2,
+    flags: ['write', 'fast'],
+    summary: 'Removes and returns members of a set, chosen at random.',
+    ...planned(planRandomPop),
+  },
+  {
+    ...read,
+    name: 'srandmember',
+    id: 134,
+    version: 1,
+    arity: -2,
+    flags: ['readonly'],
+    summary: 'Chooses members of a set at random.',
+    ...planned(planRandom(SetValue)),
+  },
+  {
+    ...read,
+    name: 'sscan',
+    id: 135,
+    version: 1,
+    arity: -3,
+    flags: ['readonly'],
+    summary: 'Returns some members of a set, and a cursor for the rest.',
+    ...planned(planScan(SetValue)),
+  },
+  {
+    ...read,
+    name: 'sunion',
+    id: 136,
+    version: 1,
+    arity: -2,
+    flags: ['readonly'],
+    keys: [1, -1, 1],
+    summary: 'Returns the members that are in any of the sets.',
+    ...planned(planCombination('set', 'union', 'members')),
+  },
+  {
+    ...write,
+    name: 'sunionstore',
+    id: 137,
+    version: 1,
+    arity: -3,
+    flags: ['write', 'denyoom'],
+    keys: [1, -1, 1],
+    summary: 'Stores the members that are in any of the sets.',
+    ...planned(planCombination('set', 'union', 'store')),
+  },
+  {
+    ...read,
+    name: 'sinter',
+    id: 138,
+    version: 1,
+    arity: -2,
+    flags: ['readonly'],
+    keys: [1, -1, 1],
+    summary: 'Returns the members that are in all of the sets.',
+    ...planned(planCombination('set', 'inter', 'members')),
+  },
+  {
+    ...write,
+    name: 'sinterstore',
+    id: 139,
+    version: 1,
+    arity: -3,
+    flags: ['write', 'denyoom'],
+    keys: [1, -1, 1],
+    summary: 'Stores the members that are in all of the sets.',
+    ...planned(planCombination('set', 'inter', 'store')),
+  },
+  {
+    ...read,
+    name: 'sdiff',
+    id: 140,
+    version: 1,
+    arity: -2,
+    flags: ['readonly'],
+    keys: [1, -1, 1],
+    summary: 'Returns the members that are in only the first of the sets.',
+    ...planned(planCombination('set', 'diff', 'members')),
+  },
+  {
+    ...write,
+    name: 'sdiffstore',
+    id: 141,
+    version: 1,
+    arity: -3,
+    flags: ['write', 'denyoom'],
+    keys: [1, -1, 1],
+    summary: 'Stores the members that are in only the first of the sets.',
+    ...planned(planCombination('set', 'diff', 'store')),
+  },
+  {
+    ...read,
+    name: 'sintercard',
+    id: 142,
+    version: 1,
+    arity: -3,
+    flags: ['readonly', 'movablekeys'],
+    keys: [0, 0, 0],
+    summary: 'Counts the members that are in all of the sets.',
+    ...planned(planCombination('set', 'inter', 'card')),
+  },
 ];
 
-function addMembers(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const current = keyspace.find(args.text(0));
-  const oldSize = setOf(current)?.size ?? 0;
-  checkItemLimit(oldSize + args.count - 1);
-  if (current === undefined) checkKeyLimit(keyspace, 1);
-  const entry =
-    current === undefined ? keyspace.put(args.text(0), new Set()) : keyspace.makeWritable(current);
+/** Returns the number of new members. */
+function addMembers(keyspace: Keyspace, key: string, members: readonly string[]): number {
+  const entry = openForAdding(keyspace, key, SetValue, members.length);
   let added = 0;
-  for (let i = 1; i < args.count; i++) if (entry.addMember(args.text(i))) added++;
-  if (added > 0) keyspace.markChanged(entry);
-  reply.integer(added);
+  for (const member of members) if (entry.addMember(member)) added++;
+  if (added > 0) finishChange(keyspace, entry, 'sadd');
+  return added;
 }
 
-function removeMembers(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const current = keyspace.find(args.text(0));
-  if (current === undefined) return reply.integer(0);
-  const oldSize = setOf(current)?.size;
-  const entry = keyspace.makeWritable(current);
-  let removed = 0;
-  for (let i = 1; i < args.count; i++) if (entry.deleteMember(args.text(i))) removed++;
-  if (removed === oldSize) keyspace.remove(entry);
-  else if (removed > 0) keyspace.markChanged(entry);
-  reply.integer(removed);
+function planMove(keyspace: Keyspace, args: Args): Plan {
+  const [from, to, member] = [args.text(0), args.text(1), args.text(2)];
+  const source = setOf(keyspace.find(from));
+  const target = source && setOf(keyspace.find(to));
+  if (source?.has(member) !== true) return replyOnly((reply) => reply.integer(0));
+  if (from === to) return replyOnly((reply) => reply.integer(1));
+  if (target === undefined) checkKeyLimit(keyspace, 1);
+  else checkItemLimit(target.size + 1);
+  return {
+    estimate(work) {
+      const { collectionBytes, keyBytes } = memoryModel;
+      if (target === undefined) work.growthBytes += keyBytes + collectionBytes + to.length;
+    },
+    execute(reply) {
+      removeItems(keyspace, from, SetValue, [member], 'srem');
+      addMembers(keyspace, to, [member]);
+      reply.integer(1);
+    },
+  };
 }

@@ -10,6 +10,7 @@ import { numberCommands } from './numbers.ts';
 import { eventFlagsCommand, pubsubCommands, registerCommand } from './pubsub.ts';
 import { pureCommands } from './pure.ts';
 import { setCommands } from './sets.ts';
+import { sortedSetCommands } from './sorted-sets.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
@@ -23,6 +24,7 @@ export const stateCommands: readonly StateCommand[] = [
   ...blockingCommands,
   ...hashCommands,
   ...setCommands,
+  ...sortedSetCommands,
 ];
 
 /** Also has the commands that only servers propose. */

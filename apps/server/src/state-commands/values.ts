@@ -1,13 +1,9 @@
 /** Checks and estimates that several commands share. A failed check throws CommandError. */
 import type { Args } from '../args.ts';
-import type {
-  ReadonlyEntry,
-  ReadonlyHashValue,
-  ReadonlyList,
-  ReadonlySetValue,
-} from '../state/entry.ts';
+import type { ReadonlyEntry, Collection, ReadonlyList } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { LargeHash, LargeSet } from '../state/large-collections.ts';
+import { HashValue, SetValue } from '../state/collections/item-table.ts';
+import { SortedSet } from '../state/collections/sorted-set.ts';
 import { List } from '../state/list.ts';
 import { tooManyItems, tooManyKeys, notAnInteger, wrongType } from '../state/error-messages.ts';
 import { type Integer, parseInteger } from '../state/integers.ts';
@@ -15,7 +11,7 @@ import { stateLimits } from '../state/state-limits.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError } from './command.ts';
 
-// The four accessors below return undefined for a missing key, and throw for the wrong type.
+// The accessors below return undefined for a missing key, and throw for the wrong type.
 export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
   if (entry === undefined) return undefined;
   if (typeof entry.value !== 'string') throw new CommandError(wrongType);
@@ -28,17 +24,23 @@ export function listOf(entry: ReadonlyEntry | undefined): ReadonlyList | undefin
   return entry.value;
 }
 
-export function hashOf(entry: ReadonlyEntry | undefined): ReadonlyHashValue | undefined {
+export function collectionOf<Items extends Collection>(
+  entry: ReadonlyEntry | undefined,
+  Type: new () => Items,
+): Items | undefined {
   const value = entry?.value;
-  if (value === undefined || value instanceof Map || value instanceof LargeHash) return value;
+  if (value === undefined || value instanceof Type) return value;
   throw new CommandError(wrongType);
 }
 
-export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | undefined {
-  const value = entry?.value;
-  if (value === undefined || value instanceof Set || value instanceof LargeSet) return value;
-  throw new CommandError(wrongType);
-}
+export const hashOf = (entry: ReadonlyEntry | undefined): HashValue | undefined =>
+  collectionOf(entry, HashValue);
+
+export const setOf = (entry: ReadonlyEntry | undefined): SetValue | undefined =>
+  collectionOf(entry, SetValue);
+
+export const sortedSetOf = (entry: ReadonlyEntry | undefined): SortedSet | undefined =>
+  collectionOf(entry, SortedSet);
 
 /** For estimates, which must not throw: a missing key or another type counts as empty. */
 export function stringOrEmpty(keyspace: Keyspace, key: string): string {

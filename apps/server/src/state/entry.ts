@@ -1,24 +1,23 @@
 /** A keyspace entry, and the types of value that it can hold. */
-import { LargeHash, LargeSet, smallItemsMax } from './large-collections.ts';
+import type { HashValue, SetValue } from './collections/item-table.ts';
+import type { SortedSet } from './collections/sorted-set.ts';
 import { List } from './list.ts';
-import { fitsFragments, memoryModel, withSlack } from './memory-model.ts';
+import { fitsFragments, itemBytesByType, memoryModel, withSlack } from './memory-model.ts';
 
 export type ListEnd = 'left' | 'right';
 
-export type HashValue = Map<string, string> | LargeHash;
-export type SetValue = Set<string> | LargeSet;
+/** A value whose items have unique names: the fields of a hash, or the members of a set. */
+export type Collection = HashValue | SetValue | SortedSet;
 
 /** Strings are latin1, one character per byte. */
-export type Value = string | List | HashValue | SetValue;
+export type Value = string | List | Collection;
 
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
-export type ReadonlyHashValue = Pick<HashValue, 'get' | 'size'> & Iterable<[string, string]>;
-export type ReadonlySetValue = Pick<SetValue, 'has' | 'size'> & Iterable<string>;
 
 /** An entry that a snapshot save may be reading. To modify it, call `Keyspace.makeWritable`. */
 export interface ReadonlyEntry {
   readonly key: string;
-  readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
+  readonly value: string | ReadonlyList | Collection;
   readonly version: number;
   readonly expireAtMs: number;
   readonly itemTextBytes: number;
@@ -42,7 +41,7 @@ export class Entry implements ReadonlyEntry {
   tableIndex = -1;
   /** The number of APPENDs since the string was last copied into one contiguous piece. */
   fragmentCount = 0;
-  /** The total length of the strings in a list, hash or set. */
+  /** The total length of the strings in a list or collection. */
   itemTextBytes = 0;
   /** This entry's part of `Keyspace.usedBytes`. */
   countedBytes = 0;
@@ -95,39 +94,33 @@ export class Entry implements ReadonlyEntry {
 
   /** Returns true if the field is new. */
   setField(field: string, value: string): boolean {
-    const fields = this.value as HashValue;
-    const old = fields.get(field);
-    fields.set(field, value);
+    const old = (this.value as HashValue).put(field, value);
     this.itemTextBytes += value.length + (old === undefined ? field.length : -old.length);
-    if (fields instanceof Map && fields.size > smallItemsMax) this.value = new LargeHash(fields);
     return old === undefined;
-  }
-
-  deleteField(field: string): boolean {
-    const fields = this.value as HashValue;
-    const old = fields.get(field);
-    if (old === undefined) return false;
-    this.itemTextBytes -= field.length + old.length;
-    return fields.delete(field);
   }
 
   /** Returns true if the member is new. */
   addMember(member: string): boolean {
-    const members = this.value as SetValue;
-    const oldSize = members.size;
-    if (members.add(member).size === oldSize) return false;
-    this.itemTextBytes += member.length;
-    if (members instanceof Set && members.size > smallItemsMax) this.value = new LargeSet(members);
+    const isNew = (this.value as SetValue).put(member, true) === undefined;
+    if (isNew) this.itemTextBytes += member.length;
+    return isNew;
+  }
+
+  /** The score must not be NaN. */
+  setScore(member: string, score: number): void {
+    const isNew = (this.value as SortedSet).put(member, { score }) === undefined;
+    if (isNew) this.itemTextBytes += member.length;
+  }
+
+  /** Removes a field or a member. Returns true if it existed. */
+  removeItem(name: string): boolean {
+    const old = (this.value as Collection).remove(name);
+    if (old === undefined) return false;
+    this.itemTextBytes -= name.length + (typeof old === 'string' ? old.length : 0);
     return true;
   }
 
-  deleteMember(member: string): boolean {
-    if (!(this.value as SetValue).delete(member)) return false;
-    this.itemTextBytes -= member.length;
-    return true;
-  }
-
-  /** The copy shares a large hash or set with the original: those do their own copy-on-write. */
+  /** Returns a replacement for this entry, which only a snapshot save may read afterwards. */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
   }
@@ -147,12 +140,10 @@ export class Entry implements ReadonlyEntry {
 
 function itemOverheadBytesOf(value: Exclude<Value, string>): number {
   if (value instanceof List) return value.length * memoryModel.listItemBytes;
-  const isHash = value instanceof Map || value instanceof LargeHash;
-  return value.size * (isHash ? memoryModel.hashFieldBytes : memoryModel.setMemberBytes);
+  return value.size * itemBytesByType[value.type];
 }
 
 function copyValue(value: Value): Value {
   if (value instanceof List) return value.copy();
-  if (value instanceof Map) return new Map(value);
-  return value instanceof Set ? new Set(value) : value;
+  return typeof value === 'string' ? value : value.createSuccessor();
 }

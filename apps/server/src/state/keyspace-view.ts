@@ -1,13 +1,10 @@
 /** An immutable point-in-time view of a keyspace, from which a snapshot is saved. */
-import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
-import { LargeHash, LargeSet } from './large-collections.ts';
 import type { MemoryLimits } from './memory-limits.ts';
 import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { WorkMeter } from './work.ts';
 
-type LargeValue = LargeHash | LargeSet;
 type Copied = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
 
 export class KeyspaceView {
@@ -25,8 +22,6 @@ export class KeyspaceView {
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
-  /** A read-only, copy-on-write view of each large hash or set that was preserved or read. */
-  readonly #frozenItems = new Map<Entry, FrozenMap<string, string | true>>();
   readonly #onClose: () => void;
 
   constructor(
@@ -58,30 +53,9 @@ export class KeyspaceView {
     for (const shard of this.#shards) yield* shard;
   }
 
-  /** Returns the items that a large hash or set had when this view was opened. */
-  itemsOf(entry: Entry, value: LargeValue): FrozenMap<string, string | true> {
-    return this.#freezeOnce(entry, value);
-  }
-
-  /** Retains the current items of a large hash or set. Call it before those items are changed. */
-  preserve(entry: Entry): void {
-    const { value } = entry;
-    // An entry created after this view was opened is not part of the view.
-    if (entry.generation >= this.generation) return;
-    if (value instanceof LargeHash || value instanceof LargeSet) this.#freezeOnce(entry, value);
-  }
-
   /** Releases the view. Safe to call more than once. */
   close(): void {
     this.#shards.return();
-    for (const frozen of this.#frozenItems.values()) frozen.close();
-    this.#frozenItems.clear();
     this.#onClose();
-  }
-
-  #freezeOnce(entry: Entry, value: LargeValue): FrozenMap<string, string | true> {
-    let frozen = this.#frozenItems.get(entry);
-    if (frozen === undefined) this.#frozenItems.set(entry, (frozen = value.freeze()));
-    return frozen;
   }
 }

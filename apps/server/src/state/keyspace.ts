@@ -108,7 +108,6 @@ export class Keyspace {
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
     if (entry.generation >= this.#openGeneration) return entry;
-    for (const view of this.#views) view.preserve(entry);
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 

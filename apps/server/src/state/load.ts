@@ -1,9 +1,10 @@
 /** Decodes a keyspace from the snapshot format described in save.ts. */
 import { Cursor, MalformedError } from '../encoding.ts';
 import { applicationVersion } from './application-version.ts';
+import { HashValue, SetValue } from './collections/item-table.ts';
+import { SortedSet } from './collections/sorted-set.ts';
 import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
-import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
@@ -124,8 +125,11 @@ class Loader {
     const { value } = entry;
     const text = this.#cursor.readString();
     if (value instanceof List) entry.pushItem('right', text);
-    else if (value instanceof Map || value instanceof LargeHash) {
-      entry.setField(text, this.#cursor.readString());
+    else if (value instanceof HashValue) entry.setField(text, this.#cursor.readString());
+    else if (value instanceof SortedSet) {
+      const score = Number(this.#cursor.readString());
+      if (Number.isNaN(score)) throw new MalformedError('invalid score in snapshot');
+      entry.setScore(text, score);
     } else entry.addMember(text);
     if (--this.#remainingItems === 0) this.#keyspace.recount(entry);
   }
@@ -146,13 +150,13 @@ function createCollection(kind: number): Value {
     case snapshotEntryKinds.list:
       return new List();
     case snapshotEntryKinds.hash:
-      return new Map();
-    case snapshotEntryKinds.set:
-      return new Set();
     case snapshotEntryKinds.largeHash:
-      return new LargeHash();
+      return new HashValue();
+    case snapshotEntryKinds.set:
     case snapshotEntryKinds.largeSet:
-      return new LargeSet();
+      return new SetValue();
+    case snapshotEntryKinds.zset:
+      return new SortedSet();
     default:
       throw new MalformedError(`unknown value kind ${kind} in snapshot`);
   }

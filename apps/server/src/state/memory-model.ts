@@ -7,16 +7,26 @@
 const stringHeaderBytes = 24;
 /** A Map takes 28 bytes per slot, and shrinks only when a quarter of its slots are in use. */
 const mapSlotBytes = 112;
+/** An item of a hash, set or sorted set: its name, its index slot, and three array slots. */
+const tableItemBytes = stringHeaderBytes + mapSlotBytes + 48;
 
 export const memoryModel = {
   /** An `Entry`, its places in the index, the table and the expiry heap, and two strings. */
   keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
-  /** An empty list, hash or set. */
-  collectionBytes: 512,
+  /** An empty list, hash, set or sorted set. */
+  collectionBytes: 768,
   /** An array takes 8 bytes per slot, and shrinks like a Map. */
   listItemBytes: 32 + stringHeaderBytes,
-  setMemberBytes: mapSlotBytes + stringHeaderBytes,
-  hashFieldBytes: mapSlotBytes + 2 * stringHeaderBytes,
+  setMemberBytes: tableItemBytes,
+  hashFieldBytes: tableItemBytes + stringHeaderBytes,
+  /** Also a tree node, and an object with a boxed score. */
+  sortedSetMemberBytes: tableItemBytes + 72 + 56,
+} as const;
+
+export const itemBytesByType = {
+  hash: memoryModel.hashFieldBytes,
+  set: memoryModel.setMemberBytes,
+  zset: memoryModel.sortedSetMemberBytes,
 } as const;
 
 /** Adds a sixteenth, for the fragments that APPEND leaves and for partly used heap pages. */

@@ -3,7 +3,6 @@ import { varintLengthMax, writeVarint } from '../encoding.ts';
 import type { Entry, Value } from './entry.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { KeyspaceView } from './keyspace-view.ts';
-import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 
 export const snapshotEntryKinds = {
@@ -12,8 +11,10 @@ export const snapshotEntryKinds = {
   list: 2,
   hash: 3,
   set: 4,
+  /** Loaded like `hash` and `set`, and never written. */
   largeHash: 5,
   largeSet: 6,
+  zset: 7,
   removedKeys: 10,
 } as const;
 
@@ -29,7 +30,8 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *             changes so far, key count, used memory, steps and cheap steps in the work meter,
  *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
- *     value   a string; or an item count and the items (field and value for a hash)
+ *     value   a string; or an item count and the items (field and value for a hash, member and
+ *             decimal score for a sorted set)
  *     removed kind 10, then the numbers of `RemovedKeys`; present once a key has been removed
  *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
  *     end     kind 0, key count
@@ -58,7 +60,7 @@ function* encodeBlocks(
     for (const entry of view.entries()) {
       writeEntryHeader(entry, writer);
       if (typeof entry.value === 'string') writer.text(entry.value);
-      else yield* writeItems(view, entry, entry.value, writer);
+      else yield* writeItems(entry.value, writer);
       if (writer.isFull) yield writer.take();
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
@@ -86,20 +88,18 @@ function writeEntryHeader({ key, value, version, expireAtMs }: Entry, writer: Bl
 }
 
 function* writeItems(
-  view: KeyspaceView,
-  entry: Entry,
   value: Exclude<Value, string>,
   writer: BlockWriter,
 ): Generator<Uint8Array, void, undefined> {
-  const isLarge = value instanceof LargeHash || value instanceof LargeSet;
-  const items = isLarge ? view.itemsOf(entry, value) : value;
-  writer.number(items instanceof List ? items.length : items.size);
-  for (const item of items) {
+  const count = value instanceof List ? value.length : value.size;
+  writer.number(count);
+  for (let i = 0; i < count; i++) {
     if (writer.isFull) yield writer.take();
-    if (typeof item === 'string') writer.text(item);
+    if (value instanceof List) writer.text(value.at(i));
     else {
-      writer.text(item[0]);
-      if (item[1] !== true) writer.text(item[1]); // A large set maps each member to `true`.
+      writer.text(value.nameAt(i));
+      if (value.type === 'hash') writer.text(value.valueAt(i));
+      else if (value.type === 'zset') writer.text(String(value.valueAt(i).score));
     }
   }
 }
@@ -107,9 +107,7 @@ function* writeItems(
 function kindOf(value: Value): number {
   if (typeof value === 'string') return snapshotEntryKinds.string;
   if (value instanceof List) return snapshotEntryKinds.list;
-  if (value instanceof Map) return snapshotEntryKinds.hash;
-  if (value instanceof Set) return snapshotEntryKinds.set;
-  return value instanceof LargeHash ? snapshotEntryKinds.largeHash : snapshotEntryKinds.largeSet;
+  return snapshotEntryKinds[value.type];
 }
 
 class BlockWriter {

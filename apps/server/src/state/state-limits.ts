@@ -3,7 +3,7 @@
 export const stateLimits = {
   /** All key expiry times are stored in one array, and V8 limits arrays to 134,217,725 items. */
   keysMax: 100_000_000,
-  /** Per list, hash or set. */
+  /** Per list, hash, set or sorted set. */
   itemsMax: 16_000_000,
   /** Needed because APPEND can grow a string beyond the size limit of a single command. */
   stringBytesMax: 32 * 1024 * 1024,

@@ -4,7 +4,6 @@
  * list item. A change to these numbers needs a new application version.
  */
 import type { ReadonlyEntry } from './entry.ts';
-import { LargeHash, LargeSet } from './large-collections.ts';
 import type { List } from './list.ts';
 
 export const workLimits = {
@@ -32,11 +31,8 @@ export const workLimits = {
 } as const;
 
 export const bytesPerStep = 64;
-/** A large hash or set hashes and sorts the items that it lists. */
-const sortStepsPerItem = 3;
-const hashedBytesPerStep = 32;
 /** The RESP header and line end of a string. */
-const framingBytes = 16;
+export const framingBytes = 16;
 
 /** Adds up what a command would cost, apart from the work that is proportional to its arguments. */
 export class Work {
@@ -78,12 +74,9 @@ export class Work {
     const { value } = entry;
     if (typeof value === 'string' || !('size' in value)) return;
     const { itemTextBytes } = entry;
-    const stringCount = 'get' in value ? 2 * value.size : value.size;
+    const stringCount = value.type === 'set' ? value.size : 2 * value.size;
     this.itemSteps += stringCount;
     this.replyBytes += itemTextBytes + stringCount * framingBytes;
-    if (!(value instanceof LargeHash || value instanceof LargeSet)) return;
-    this.itemSteps +=
-      value.size * sortStepsPerItem + Math.floor(itemTextBytes / hashedBytesPerStep);
   }
 
   /** Counts a reply of `count` items from index `first`. They must exist. */

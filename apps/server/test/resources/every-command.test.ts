@@ -12,7 +12,17 @@ import { respError } from '../resp-reader.ts';
 
 const long = 'x'.repeat(2_000);
 const items = Array.from({ length: 140 }, (_, i) => `item-${i}`);
-const types = ['string', 'number', 'list', 'hash', 'set', 'small-hash', 'small-set', 'missing'];
+const types = [
+  'string',
+  'number',
+  'list',
+  'hash',
+  'set',
+  'small-hash',
+  'small-set',
+  'zset',
+  'missing',
+];
 
 /** The arguments of each command's costliest forms. `$` stands for a key of each type in turn. */
 const samples: Readonly<Record<string, string>> = {
@@ -101,11 +111,66 @@ const samples: Readonly<Record<string, string>> = {
   hget: '$ long',
   hdel: '$ long item-0 a',
   hgetall: '$',
+  hmset: '$ a 1',
+  hsetnx: '$ a 1',
+  hmget: '$ long long a',
+  hexists: '$ long',
+  hstrlen: '$ long',
+  hkeys: '$',
+  hvals: '$',
+  hincrby: '$ a 9',
+  hincrbyfloat: '$ a 1e4000',
+  hrandfield: '$ 999 WITHVALUES | small-hash -9 WITHVALUES',
+  hscan: '$ 0 COUNT 999',
   hlen: '$',
   sadd: `$ ${long}y item-0 | $ ${items.join('+ ')}`,
   srem: `$ ${long} item-0 a`,
   smembers: '$',
   scard: '$',
+  sdiff: 'set $',
+  sdiffstore: 'a set $',
+  sinter: 'set $',
+  sintercard: '2 $ set',
+  sinterstore: 'a set $',
+  smismember: '$ a item-0',
+  smove: '$ a item-0',
+  spop: '$ 999 | small-set',
+  srandmember: '$ 999 | small-set -9',
+  sscan: '$ 0 COUNT 999 MATCH *x',
+  sunion: 'set $',
+  sunionstore: 'a set $',
+  zadd: '$ 1 a 2 b 3 item-0',
+  zcard: '$',
+  zcount: '$ 0 9',
+  zdiff: '2 zset $ WITHSCORES',
+  zdiffstore: 'a 2 zset $',
+  zincrby: '$ 0.1 a',
+  zinter: '2 zset $ WITHSCORES',
+  zintercard: '2 $ zset',
+  zinterstore: 'a 2 zset $',
+  zlexcount: '$ - +',
+  zmpop: '2 a $ MIN COUNT 100',
+  zmscore: '$ item-1 item-2',
+  zpopmax: '$ 999',
+  zpopmin: '$ 100',
+  zrandmember: '$ 999 WITHSCORES',
+  zrange: '$ 0 -1 WITHSCORES',
+  zrangebylex: '$ - +',
+  zrangebyscore: '$ 0 inf',
+  zrangestore: 'a $ 0 -1',
+  zrank: '$ item-1',
+  zrem: '$ item-0 a',
+  zremrangebylex: '$ - +',
+  zremrangebyrank: '$ 0 -2',
+  zremrangebyscore: '$ 0 9',
+  zrevrange: '$ 0 -1',
+  zrevrangebylex: '$ + -',
+  zrevrangebyscore: '$ inf 0',
+  zrevrank: '$ item-1',
+  zscan: '$ 0 COUNT 999',
+  zscore: '$ item-1',
+  zunion: '2 zset $ WITHSCORES',
+  zunionstore: 'a 2 zset $',
   sismember: '$ item-0',
 };
 
@@ -117,6 +182,7 @@ function createDatabase(): Database {
   database.run('HSET', 'small-hash', 'long', long);
   database.run('SADD', 'set', long, ...items);
   database.run('SADD', 'small-set', long);
+  database.run('ZADD', 'zset', 0, long, ...items.flatMap((item, i) => [i / 7, item]));
   database.run('EXPIRE', 'list', 99);
   return database;
 }

@@ -1,7 +1,7 @@
 /** The limits on the work of commands, of transactions, and of many of them together. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { readScheduler } from '../../src/connection/read-scheduler.ts';
-import { LargeSet } from '../../src/state/large-collections.ts';
+import { SetValue } from '../../src/state/collections/item-table.ts';
 import { Work, workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database, stateCommandNamed } from '../database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -103,14 +103,17 @@ test('cheap commands have their own budget that time restores, also after a load
   }
 });
 
-test('listing a large set also counts the hashing of its members', () => {
+test('a union of sets also counts the hashing of their members', () => {
   const database = new Database();
   database.run('SADD', 'set', ...Array.from({ length: 200 }, (_, i) => `${i}`.padEnd(4_000)));
-  expect(summarize(database.run('SMEMBERS', 'set'))).toEqual(tooCostly);
+  expect(summarize(database.run('SUNION', 'set'))).toEqual(tooCostly);
 });
 
 test('a set of 200,000 members of 64 bytes is within the limit for one command', () => {
-  const value = Object.create(LargeSet.prototype, { size: { value: 200_000 } }) as LargeSet;
+  const value = Object.create(SetValue.prototype, {
+    size: { value: 200_000 },
+    type: { value: 'set' },
+  }) as SetValue;
   const work = new Work();
   work.addAllItems({
     key: '',

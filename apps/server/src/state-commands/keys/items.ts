@@ -2,11 +2,14 @@
  * Converts a value of any type to and from a flat array of strings. A hash alternates fields and
  * values, and a sorted set alternates members and scores.
  */
+import { HashValue, SetValue } from '../../state/collections/item-table.ts';
+import { SortedSet } from '../../state/collections/sorted-set.ts';
 import { Entry, type ReadonlyEntry, type Value } from '../../state/entry.ts';
 import { List } from '../../state/list.ts';
 import { memoryModel } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import { CommandError } from '../command.ts';
+import { parseDouble } from '../parsing/floats.ts';
 
 export const badData = 'ERR Bad data format';
 
@@ -32,14 +35,25 @@ const collectionTypes = new Map(
       stringsPerItem: 1,
       itemBytes: memoryModel.setMemberBytes,
       itemSteps: 10,
-      create: () => new Set(),
+      create: () => new SetValue(),
       add: (entry, member) => entry.addMember(member),
+    },
+    zset: {
+      stringsPerItem: 2,
+      itemBytes: memoryModel.sortedSetMemberBytes,
+      itemSteps: 40,
+      create: () => new SortedSet(),
+      add(entry, member, text) {
+        const score = parseDouble(text);
+        if (score === undefined) throw new CommandError(badData);
+        entry.setScore(member, score);
+      },
     },
     hash: {
       stringsPerItem: 2,
       itemBytes: memoryModel.hashFieldBytes,
       itemSteps: 12,
-      create: () => new Map(),
+      create: () => new HashValue(),
       add: (entry, field, value) => entry.setField(field, value),
     },
   }),
@@ -49,7 +63,7 @@ const hashedBytesPerStep = 32;
 
 export function typeOf({ value }: ReadonlyEntry): string {
   if (typeof value === 'string') return 'string';
-  return 'length' in value ? 'list' : 'get' in value ? 'hash' : 'set';
+  return 'length' in value ? 'list' : value.type;
 }
 
 export function stringCountOf(entry: ReadonlyEntry): number {
@@ -62,7 +76,16 @@ export function stringCountOf(entry: ReadonlyEntry): number {
 export function stringsOf({ value }: ReadonlyEntry): string[] {
   if (typeof value === 'string') return [value];
   if ('length' in value) return Array.from({ length: value.length }, (_, i) => value.at(i));
-  return [...value].flat();
+  const strings: string[] = [];
+  if (value.type === 'zset') {
+    for (const { member, score } of value.range(0, value.size)) strings.push(member, String(score));
+    return strings;
+  }
+  for (let i = 0; i < value.size; i++) {
+    strings.push(value.nameAt(i));
+    if (value.type === 'hash') strings.push(value.valueAt(i));
+  }
+  return strings;
 }
 
 /** The work of `createEntry`. */

@@ -1,0 +1,83 @@
+/** The changes that hashes, sets and sorted sets have in common, with their keyspace events. */
+import type { Collection, Entry, ReadonlyEntry } from '../../state/entry.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { itemBytesByType, withSlack } from '../../state/memory-model.ts';
+import type { Work } from '../../state/work.ts';
+import { checkItemLimit, checkKeyLimit, collectionOf } from '../values.ts';
+import { stepsTo } from './plan.ts';
+
+/** A name is hashed, and in a sorted set also compared with several others. */
+const storedBytesPerStep = 16;
+
+/** Returns a writable entry with room for `count` more items. Creates the key if it is missing. */
+export function openForAdding(
+  keyspace: Keyspace,
+  key: string,
+  Type: new () => Collection,
+  count: number,
+): Entry {
+  const current = keyspace.find(key);
+  checkItemLimit((collectionOf(current, Type)?.size ?? 0) + count);
+  if (current !== undefined) return keyspace.makeWritable(current);
+  checkKeyLimit(keyspace, 1);
+  return keyspace.put(key, new Type());
+}
+
+/** Completes a change. Removes the key if no items remain. */
+export function finishChange(keyspace: Keyspace, entry: Entry, event: string): void {
+  const { size, type } = entry.value as Collection;
+  if (size === 0) return removeAll(keyspace, entry, event);
+  keyspace.markChanged(entry);
+  keyspace.notify(type, event, entry.key);
+}
+
+export function removeAll(keyspace: Keyspace, entry: ReadonlyEntry, event: string): void {
+  keyspace.remove(entry);
+  keyspace.notify((entry.value as Collection).type, event, entry.key);
+  keyspace.notify('generic', 'del', entry.key);
+}
+
+/** Returns the number of items that existed. */
+export function removeItems(
+  keyspace: Keyspace,
+  key: string,
+  Type: new () => Collection,
+  names: readonly string[],
+  event: string,
+): number {
+  const current = keyspace.find(key);
+  if (current === undefined) return 0;
+  collectionOf(current, Type);
+  const entry = keyspace.makeWritable(current);
+  let removed = 0;
+  for (const name of names) if (entry.removeItem(name)) removed++;
+  if (removed > 0) finishChange(keyspace, entry, event);
+  return removed;
+}
+
+export function estimateStore(
+  work: Work,
+  type: 'set' | 'zset',
+  count: number,
+  textBytes: number,
+): void {
+  const stepsPerItem = type === 'set' ? stepsTo.changeTable : stepsTo.changeTree;
+  work.itemSteps += count * stepsPerItem + Math.floor(textBytes / storedBytesPerStep);
+  work.growthBytes += count * itemBytesByType[type] + withSlack(textBytes);
+}
+
+/** Replaces the key of `result`, or deletes it if the result is empty. Returns the size. */
+export function store(keyspace: Keyspace, result: Entry, event: string): number {
+  const { key } = result;
+  const { size, type } = result.value as Collection;
+  const current = keyspace.find(key);
+  if (size > 0) {
+    if (current === undefined) checkKeyLimit(keyspace, 1);
+    keyspace.adopt(key, result, 0);
+    keyspace.notify(type, event, key);
+  } else if (current !== undefined) {
+    keyspace.remove(current);
+    keyspace.notify('generic', 'del', key);
+  }
+  return size;
+}

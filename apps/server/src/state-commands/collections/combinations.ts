@@ -1,0 +1,147 @@
+/** Parses, estimates and runs the commands that combine several sets or sorted sets. */
+import type { Args } from '../../args.ts';
+import { SetValue } from '../../state/collections/item-table.ts';
+import { compareScored, SortedSet } from '../../state/collections/sorted-set.ts';
+import { Entry } from '../../state/entry.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { framingBytes, type Work } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { requireAtLeast } from '../lists/requests.ts';
+import { parseDouble } from '../parsing/floats.ts';
+import { requireInteger, setOf } from '../values.ts';
+import { type Combination, combine, type Operation } from './algebra.ts';
+import { estimateStore, store } from './changes.ts';
+import { type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { createSortedEntry, writeMembers } from './ranges.ts';
+
+interface Form {
+  readonly type: 'set' | 'zset';
+  readonly operation: Operation;
+  /** Whether the command returns the members, stores them, or returns their number. */
+  readonly output: 'members' | 'store' | 'card';
+}
+
+const noMembers = new SetValue();
+const hashedBytesPerStep = 32;
+
+const nameOf = ({ operation, output, type }: Form): string =>
+  `${type === 'set' ? 's' : 'z'}${operation}${output === 'members' ? '' : output}`;
+
+function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Form): Combination {
+  const operands = keys.map((key) => {
+    const entry = keyspace.find(key);
+    const members =
+      type === 'zset' && entry?.value instanceof SortedSet ? entry.value : setOf(entry);
+    return { members: members ?? noMembers, textBytes: entry?.itemTextBytes ?? 0, weight: 1 };
+  });
+  return { operation, operands, aggregate: 'SUM', limit: Infinity, hasScores: false };
+}
+
+/** Parses the LIMIT options from argument `first`. A limit of 0 means none. */
+function parseLimit(args: Args, first: number): number {
+  let limit = 0;
+  for (let i = first; i < args.count; i += 2) {
+    if (!args.is(i, 'LIMIT') || i + 1 === args.count) throw new CommandError(syntaxError);
+    limit = requireAtLeast(0, args.text(i + 1), "ERR LIMIT can't be negative");
+  }
+  return limit === 0 ? Infinity : limit;
+}
+
+function parseSets(keyspace: Keyspace, args: Args, form: Form): Combination {
+  const words = args.texts(form.output === 'members' ? 0 : 1);
+  if (form.output !== 'card') return lookUp(keyspace, words, form);
+  const keyCount = requireAtLeast(1, args.text(0), 'ERR numkeys should be greater than 0');
+  if (keyCount > words.length) {
+    throw new CommandError("ERR Number of keys can't be greater than number of args");
+  }
+  const limit = parseLimit(args, 1 + keyCount);
+  return { ...lookUp(keyspace, words.slice(0, keyCount), form), limit };
+}
+
+function parseSortedSets(keyspace: Keyspace, args: Args, form: Form): Combination {
+  const firstKey = form.output === 'store' ? 2 : 1;
+  const keyCount = Number(requireInteger(args.text(firstKey - 1)));
+  if (keyCount < 1) {
+    throw new CommandError(`ERR at least 1 input key is needed for '${nameOf(form)}' command`);
+  }
+  const firstOption = firstKey + keyCount;
+  if (firstOption > args.count) throw new CommandError(syntaxError);
+  const combination = lookUp(keyspace, args.texts(firstKey).slice(0, keyCount), form);
+  if (form.output === 'card') return { ...combination, limit: parseLimit(args, firstOption) };
+  const isWeighted = form.operation !== 'diff';
+  for (let i = firstOption; i < args.count; i++) {
+    if (isWeighted && args.is(i, 'WEIGHTS') && i + keyCount < args.count) {
+      for (const operand of combination.operands) operand.weight = parseWeight(args.text(++i));
+    } else if (isWeighted && args.is(i, 'AGGREGATE')) {
+      combination.aggregate = parseAggregate(args, ++i);
+    } else if (form.output === 'members' && args.is(i, 'WITHSCORES')) combination.hasScores = true;
+    else throw new CommandError(syntaxError);
+  }
+  return combination;
+}
+
+function parseWeight(text: string): number {
+  const weight = parseDouble(text);
+  if (weight === undefined) throw new CommandError('ERR weight value is not a float');
+  return weight;
+}
+
+function parseAggregate(args: Args, index: number): Combination['aggregate'] {
+  const aggregate = (['SUM', 'MIN', 'MAX'] as const).find((name) => args.is(index, name));
+  if (aggregate === undefined) throw new CommandError(syntaxError);
+  return aggregate;
+}
+
+/** Assumes that every visited member is in the result. */
+function estimate(work: Work, { hasScores, operands }: Combination, form: Form): void {
+  const isUnion = form.operation === 'union';
+  const visited = isUnion ? operands : operands.slice(0, 1);
+  const count = visited.reduce((sum, { members }) => sum + members.size, 0);
+  const textBytes = visited.reduce((sum, operand) => sum + operand.textBytes, 0);
+  const textSteps = Math.floor(textBytes / hashedBytesPerStep);
+  work.itemSteps += isUnion
+    ? count * stepsTo.changeTable + textSteps
+    : (count * stepsTo.lookUp + textSteps) * operands.length;
+  if (form.output === 'store') estimateStore(work, form.type, count, textBytes);
+  if (form.output !== 'members') return;
+  work.itemSteps += form.type === 'set' ? count : count * stepsTo.sort + textSteps;
+  if (hasScores) work.itemSteps += count * stepsTo.formatScore;
+  work.replyBytes += textBytes + count * (framingBytes + (hasScores ? scoreReplyBytes : 0));
+}
+
+export function planCombination(
+  type: Form['type'],
+  operation: Operation,
+  output: Form['output'],
+): Planner {
+  const form = { type, operation, output };
+  return (keyspace, args) => {
+    const combination = (type === 'set' ? parseSets : parseSortedSets)(keyspace, args, form);
+    // An intersection visits only its smallest operand. Sums round as in Redis in this order.
+    if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
+    return {
+      estimate: (work) => estimate(work, combination, form),
+      execute(reply) {
+        const items = combine(combination);
+        if (output === 'card') reply.integer(items.length);
+        else if (output === 'store') {
+          const result = (type === 'set' ? createSetEntry : createSortedEntry)(args.text(0), items);
+          reply.integer(store(keyspace, result, nameOf(form)));
+        } else if (type === 'zset') {
+          items.sort(compareScored);
+          writeMembers(reply, items, combination.hasScores ? 'scores' : 'names');
+        } else {
+          reply.set(items.length);
+          for (const { member } of items) reply.bulk(member);
+        }
+      },
+    };
+  };
+}
+
+function createSetEntry(key: string, items: readonly { member: string }[]): Entry {
+  const entry = new Entry(key, new SetValue(), 0);
+  for (const { member } of items) entry.addMember(member);
+  return entry;
+}

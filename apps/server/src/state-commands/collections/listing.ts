@@ -1,0 +1,101 @@
+/** Lists the items of a hash, set or sorted set by position: all of them, or with a cursor. */
+import { globSteps, matchesGlob } from '../../glob.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import { smallItemsMax } from '../../state/collections/item-table.ts';
+import { compareScored } from '../../state/collections/sorted-set.ts';
+import type { Collection } from '../../state/entry.ts';
+import type { Work } from '../../state/work.ts';
+import { formatDouble } from '../parsing/floats.ts';
+import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
+import { collectionOf } from '../values.ts';
+import { admitVisit, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
+
+const smallTextBytesMax = 16 * 1024;
+
+/** Counts a reply of the value or the score at a position. */
+export function estimateValue(work: Work, items: Collection, position: number): void {
+  if (items.type === 'hash') {
+    work.itemSteps++;
+    work.addString(items.valueAt(position));
+  } else if (items.type === 'zset') estimateScore(work, items.valueAt(position).score);
+}
+
+export function estimateScore(work: Work, score: number): void {
+  work.itemSteps += Number.isSafeInteger(score) ? 2 : stepsTo.formatScore;
+  work.replyBytes += scoreReplyBytes;
+}
+
+export function positionsFrom(first: number, count: number): number[] {
+  const positions: number[] = [];
+  for (let i = 0; i < count; i++) positions.push(first + i);
+  return positions;
+}
+
+/** Replies with one string per item. */
+export const planColumn =
+  <Items extends Collection>(
+    Type: new () => Items,
+    textAt: (items: Items, position: number) => string,
+  ): Planner =>
+  (keyspace, args) => {
+    const items = collectionOf(keyspace.find(args.text(0)), Type) ?? new Type();
+    return {
+      estimate(work) {
+        if (!admitVisit(work, items.size)) return;
+        for (let i = 0; i < items.size; i++) work.addString(textAt(items, i));
+      },
+      execute(reply) {
+        reply.array(items.size);
+        for (let i = 0; i < items.size; i++) reply.bulk(textAt(items, i));
+      },
+    };
+  };
+
+/** The cursor is the number of positions that remain. A scan visits them from the end downwards. */
+export const planScan =
+  (Type: new () => Collection): Planner =>
+  (keyspace, args) => {
+    const cursor = parseScanCursor(args.text(1));
+    const entry = keyspace.find(args.text(0));
+    const items = collectionOf(entry, Type);
+    if (entry === undefined || items === undefined) {
+      return replyOnly((reply) => writePage(reply, 0, new Type(), []));
+    }
+    const { count, pattern } = parseScanOptions(args, 2);
+    // As in Redis, a small collection is returned whole and in order.
+    const isSmall = items.size <= smallItemsMax && entry.itemTextBytes <= smallTextBytesMax;
+    const before = cursor === 0 ? items.size : Math.min(cursor, items.size);
+    const first = isSmall ? 0 : Math.max(0, before - count);
+    return {
+      estimate(work) {
+        if (!admitVisit(work, 2 * (before - first))) return;
+        let nameBytes = 0;
+        for (let i = first; i < before; i++) {
+          nameBytes += items.nameAt(i).length;
+          work.addString(items.nameAt(i));
+          estimateValue(work, items, i);
+        }
+        if (pattern !== undefined) work.itemSteps += globSteps(pattern, before - first, nameBytes);
+      },
+      execute(reply) {
+        const positions = positionsFrom(first, before - first).filter(
+          (i) => pattern === undefined || matchesGlob(pattern, items.nameAt(i)),
+        );
+        if (isSmall && items.type === 'zset') {
+          positions.sort((a, b) => compareScored(items.valueAt(a), items.valueAt(b)));
+        }
+        writePage(reply, first, items, positions);
+      },
+    };
+  };
+
+function writePage(reply: ReplySink, cursor: number, items: Collection, positions: number[]): void {
+  reply.array(2);
+  reply.bulk(String(cursor));
+  reply.array(positions.length * (items.type === 'set' ? 1 : 2));
+  for (const position of positions) {
+    reply.bulk(items.nameAt(position));
+    if (items.type === 'hash') reply.bulk(items.valueAt(position));
+    else if (items.type === 'zset') reply.bulk(formatDouble(items.valueAt(position).score));
+  }
+}

@@ -1,0 +1,103 @@
+/** SRANDMEMBER, HRANDFIELD, ZRANDMEMBER and SPOP, which choose uniformly and in O(count). */
+import type { Args } from '../../args.ts';
+import { SetValue } from '../../state/collections/item-table.ts';
+import type { Collection } from '../../state/entry.ts';
+import { notPositive, syntaxError } from '../../state/error-messages.ts';
+import type { ReplicatedRandom } from '../../state/random.ts';
+import { bytesPerStep } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { requireAtLeast } from '../lists/requests.ts';
+import { formatDouble } from '../parsing/floats.ts';
+import { collectionOf, requireInteger, setOf } from '../values.ts';
+import { removeItems } from './changes.ts';
+import { estimateValue, positionsFrom } from './listing.ts';
+import { admitVisit, type Planner, replyOnly, stepsTo } from './plan.ts';
+
+const int64Max = 2n ** 63n - 1n;
+
+/** Returns positions below `size`. They are distinct unless `count` is negative. */
+function draw(random: ReplicatedRandom, size: number, count: number): number[] {
+  if (count >= size) return positionsFrom(0, size);
+  if (count < 0) return positionsFrom(0, -count).map(() => random.below(size));
+  // The start of a Fisher-Yates shuffle, which stores only the positions that it has swapped.
+  const swapped = new Map<number, number>();
+  return positionsFrom(0, count).map((i) => {
+    const other = i + random.below(size - i);
+    const position = swapped.get(other) ?? other;
+    swapped.set(other, swapped.get(i) ?? i);
+    return position;
+  });
+}
+
+function parseCount(args: Args, valuesOption: string | undefined): number {
+  if (args.count === 1) return 1;
+  if (valuesOption === undefined && args.count > 2) throw new CommandError(syntaxError);
+  const count = requireInteger(args.text(1));
+  if (count < -int64Max) {
+    throw new CommandError(
+      `ERR value is out of range, value must between ${-int64Max} and ${int64Max}`,
+    );
+  }
+  if (valuesOption !== undefined && args.count > 2) {
+    if (args.count > 3 || !args.is(2, valuesOption)) throw new CommandError(syntaxError);
+    if (count < -int64Max / 2n || count > int64Max / 2n) {
+      throw new CommandError('ERR value is out of range');
+    }
+  }
+  return Number(count);
+}
+
+export const planRandom =
+  (Type: new () => Collection, valuesOption?: string): Planner =>
+  (keyspace, args) => {
+    const count = parseCount(args, valuesOption);
+    const [hasCount, hasValues] = [args.count > 1, args.count > 2];
+    const items = collectionOf(keyspace.find(args.text(0)), Type);
+    if (items === undefined)
+      return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
+    return {
+      estimate(work) {
+        if (!admitVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.draw)) return;
+        for (const position of draw(keyspace.random.copy(), items.size, count)) {
+          work.addString(items.nameAt(position));
+          if (hasValues) estimateValue(work, items, position);
+        }
+      },
+      execute(reply) {
+        const positions = draw(keyspace.random, items.size, count);
+        if (hasCount) reply.array(positions.length * (hasValues && reply.version === 2 ? 2 : 1));
+        for (const position of positions) {
+          if (hasValues && reply.version === 3) reply.array(2);
+          reply.bulk(items.nameAt(position));
+          if (!hasValues) continue;
+          if (items.type === 'hash') reply.bulk(items.valueAt(position));
+          else if (items.type === 'zset') reply.double(formatDouble(items.valueAt(position).score));
+        }
+      },
+    };
+  };
+
+export const planRandomPop: Planner = (keyspace, args) => {
+  if (args.count > 2) throw new CommandError(syntaxError);
+  const [key, hasCount] = [args.text(0), args.count === 2];
+  const count = hasCount ? requireAtLeast(0, args.text(1), notPositive) : 1;
+  const members = setOf(keyspace.find(key));
+  if (members === undefined) return replyOnly((reply) => (hasCount ? reply.set(0) : reply.null()));
+  const choose = (random: ReplicatedRandom): string[] =>
+    draw(random, members.size, count).map((position) => members.nameAt(position));
+  return {
+    estimate(work) {
+      if (!admitVisit(work, Math.min(count, members.size) * stepsTo.draw)) return;
+      for (const member of choose(keyspace.random.copy())) {
+        work.addString(member);
+        work.itemSteps += stepsTo.changeTable + Math.floor(member.length / bytesPerStep);
+      }
+    },
+    execute(reply) {
+      const chosen = choose(keyspace.random);
+      removeItems(keyspace, key, SetValue, chosen, 'spop');
+      if (hasCount) reply.set(chosen.length);
+      for (const member of chosen) reply.bulk(member);
+    },
+  };
+};

@@ -1,0 +1,63 @@
+/** Parses a range of ranks, scores or names, and finds its ranks in a sorted set. */
+import { afterAllMembers, type SortedSet } from '../../state/collections/sorted-set.ts';
+import { CommandError } from '../command.ts';
+import { parseDouble } from '../parsing/floats.ts';
+import { requireInteger } from '../values.ts';
+
+export type RangeKind = 'rank' | 'score' | 'lex';
+
+/** `count` consecutive ranks, from `first`. */
+export interface Ranks {
+  readonly first: number;
+  readonly count: number;
+}
+
+/** The steps of work to find both ends of a range. */
+export const searchSteps = { rank: 10, score: 30, lex: 150 } as const;
+
+type Side = 'min' | 'max';
+/** Returns the first rank in the range for a minimum, and the first after it for a maximum. */
+type Bound = (members: SortedSet) => number;
+
+function parseRank(text: string, side: Side): Bound {
+  const rank = Number(requireInteger(text));
+  return ({ size }) =>
+    Math.max(0, Math.min(size, (rank < 0 ? size + rank : rank) + (side === 'max' ? 1 : 0)));
+}
+
+function parseScore(text: string, side: Side): Bound {
+  const isExclusive = text.startsWith('(');
+  // Unlike a score, a bound may be empty, start with spaces, be out of range, or end at a NUL.
+  const [digits = ''] = text.slice(isExclusive ? 1 : 0).split('\0', 1);
+  const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
+  const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
+  if (Number.isNaN(score)) throw new CommandError('ERR min or max is not a float');
+  const member = isExclusive === (side === 'min') ? afterAllMembers : '';
+  return (members) => members.rankOf({ member, score });
+}
+
+function parseName(text: string, side: Side): Bound {
+  if (text === '-') return () => 0;
+  if (text === '+') return ({ size }) => size;
+  const isExclusive = text.startsWith('(');
+  if (!isExclusive && !text.startsWith('[')) {
+    throw new CommandError('ERR min or max not valid string range item');
+  }
+  // Appending a NUL gives the next possible name.
+  const name = text.slice(1) + (isExclusive === (side === 'min') ? '\0' : '');
+  return (members) => members.rankOfName(name);
+}
+
+const parsers = { rank: parseRank, score: parseScore, lex: parseName };
+
+export function parseRange(
+  kind: RangeKind,
+  min: string,
+  max: string,
+): (members: SortedSet) => Ranks {
+  const [findFirst, findEnd] = [parsers[kind](min, 'min'), parsers[kind](max, 'max')];
+  return (members) => {
+    const first = findFirst(members);
+    return { first, count: Math.max(0, findEnd(members) - first) };
+  };
+}

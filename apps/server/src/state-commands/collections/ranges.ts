@@ -1,0 +1,178 @@
+/** Lists, stores, counts and removes ranges of a sorted set. */
+import type { Args } from '../../args.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import { type ScoredMember, SortedSet } from '../../state/collections/sorted-set.ts';
+import { Entry } from '../../state/entry.ts';
+import { syntaxError } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { bytesPerStep, type Work } from '../../state/work.ts';
+import { CommandError } from '../command.ts';
+import { formatDouble } from '../parsing/floats.ts';
+import { requireInteger, sortedSetOf } from '../values.ts';
+import { estimateStore, removeAll, removeItems, store } from './changes.ts';
+import { estimateScore } from './listing.ts';
+import { admitVisit, type Planner, stepsTo } from './plan.ts';
+import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
+
+export interface Selection extends Ranks {
+  readonly members: SortedSet;
+}
+
+/** What the name of a command implies. Its options may choose the rest. */
+interface Form {
+  readonly kind?: RangeKind;
+  readonly isReversed?: boolean;
+}
+
+const noMembers = new SortedSet();
+
+/** `keyIndex` is 1 for ZRANGESTORE, which has no WITHSCORES. */
+function parseOptions(args: Args, keyIndex: 0 | 1, form: Form) {
+  let { isReversed, kind } = form;
+  let [hasScores, offset, limit] = [false, 0, -1];
+  for (let i = keyIndex + 3; i < args.count; i++) {
+    if (keyIndex === 0 && args.is(i, 'WITHSCORES')) hasScores = true;
+    else if (args.is(i, 'LIMIT') && i + 2 < args.count) {
+      offset = Number(requireInteger(args.text(++i)));
+      limit = Number(requireInteger(args.text(++i)));
+    } else if (isReversed === undefined && args.is(i, 'REV')) isReversed = true;
+    else if (kind === undefined && args.is(i, 'BYLEX')) kind = 'lex';
+    else if (kind === undefined && args.is(i, 'BYSCORE')) kind = 'score';
+    else throw new CommandError(syntaxError);
+  }
+  kind ??= 'rank';
+  if (kind === 'rank' && limit !== -1) {
+    throw new CommandError(
+      `${syntaxError}, LIMIT is only supported in combination with either BYSCORE or BYLEX`,
+    );
+  }
+  if (kind === 'lex' && hasScores) {
+    throw new CommandError(`${syntaxError}, WITHSCORES not supported in combination with BYLEX`);
+  }
+  return { kind, isReversed: isReversed === true, hasScores, offset, limit };
+}
+
+function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, form: Form) {
+  const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, form);
+  const [from, to] = [args.text(keyIndex + 1), args.text(keyIndex + 2)];
+  const findRanks =
+    isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
+  const members = sortedSetOf(keyspace.find(args.text(keyIndex))) ?? noMembers;
+  let { count, first } = findRanks(members);
+  if (kind !== 'rank') {
+    const remaining = offset < 0 ? 0 : Math.max(0, count - offset);
+    count = limit < 0 ? remaining : Math.min(limit, remaining);
+    first += isReversed ? remaining - count : offset;
+  } else if (isReversed) first = members.size - first - count;
+  return { members, first, count, kind, isReversed, hasScores };
+}
+
+export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
+  members.range(first, count);
+
+/** For estimates. Returns no items if they are too many to visit. */
+export const visit = (work: Work, selection: Selection): ScoredMember[] =>
+  admitVisit(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+
+const textBytesOf = (items: readonly ScoredMember[]): number =>
+  items.reduce((sum, { member }) => sum + member.length, 0);
+
+/** `scores` is `pairs` in RESP3, and `flat` in RESP2. */
+export function writeMembers(
+  reply: ReplySink,
+  items: readonly ScoredMember[],
+  shape: 'names' | 'scores' | 'pairs' | 'flat',
+): void {
+  const isNested = shape === 'pairs' || (shape === 'scores' && reply.version === 3);
+  reply.array(items.length * (isNested || shape === 'names' ? 1 : 2));
+  for (const { member, score } of items) {
+    if (isNested) reply.array(2);
+    reply.bulk(member);
+    if (shape !== 'names') reply.double(formatDouble(score));
+  }
+}
+
+export function createSortedEntry(key: string, items: readonly ScoredMember[]): Entry {
+  const entry = new Entry(key, new SortedSet(), 0);
+  for (const { member, score } of items) entry.setScore(member, score);
+  return entry;
+}
+
+export const planRange =
+  (form: Form): Planner =>
+  (keyspace, args) => {
+    const selection = select(keyspace, args, 0, form);
+    const { hasScores, isReversed, kind } = selection;
+    return {
+      estimate(work) {
+        work.itemSteps += searchSteps[kind];
+        for (const { member, score } of visit(work, selection)) {
+          work.addString(member);
+          if (hasScores) estimateScore(work, score);
+        }
+      },
+      execute(reply) {
+        const items = itemsOf(selection);
+        writeMembers(reply, isReversed ? items.reverse() : items, hasScores ? 'scores' : 'names');
+      },
+    };
+  };
+
+export const planRangeStore: Planner = (keyspace, args) => {
+  const selection = select(keyspace, args, 1, {});
+  return {
+    estimate(work) {
+      work.itemSteps += searchSteps[selection.kind];
+      estimateStore(work, 'zset', selection.count, textBytesOf(visit(work, selection)));
+    },
+    execute(reply) {
+      const result = createSortedEntry(args.text(0), itemsOf(selection));
+      reply.integer(store(keyspace, result, 'zrangestore'));
+    },
+  };
+};
+
+export const planRangeCount =
+  (kind: RangeKind): Planner =>
+  (keyspace, args) => ({
+    estimate(work) {
+      work.itemSteps += searchSteps[kind];
+    },
+    execute: (reply) => reply.integer(select(keyspace, args, 0, { kind }).count),
+  });
+
+export function estimateRemoval(work: Work, selection: Selection): void {
+  if (selection.count === selection.members.size) return;
+  work.itemSteps += selection.count * stepsTo.changeTree;
+  const textBytes = textBytesOf(visit(work, selection));
+  work.itemSteps += Math.floor(textBytes / bytesPerStep);
+}
+
+export function removeRange(
+  keyspace: Keyspace,
+  key: string,
+  selection: Selection,
+  event: string,
+): void {
+  const entry = keyspace.find(key);
+  if (entry === undefined || selection.count === 0) return;
+  if (selection.count === selection.members.size) return removeAll(keyspace, entry, event);
+  const names = itemsOf(selection).map(({ member }) => member);
+  removeItems(keyspace, key, SortedSet, names, event);
+}
+
+export const planRangeRemoval =
+  (kind: RangeKind): Planner =>
+  (keyspace, args) => {
+    const selection = select(keyspace, args, 0, { kind });
+    return {
+      estimate(work) {
+        work.itemSteps += searchSteps[kind];
+        estimateRemoval(work, selection);
+      },
+      execute(reply) {
+        removeRange(keyspace, args.text(0), selection, `zremrangeby${kind}`);
+        reply.integer(selection.count);
+      },
+    };
+  };

@@ -1,0 +1,57 @@
+/** Pops the members with the lowest or highest scores, for blocking and non-blocking commands. */
+import type { ListEnd } from '../../state/entry.ts';
+import { notPositive, syntaxError } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { CommandError } from '../command.ts';
+import { findFirst, type PopRequest, requireAtLeast } from '../lists/requests.ts';
+import { formatDouble } from '../parsing/floats.ts';
+import { sortedSetOf } from '../values.ts';
+import { estimateScore } from './listing.ts';
+import { type Plan, type Planner, replyOnly } from './plan.ts';
+import { estimateRemoval, itemsOf, removeRange, visit, writeMembers } from './ranges.ts';
+
+/** The replies of ZPOPMIN without and with a count, of ZMPOP, and of BZPOPMIN. */
+type Shape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
+
+export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Shape): Plan {
+  const entry = findFirst(keyspace, request.keys);
+  const members = sortedSetOf(entry);
+  const hasKey = shape === 'key-and-pairs' || shape === 'key-and-item';
+  if (entry === undefined || members === undefined) {
+    return replyOnly((reply) => (hasKey ? reply.nullArray() : reply.array(0)));
+  }
+  const isMin = request.end === 'left';
+  const count = Math.min(request.count, members.size);
+  const selection = { members, first: isMin ? 0 : members.size - count, count };
+  return {
+    estimate(work) {
+      if (hasKey) work.addString(entry.key);
+      estimateRemoval(work, selection);
+      for (const { member, score } of visit(work, selection)) {
+        work.addString(member);
+        estimateScore(work, score);
+      }
+    },
+    execute(reply) {
+      const items = isMin ? itemsOf(selection) : itemsOf(selection).reverse();
+      removeRange(keyspace, entry.key, selection, isMin ? 'zpopmin' : 'zpopmax');
+      if (!hasKey) return writeMembers(reply, items, shape);
+      reply.array(shape === 'key-and-pairs' ? 2 : 3);
+      reply.bulk(entry.key);
+      if (shape === 'key-and-pairs') return writeMembers(reply, items, 'pairs');
+      for (const { member, score } of items) {
+        reply.bulk(member);
+        reply.double(formatDouble(score));
+      }
+    },
+  };
+}
+
+export const planPopFrom =
+  (end: ListEnd): Planner =>
+  (keyspace, args) => {
+    if (args.count > 2) throw new CommandError(syntaxError);
+    const count = args.count === 2 ? requireAtLeast(0, args.text(1), notPositive) : 1;
+    const request = { keys: [args.text(0)], end, count };
+    return planSortedPop(keyspace, request, args.count === 2 ? 'scores' : 'flat');
+  };

@@ -1,0 +1,129 @@
+/** The storage of hashes, sets and sorted sets: a dense array of items with unique names. */
+import { indexKeyOf, NameIndex } from './name-index.ts';
+
+/** A hash of up to this many fields keeps their order, and a scan can return it in one call. */
+export const smallItemsMax = 128;
+
+const shardBits = 10;
+const shardItems = 1 << shardBits;
+/** The name, the value, and the index key. Storing the key avoids hashing an item that moves. */
+const cellsPerItem = 3;
+
+interface Shard {
+  /** Only the table of this generation may change the shard. */
+  readonly generation: number;
+  readonly cells: unknown[];
+}
+
+/**
+ * New items are appended, and the last item fills the gap of a removed one. Positions thus depend
+ * only on the executed commands, and loading a snapshot reproduces them. An item never moves to a
+ * higher position, so a scan from the end downwards misses nothing.
+ */
+export abstract class ItemTable<Value> {
+  /** As reported by TYPE. */
+  abstract readonly type: 'hash' | 'set' | 'zset';
+  #shards: Shard[] = [];
+  #index: NameIndex | undefined = new NameIndex();
+  #size = 0;
+  #generation = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  has(name: string): boolean {
+    return this.#names().get(indexKeyOf(name)) !== undefined;
+  }
+
+  get(name: string): Value | undefined {
+    const position = this.#names().get(indexKeyOf(name));
+    return position === undefined ? undefined : this.valueAt(position);
+  }
+
+  nameAt(position: number): string {
+    return this.#cell(position, 0) as string;
+  }
+
+  valueAt(position: number): Value {
+    return this.#cell(position, 1) as Value;
+  }
+
+  /** Returns the previous value, if any. An existing item keeps its position. */
+  put(name: string, value: Value): Value | undefined {
+    const key = indexKeyOf(name);
+    const position = this.#names().get(key);
+    if (position === undefined) {
+      this.#names().add(key, this.#size);
+      this.#writableCells(this.#size++).push(name, value, key);
+      return undefined;
+    }
+    const previous = this.valueAt(position);
+    this.#writableCells(position)[offsetOf(position) + 1] = value;
+    return previous;
+  }
+
+  /** Returns the value of the removed item, if any. */
+  remove(name: string): Value | undefined {
+    const key = indexKeyOf(name);
+    const position = this.#names().get(key);
+    if (position === undefined) return undefined;
+    const value = this.valueAt(position);
+    const last = --this.#size;
+    this.#names().delete(key);
+    if (this.type === 'hash' && last < smallItemsMax) {
+      for (let i = position; i < last; i++) this.#move(i + 1, i);
+    } else if (position < last) this.#move(last, position);
+    // Unlike `pop`, setting the length releases unused capacity in optimized code too.
+    if (offsetOf(last) === 0) this.#shards.length--;
+    else this.#writableCells(last).length -= cellsPerItem;
+    return value;
+  }
+
+  /**
+   * Returns a table that takes over from this one, and copies each shard before changing it.
+   * Afterwards this table can only be read by position, which is all that a snapshot save needs.
+   */
+  createSuccessor(): this {
+    const successor = new (this.constructor as new () => this)();
+    successor.#shards = this.#shards.slice();
+    successor.#index = this.#index;
+    successor.#size = this.#size;
+    successor.#generation = this.#generation + 1;
+    this.#index = undefined;
+    return successor;
+  }
+
+  #names(): NameIndex {
+    if (this.#index !== undefined) return this.#index;
+    throw new Error('the collection has been replaced; use the entry that makeWritable returned');
+  }
+
+  #cell(position: number, cell: number): unknown {
+    return (this.#shards[position >> shardBits] as Shard).cells[offsetOf(position) + cell];
+  }
+
+  #move(from: number, to: number): void {
+    const cells = this.#writableCells(to);
+    for (let i = 0; i < cellsPerItem; i++) cells[offsetOf(to) + i] = this.#cell(from, i);
+    this.#names().move(this.#cell(to, 2) as string, to);
+  }
+
+  #writableCells(position: number): unknown[] {
+    const shard = this.#shards[position >> shardBits];
+    if (shard?.generation === this.#generation) return shard.cells;
+    const cells = shard?.cells.slice() ?? [];
+    this.#shards[position >> shardBits] = { generation: this.#generation, cells };
+    return cells;
+  }
+}
+
+const offsetOf = (position: number): number => (position % shardItems) * cellsPerItem;
+
+export class HashValue extends ItemTable<string> {
+  readonly type = 'hash';
+}
+
+export class SetValue extends ItemTable<true> {
+  readonly type = 'set';
+}

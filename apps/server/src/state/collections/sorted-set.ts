@@ -1,0 +1,78 @@
+/**
+ * A sorted set: a table of members, and a tree that orders them by score and then by name.
+ *
+ * functional-red-black-tree finds a rank, and the item at a rank, in O(log n), for which
+ * sorted-btree has no API. Its trees are immutable, so sharing one with a save costs nothing. The
+ * tree's shape differs after a snapshot is loaded, so no result may depend on that shape.
+ */
+import createTree from 'functional-red-black-tree';
+import { ItemTable } from './item-table.ts';
+
+export interface ScoredMember {
+  readonly member: string;
+  readonly score: number;
+}
+
+export function compareScored(a: ScoredMember, b: ScoredMember): number {
+  if (a.score !== b.score) return a.score < b.score ? -1 : 1;
+  return a.member < b.member ? -1 : a.member === b.member ? 0 : 1;
+}
+
+/** Sorts after every member, because members are latin1. */
+export const afterAllMembers = '\u0100';
+
+export class SortedSet extends ItemTable<ScoredMember> {
+  readonly type = 'zset';
+  #tree = createTree<ScoredMember, undefined>(compareScored);
+
+  /** Stores a score of −0 as 0. */
+  override put(name: string, { score }: Pick<ScoredMember, 'score'>): ScoredMember | undefined {
+    const previous = this.get(name);
+    // Reusing the stored name avoids holding two copies of it.
+    const item = { member: previous?.member ?? name, score: score === 0 ? 0 : score };
+    if (previous !== undefined) this.#tree = this.#tree.remove(previous);
+    this.#tree = this.#tree.insert(item, undefined);
+    return super.put(name, item);
+  }
+
+  override remove(name: string): ScoredMember | undefined {
+    const item = super.remove(name);
+    if (item !== undefined) this.#tree = this.#tree.remove(item);
+    return item;
+  }
+
+  override createSuccessor(): this {
+    const successor = super.createSuccessor();
+    successor.#tree = this.#tree;
+    return successor;
+  }
+
+  /** The number of members that sort before `item`, which need not be in the set. */
+  rankOf(item: ScoredMember): number {
+    return this.#tree.ge(item).index;
+  }
+
+  /**
+   * The number of members whose names sort before `name`, if names ascend with ranks. Otherwise a
+   * descent of the tree would depend on its shape, which this binary search of the ranks does not.
+   */
+  rankOfName(name: string): number {
+    let [low, high] = [0, this.size];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#tree.at(middle).key as ScoredMember).member < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns `count` members in ascending order, from the rank `first`. They must exist. */
+  range(first: number, count: number): ScoredMember[] {
+    const items: ScoredMember[] = [];
+    if (count === 0) return items;
+    for (const cursor = this.#tree.at(first); items.length < count; cursor.next()) {
+      items.push(cursor.key as ScoredMember);
+    }
+    return items;
+  }
+}
