@@ -17,19 +17,26 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
+  '@keyv/redis': ^5.1.6
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
+  '@socket.io/redis-adapter': 8.3.0
   '@types/cli-progress': 3.11.6
   '@types/express': 5.0.6
+  '@types/express-session': 1.19.0
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
+  '@types/redlock': ^4.0.8
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
   axe-core: 4.14.1
   birpc: 4.2.0
   cli-progress: 3.12.0
+  cluster-key-slot: 1.1.2
   commander: 14.0.3
+  connect-redis: 9.0.0
   esbuild: 0.27.7
+  express-session: 1.19.0
   fast-check: 4.10.2
   fastest-levenshtein: 1.0.16
   fastify: 5.12.10
@@ -37,6 +44,7 @@ catalog:
   hdr-histogram-js: 3.0.1
   htmlparser2: 10.1.0
   ioredis: 6.0.0
+  keyv: ^5.6.0
   markdown-it: 14.3.3
   mdast-util-from-markdown: 2.1.0
   mermaid: 11.17.2
@@ -53,9 +61,13 @@ catalog:
   pretty-bytes: 7.2.0
   prom-client: 15.1.3
   publint: 0.3.25
+  rate-limiter-flexible: 11.7.1
   redis: 6.3.1
+  redis-semaphore: 5.8.0
+  redlock: 4.2.0
   reflect-metadata: 0.2.2
   shell-quote: 1.12.0
+  socket.io: 4.8.4
   ts-blank-space: 0.10.1
   tsup: 8.5.1
   tsx: 4.23.16

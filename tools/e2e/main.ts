@@ -5,6 +5,7 @@ import { exitWithUsageError } from './suite.ts';
 const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
   torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
   failover: ['failover.ts', 'writes resume without data loss when the leader fails'],
+  'client-failover': ['client-failover.ts', 'Sentinel and Cluster clients find another server'],
   restart: ['rolling-restart.ts', 'a rolling restart fails no command and barely pauses writes'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
   replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
@@ -23,7 +24,7 @@ const suites: Readonly<Record<string, readonly [file: string, description: strin
 const usage = [
   'usage: npm run e2e -- <name> [options]',
   ...Object.entries(suites).map(
-    ([suiteName, [, description]]) => `  ${suiteName.padEnd(12)} ${description}`,
+    ([suiteName, [, description]]) => `  ${suiteName.padEnd(15)} ${description}`,
   ),
   'The options are described in docs/internals/torture.md.',
 ].join('\n');

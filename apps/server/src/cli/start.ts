@@ -204,7 +204,9 @@ function serveRedis(
     stallMs: settings.stallMs,
     timeoutMs: settings.timeoutMs,
   };
-  return RespServer.listen({ listen: settings.client, tls: acceptor, users, limits, ...rest });
+  const advertise = (bound: string): string =>
+    toAdvertisedAddress(bound, settings, rest.replica.status().members);
+  return RespServer.listen({ listen: settings.client, advertise, tls: acceptor, users, limits, ...rest });
 }
 
 type Stop = (reason: string, exitCode: number) => Promise<void>;

@@ -36,6 +36,7 @@ export interface RespServerOptions {
   readonly snapshots?: SnapshotAdmin;
   readonly members?: MembersAdmin;
   readonly admin?: ServerContext['admin'];
+  readonly advertise?: ServerContext['advertise'];
   readonly limits: ClientLimits;
   readonly logger: Logger;
 }
@@ -102,6 +103,7 @@ export class RespServer {
       commands: allCommands.all,
       startedAtMs: Date.now(),
       address: formatAddress({ host: options.listen.host, port }),
+      advertise: options.advertise ?? ((address) => address),
       counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };

@@ -6,6 +6,7 @@ import { clientCommand } from './client.ts';
 import type { RedisCommand } from './command-types.ts';
 import { configCommand } from './config.ts';
 import { connectionCommands, slotCommand } from './connection-commands.ts';
+import { discoveryCommands } from './discovery.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
 import { leaderCommand } from './leader.ts';
@@ -63,6 +64,7 @@ export const allCommands = new CommandTable([
   aclCommand,
   slotCommand,
   ...infoCommands,
+  ...discoveryCommands,
   ...immediateSnapshotCommands,
   ...asyncSnapshotCommands,
   membersCommand,

@@ -133,6 +133,8 @@ export interface ServerContext {
   readonly startedAtMs: number;
   /** The address on which the server listens for Redis clients, as `host:port`. */
   readonly address: string;
+  /** Turns a listen address, whose host may be a wildcard, into one that clients can use. */
+  readonly advertise: (bound: string) => string;
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
 }

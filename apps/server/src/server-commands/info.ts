@@ -43,7 +43,8 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     name: 'role',
     arity: 1,
     role: 'read-only',
-    summary: 'Returns the replication role of this replica and the addresses of its peers.',
+    summary: 'Returns the role `master` and the last executed slot.',
+    difference: 'Every replica accepts writes, so each reports a master without replicas.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
@@ -133,8 +134,10 @@ const sections: Readonly<
   Persistence: ({ snapshots, startedAtMs }, status) => ({
     // Redis clients wait until this is 0. It is always 0, since a starting replica queues commands.
     loading: 0,
+    rdb_bgsave_in_progress: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
     aof_enabled: 1,
+    aof_rewrite_in_progress: 0,
     aof_current_size: status.log.bytesUsed,
   }),
   Snapshots: ({ snapshots }): InfoFields =>
@@ -152,8 +155,9 @@ const sections: Readonly<
   }),
   Security: securityInfoFields,
   Replication: (_, status) => ({
-    role: status.state === 'leader' ? 'master' : 'slave',
-    connected_slaves: status.members.filter((m) => m.connected && m.id !== status.self).length,
+    // Every replica accepts writes, and Sentinel clients write only to a master.
+    role: 'master',
+    connected_slaves: 0,
     master_repl_offset: status.executedThrough,
   }),
   Rsl: ({ machine }, status) => ({
@@ -297,31 +301,9 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** Replies to ROLE in Redis' format, but with replica-to-replica ports instead of client ports. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
-  const addressOf = (id: number | undefined): [string, string] => {
-    const member = status.members.find((candidate) => candidate.id === id);
-    const address = member?.addresses['tcp'] ?? member?.addresses['rdma'] ?? ':0';
-    const colon = address.lastIndexOf(':');
-    return [address.slice(0, colon), address.slice(colon + 1)];
-  };
-  if (status.state !== 'leader') {
-    const [host, port] = addressOf(status.leader);
-    reply.array(5);
-    reply.bulk('slave');
-    reply.bulk(host);
-    reply.integer(Number(port));
-    reply.bulk(status.leader === undefined ? 'connect' : 'connected');
-    return reply.integer(status.executedThrough);
-  }
-  const others = status.members.filter(({ id, connected }) => connected && id !== status.self);
   reply.array(3);
   reply.bulk('master');
   reply.integer(status.executedThrough);
-  reply.array(others.length);
-  for (const { id } of others) {
-    reply.array(3);
-    for (const part of addressOf(id)) reply.bulk(part);
-    reply.bulk(String(status.executedThrough));
-  }
+  reply.array(0);
 }

@@ -1,0 +1,194 @@
+/**
+ * SENTINEL and CLUSTER, through which Redis clients find a working server. Every replica accepts
+ * writes, so a server names itself as the only master, but only after it has reached a majority.
+ * Otherwise it replies with an error, and the client asks the next server in its list.
+ */
+import { createHash } from 'node:crypto';
+import { type HostPort, parseAddress } from '@rsl/transport-tcp';
+import calculateSlot from 'cluster-key-slot';
+import type { Args } from '../args.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { CommandError } from '../state-commands/command.ts';
+import type { AsyncCommand, ServerContext } from './command-types.ts';
+
+/** Long enough for an election, and short enough that a client soon tries another server. */
+const majorityWaitMsMax = 2_000;
+const hashSlots = 16_384;
+
+interface Self extends HostPort {
+  /** 40 hexadecimal digits, like a Redis node ID. */
+  readonly id: string;
+  readonly group: string;
+  readonly epoch: number;
+  readonly offset: number;
+  readonly hasTls: boolean;
+}
+
+type Value = string | number | Value[] | { readonly [field: string]: Value };
+
+interface Subcommand {
+  /** The name of the only argument, if there is one. */
+  readonly argument?: string;
+  /** Set if the reply does not recommend this server, and therefore needs no majority. */
+  readonly isLocal?: true;
+  readonly format?: 'simple' | 'verbatim';
+  answer(self: Self, argument: string): Value;
+}
+
+const myId: Subcommand = { isLocal: true, answer: ({ id }) => id };
+const noOthers = (argument: string): Subcommand => ({ argument, isLocal: true, answer: () => [] });
+
+const sentinelSubcommands: Readonly<Record<string, Subcommand>> = {
+  'get-master-addr-by-name': { argument: 'name', answer: ({ host, port }) => [host, `${port}`] },
+  master: { argument: 'name', answer: describeMaster },
+  masters: { answer: (self) => [describeMaster(self, self.group)] },
+  ckquorum: { argument: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
+  replicas: noOthers('name'),
+  slaves: noOthers('name'),
+  sentinels: noOthers('name'),
+  myid: myId,
+};
+
+const clusterSubcommands: Readonly<Record<string, Subcommand>> = {
+  slots: { answer: ({ host, port, id }) => [[0, hashSlots - 1, [host, port, id, {}]]] },
+  shards: { answer: (self) => [{ slots: [0, hashSlots - 1], nodes: [describeNode(self)] }] },
+  nodes: {
+    format: 'verbatim',
+    answer: ({ id, host, port, epoch }) =>
+      `${id} ${host}:${port}@0 myself,master - 0 0 ${epoch} connected 0-${hashSlots - 1}\n`,
+  },
+  info: { format: 'verbatim', answer: describeCluster },
+  keyslot: {
+    argument: 'key',
+    isLocal: true,
+    answer: (_, key) => calculateSlot(Buffer.from(key, 'latin1')),
+  },
+  replicas: noOthers('node-id'),
+  slaves: noOthers('node-id'),
+  myid: myId,
+};
+
+const commonFields = {
+  kind: 'async',
+  arity: -2,
+  keys: [0, 0, 0],
+  flags: [],
+  group: 'cluster',
+  role: 'read-only',
+} as const;
+
+export const discoveryCommands: readonly AsyncCommand[] = [
+  {
+    ...commonFields,
+    name: 'sentinel',
+    summary: 'Names this server as the master, if it can reach a majority.',
+    difference: 'Supports only discovery. Accepts any master name, and lists no other servers.',
+    run: createRunner('sentinel', sentinelSubcommands),
+  },
+  {
+    ...commonFields,
+    name: 'cluster',
+    summary: 'Names this server as the owner of all hash slots, if it can reach a majority.',
+    difference: 'Supports only discovery. Each server reports a cluster with itself as only node.',
+    run: createRunner('cluster', clusterSubcommands),
+  },
+];
+
+function createRunner(
+  command: string,
+  subcommands: Readonly<Record<string, Subcommand>>,
+): AsyncCommand['run'] {
+  const usage = Object.entries(subcommands).map(
+    ([name, { argument }]) => name.toUpperCase() + (argument ? ` <${argument}>` : ''),
+  );
+  const table = new Map(Object.entries(subcommands));
+  table.set('help', { isLocal: true, answer: () => usage });
+  return async (server, args) => {
+    const subcommand = findSubcommand(command, table, args);
+    const argument = args.count > 1 ? args.text(1) : '';
+    if (!subcommand.isLocal) {
+      const timeoutMs = Math.min(majorityWaitMsMax, server.limits.timeoutMs);
+      await server.replica.barrier('linearizable', { timeoutMs });
+    }
+    const value = subcommand.answer(describeSelf(server), argument);
+    return (reply) => write(value, reply, subcommand.format);
+  };
+}
+
+function findSubcommand(command: string, table: Map<string, Subcommand>, args: Args): Subcommand {
+  const given = args.text(0).slice(0, 128);
+  const name = given.toLowerCase();
+  const subcommand = table.get(name);
+  if (subcommand === undefined) {
+    throw new CommandError(`ERR unknown subcommand '${given}'. Try ${command.toUpperCase()} HELP.`);
+  }
+  if (args.count !== (subcommand.argument === undefined ? 1 : 2)) {
+    throw new CommandError(`ERR wrong number of arguments for '${command}|${name}' command`);
+  }
+  return subcommand;
+}
+
+function describeSelf(server: ServerContext): Self {
+  const { configuration, executedThrough, group, store } = server.replica.status();
+  return {
+    ...(parseAddress(server.advertise(server.address)) as HostPort),
+    id: createHash('sha256').update(store).digest('hex').slice(0, 40),
+    group,
+    epoch: configuration,
+    offset: executedThrough,
+    hasTls: server.tls !== undefined,
+  };
+}
+
+function describeMaster({ host, port, id, epoch }: Self, name: string): Value {
+  return {
+    name,
+    ip: host,
+    port: `${port}`,
+    runid: id,
+    flags: 'master',
+    'role-reported': 'master',
+    'config-epoch': `${epoch}`,
+    'num-slaves': '0',
+    'num-other-sentinels': '0',
+    quorum: '1',
+  };
+}
+
+function describeNode({ id, host, port, offset, hasTls }: Self): Value {
+  return {
+    id,
+    [hasTls ? 'tls-port' : 'port']: port,
+    ip: host,
+    endpoint: host,
+    role: 'master',
+    'replication-offset': offset,
+    health: 'online',
+  };
+}
+
+function describeCluster({ epoch }: Self): string {
+  const fields = {
+    state: 'ok',
+    slots_assigned: hashSlots,
+    slots_ok: hashSlots,
+    slots_pfail: 0,
+    slots_fail: 0,
+    known_nodes: 1,
+    size: 1,
+    current_epoch: epoch,
+    my_epoch: epoch,
+  };
+  return Object.entries(fields)
+    .map(([name, value]) => `cluster_${name}:${value}\r\n`)
+    .join('');
+}
+
+function write(value: Value, reply: ReplySink, format?: Subcommand['format']): void {
+  if (typeof value === 'string') return reply[format ?? 'bulk'](value);
+  if (typeof value === 'number') return reply.integer(value);
+  const items = Array.isArray(value) ? value : Object.entries(value).flat();
+  if (Array.isArray(value)) reply.array(items.length);
+  else reply.map(items.length / 2);
+  for (const item of items) write(item, reply);
+}

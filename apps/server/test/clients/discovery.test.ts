@@ -1,0 +1,37 @@
+/** Tests the replies to SENTINEL and CLUSTER. `npm run e2e -- client-failover` runs the clients. */
+import { Redis } from 'ioredis';
+import { expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../cluster.ts';
+
+test('a server names itself as the master only while it can reach a majority', async () => {
+  const cluster = await Cluster.start();
+  onTestFinished(() => cluster.destroy());
+  const call = async (id: number, command: string): Promise<unknown> => {
+    const [name = '', ...args] = command.split(' ');
+    const client = new Redis(`redis://${cluster.node(id).server.address}`, { protocol: 2 });
+    return await client.call(name, args).finally(() => client.disconnect());
+  };
+  for (const id of cluster.ids) {
+    await call(id, 'SET a 1');
+    const { address } = cluster.node(id).server;
+    const [host, port] = address.split(':');
+    const node = [host, Number(port), await call(id, 'CLUSTER MYID'), []];
+    expect(await call(id, 'SENTINEL get-master-addr-by-name any')).toEqual([host, port]);
+    expect(await call(id, 'CLUSTER SLOTS')).toEqual([[0, 16_383, node]]);
+    expect(await call(id, 'CLUSTER NODES')).toContain(`${address}@0 myself,master`);
+    expect(await call(id, 'CLUSTER SHARDS')).toEqual([
+      ['slots', [0, 16_383], 'nodes', [expect.arrayContaining(['port', Number(port)])]],
+    ]);
+    expect(await call(id, 'INFO replication')).toContain('role:master');
+  }
+
+  await Promise.all([cluster.stopOne(2), cluster.stopOne(3)]);
+  await Promise.all(
+    ['SENTINEL get-master-addr-by-name any', 'SENTINEL MASTER any', 'CLUSTER SLOTS'].map((text) =>
+      expect(call(1, text)).rejects.toThrow('RSL_NOT_LEADER'),
+    ),
+  );
+  expect(await call(1, 'CLUSTER KEYSLOT {foo}bar')).toBe(12_182);
+  await expect(call(1, 'CLUSTER KEYSLOT')).rejects.toThrow("arguments for 'cluster|keyslot'");
+  await expect(call(1, 'CLUSTER constructor')).rejects.toThrow('unknown subcommand');
+});

@@ -1,0 +1,163 @@
+/** Runs unmodified Redis libraries and redis-cli against different replicas of one group. */
+import { execFile, spawn, spawnSync } from 'node:child_process';
+import { createServer } from 'node:http';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+import { createKeyv } from '@keyv/redis';
+import { createAdapter } from '@socket.io/redis-adapter';
+import { RedisStore } from 'connect-redis';
+import { Redis } from 'ioredis';
+import { RateLimiterRedis } from 'rate-limiter-flexible';
+import { createClient } from 'redis';
+import { Mutex, Semaphore } from 'redis-semaphore';
+import Redlock from 'redlock';
+import { Server } from 'socket.io';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../cluster.ts';
+
+const hourMs = 3_600_000;
+const lockOptions = { lockTimeout: hourMs, acquireAttemptsLimit: 1 };
+let cluster: Cluster;
+
+beforeAll(async () => {
+  cluster = await Cluster.start();
+});
+beforeEach(async () => {
+  await ioredis(1).flushall();
+});
+afterAll(() => cluster.destroy());
+
+const urlOf = (id: number): string => `redis://${cluster.node(id).server.address}`;
+
+function ioredis(id: number): Redis {
+  const client = new Redis(urlOf(id));
+  onTestFinished(() => client.disconnect());
+  return client;
+}
+
+async function nodeRedis(id: number) {
+  const client = await createClient({ url: urlOf(id) }).connect();
+  onTestFinished(() => client.destroy());
+  return client;
+}
+
+test('redlock excludes others until the lock is released', async () => {
+  const redlock = (id: number) =>
+    new Redlock([ioredis(id) as unknown as Redlock.CompatibleRedisClient], { retryCount: 0 });
+  const lock = await redlock(1).lock('lock', hourMs);
+  await expect(redlock(2).lock('lock', hourMs)).rejects.toThrow('Exceeded');
+  await lock.extend(2 * hourMs);
+  expect(await ioredis(3).pttl('lock')).toBeGreaterThan(hourMs);
+  await lock.unlock();
+  const next = await redlock(2).lock('lock', hourMs);
+  expect(await ioredis(3).get('lock')).toBe(next.value);
+});
+
+test.each([
+  ['Mutex', 1, (id: number) => new Mutex(ioredis(id), 'm', lockOptions)],
+  ['Semaphore', 2, (id: number) => new Semaphore(ioredis(id), 's', 2, lockOptions)],
+] as const)('a %s of redis-semaphore admits %i', async (_, limit, create) => {
+  const holders = [1, 2].slice(0, limit).map((id) => create(id));
+  for (const holder of holders) await holder.acquire();
+  const late = create(3);
+  expect(await late.tryAcquire()).toBe(false);
+  for (const holder of holders) await holder.release();
+  expect(await late.tryAcquire()).toBe(true);
+  await late.release();
+});
+
+test('rate-limiter-flexible shares one limit', async () => {
+  const limiter = (id: number) =>
+    new RateLimiterRedis({ storeClient: ioredis(id), points: 2, duration: 3_600 });
+  expect(await limiter(1).consume('ann')).toMatchObject({ remainingPoints: 1 });
+  expect(await limiter(2).consume('ann')).toMatchObject({ remainingPoints: 0 });
+  await expect(limiter(3).consume('ann')).rejects.toMatchObject({ consumedPoints: 3 });
+  expect(await limiter(1).delete('ann')).toBe(true);
+  expect(await limiter(2).get('ann')).toBeNull();
+});
+
+test('connect-redis stores, lists and destroys sessions', async () => {
+  const a = new RedisStore({ client: await nodeRedis(1) });
+  const b = new RedisStore({ client: await nodeRedis(2) });
+  const session = { cookie: { originalMaxAge: hourMs }, user: 'ann' };
+  await a.set('id', session);
+  await b.touch('id', session);
+  expect(await b.all()).toEqual([{ ...session, id: 'id' }]);
+  await b.destroy('id');
+  expect(await a.length()).toBe(0);
+});
+
+test('@keyv/redis sets, deletes and clears', async () => {
+  const keyv = createKeyv(urlOf(1), { namespace: 'cache' });
+  onTestFinished(() => keyv.disconnect());
+  await keyv.set('a', { n: 1 }, hourMs);
+  await keyv.set('b', 2);
+  expect(await keyv.get('a')).toEqual({ n: 1 });
+  expect(await keyv.delete('a')).toBe(true);
+  expect(await keyv.get(['a', 'b'])).toEqual([undefined, 2]);
+  await keyv.clear();
+  expect(await ioredis(2).dbsize()).toBe(0);
+});
+
+test('@socket.io/redis-adapter collects answers from other replicas', async () => {
+  const start = async (id: number): Promise<Server> => {
+    const subscriber = ioredis(id);
+    const io = new Server(createServer(), { adapter: createAdapter(ioredis(id), subscriber) });
+    io.on('who', (answer: (id: number) => void) => answer(id));
+    // The reply follows the confirmations of the adapter's subscriptions.
+    await subscriber.ping();
+    return io;
+  };
+  const [first] = await Promise.all([start(1), start(2), start(3)]);
+  expect(new Set(await first.serverSideEmitWithAck('who'))).toEqual(new Set([2, 3]));
+});
+
+const names = Array.from({ length: 200 }, (_, i) => `n${i}`);
+
+async function fill(): Promise<void> {
+  const client = ioredis(1);
+  const pairs = names.flatMap((name) => [name, name]);
+  await client.mset(pairs);
+  await client.hset('hash', ...pairs);
+  await client.sadd('set', names);
+  await client.zadd('zset', ...names.flatMap((name) => [1, name]));
+}
+
+async function collect(pages: AsyncIterable<unknown[]>): Promise<Set<unknown>> {
+  const items = [];
+  for await (const page of pages) items.push(...page);
+  return new Set(items);
+}
+
+test('the scan iterators of both clients return every item', async () => {
+  await fill();
+  const [a, b] = [ioredis(2), await nodeRedis(3)];
+  expect(await collect(a.scanStream({ match: 'n*' }))).toEqual(new Set(names));
+  expect(await collect(a.sscanStream('set'))).toEqual(new Set(names));
+  expect(await collect(a.hscanStream('hash'))).toEqual(new Set(names));
+  expect(await collect(a.zscanStream('zset'))).toEqual(new Set([...names, '1']));
+  expect(await collect(b.scanIterator({ TYPE: 'string' }))).toEqual(new Set(names));
+  expect(await collect(b.sScanIterator('set'))).toEqual(new Set(names));
+  const fields = names.map((name) => ({ field: name, value: name }));
+  expect(await collect(b.hScanIterator('hash'))).toEqual(new Set(fields));
+  const members = names.map((value) => ({ value, score: 1 }));
+  expect(await collect(b.zScanIterator('zset'))).toEqual(new Set(members));
+});
+
+test('redis-cli supports --scan, --bigkeys and --stat', async ({ skip }) => {
+  if (spawnSync('stdbuf', ['-oL', 'redis-cli', '-v']).status !== 0) {
+    skip('redis-cli or stdbuf is not installed');
+  }
+  await fill();
+  const run = async (...args: string[]): Promise<string> =>
+    (await promisify(execFile)('redis-cli', ['-u', urlOf(1), ...args])).stdout.trim();
+  expect(new Set((await run('--scan', '--pattern', 'n*')).split('\n'))).toEqual(new Set(names));
+  expect(await run('--bigkeys')).toMatch(/Biggest +zset found .*zset.* has 200 members/);
+
+  // --stat never exits, and does not flush its output to a pipe.
+  const stat = spawn('stdbuf', ['-oL', 'redis-cli', '-u', urlOf(1), '--stat']);
+  onTestFinished(() => void stat.kill());
+  let row = '';
+  for await (row of createInterface(stat.stdout)) if (/^\d/.test(row)) break;
+  expect(row).toMatch(/^203 +[\d.]+K +\d+ +0 +\d+ \(\+0\) +\d+ *$/);
+});
