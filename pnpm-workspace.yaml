@@ -17,7 +17,7 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
-  '@keyv/redis': ^5.1.6
+  '@keyv/redis': 5.1.6
   '@microsoft/api-extractor': 7.61.0
   '@peculiar/x509': 3.1.0
   '@socket.io/redis-adapter': 8.3.0
@@ -26,7 +26,7 @@ catalog:
   '@types/express-session': 1.19.0
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
-  '@types/redlock': ^4.0.8
+  '@types/redlock': 4.0.8
   '@types/shell-quote': 1.7.5
   '@vitest/coverage-v8': 4.1.12
   axe-core: 4.14.1
@@ -44,7 +44,7 @@ catalog:
   hdr-histogram-js: 3.0.1
   htmlparser2: 10.1.0
   ioredis: 6.0.0
-  keyv: ^5.6.0
+  keyv: 5.6.0
   markdown-it: 14.3.3
   mdast-util-from-markdown: 2.1.0
   mermaid: 11.17.2
