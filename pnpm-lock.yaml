@@ -16,7 +16,7 @@ catalogs:
       specifier: 2.31.1
       version: 2.31.1
     '@keyv/redis':
-      specifier: ^5.1.6
+      specifier: 5.1.6
       version: 5.1.6
     '@microsoft/api-extractor':
       specifier: 7.61.0
@@ -43,7 +43,7 @@ catalogs:
       specifier: 20.19.43
       version: 20.19.43
     '@types/redlock':
-      specifier: ^4.0.8
+      specifier: 4.0.8
       version: 4.0.8
     '@types/shell-quote':
       specifier: 1.7.5
@@ -97,7 +97,7 @@ catalogs:
       specifier: 6.0.0
       version: 6.0.0
     keyv:
-      specifier: ^5.6.0
+      specifier: 5.6.0
       version: 5.6.0
     markdown-it:
       specifier: 14.3.3

@@ -59,6 +59,7 @@ const kinds: Readonly<Record<string, Open>> = {
     const client = createSentinel({
       name: 'rsl',
       sentinelRootNodes,
+      maxCommandRediscovers: 0,
       nodeClientOptions: { socket },
       sentinelClientOptions: { socket },
     });

@@ -13,6 +13,7 @@ const sections = {
   'Getting started': 'overview tutorial comparison contents',
   Concepts: 'concepts/state-machines concepts/consensus concepts/calls concepts/storage concepts/',
   'Building a service': `guide/machines guide/locks guide/queues guide/large-state guide/testing
+    guide/redis-clients
     guide/redis-blocking
     guide/redis-pubsub
     guide/simulation guide/tls`,

@@ -64,8 +64,10 @@ export class CoordinationLoad {
   async assertProgress(timeoutMs: number): Promise<void> {
     const before = { ...this.#counts, hostile: hostileScripts.length - 1 };
     for (const name of ['increments', 'enqueued', 'moved', 'hostile'] as const) {
-      await assertEventually(`the count "${name}" to exceed ${before[name]}`, timeoutMs, async () =>
-        this.#counts[name] > before[name] ? true : undefined,
+      await assertEventually(
+        `the count "${name}" to exceed ${before[name]}`,
+        timeoutMs,
+        async () => (this.#counts[name] > before[name] ? true : undefined),
       );
     }
   }

@@ -98,7 +98,8 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 
 try {
   const retriesAsNew = values['retries-as-new'];
-  const report = await runTorture(cluster, { ...defaultOptions, seed, retriesAsNew }, history, () =>
+  const options = { ...defaultOptions, seed, retriesAsNew, hasCoordination: true };
+  const report = await runTorture(cluster, options, history, () =>
     runSchedule(faults, cluster, waitForProgress),
   );
   await cluster.close();

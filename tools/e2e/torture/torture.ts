@@ -5,6 +5,7 @@ import { hangTimeoutMs } from '../../cluster/deadline.ts';
 import { RedisClient } from './redis-client.ts';
 import { assertEqualStates, assertServing, fetchValues } from './final-checks.ts';
 import type { ClusterUnderTest } from './cluster.ts';
+import { type CoordinationCounts, CoordinationLoad } from './coordination.ts';
 import type { History } from './history.ts';
 import { type IncrementCounts, IncrementLog, checkIncrements } from './increments.ts';
 import { checkHistory, TortureFailure } from './check-history.ts';
@@ -20,6 +21,8 @@ export interface TortureOptions {
   readonly sessionClients: number;
   /** Makes the increment check fail on purpose; see `SessionClientOptions`. */
   readonly retriesAsNew: boolean;
+  /** Adds locks, scripts and a blocking queue, which need real servers. */
+  readonly hasCoordination?: boolean;
   readonly pauseMsMax: number;
   /** A client closes its connection after waiting this long for a reply. */
   readonly replyTimeoutMs: number;
@@ -51,6 +54,7 @@ export interface TortureReport {
   readonly servingAfterMs: number;
   readonly convergedAfterMs: number;
   readonly increments: IncrementCounts;
+  readonly coordination: CoordinationCounts | undefined;
 }
 
 /** Derives an independent generator for each purpose from one seed. */
@@ -92,16 +96,20 @@ async function runAndCheck(
     ...redisClients,
     ...startSessionClients(cluster, options, increments, history.unexpectedReplies),
   ];
+  const coordination = options.hasCoordination
+    ? new CoordinationLoad(cluster.endpoints, history.unexpectedReplies)
+    : undefined;
   let servingAfterMs: number;
   try {
     await runFaults();
     await cluster.heal();
     servingAfterMs = await assertServing(cluster, options.serveTimeoutMs);
+    await coordination?.assertProgress(options.serveTimeoutMs);
   } catch (error) {
     for (const client of redisClients) client.abort();
     throw error;
   } finally {
-    await Promise.all(clients.map((client) => client.stop()));
+    await Promise.all([...clients.map((client) => client.stop()), coordination?.stop()]);
   }
   assertNoUnexpectedEvents(cluster, history);
   const convergeStartMs = performance.now();
@@ -116,6 +124,7 @@ async function runAndCheck(
     servingAfterMs: Math.round(servingAfterMs),
     convergedAfterMs,
     increments: incrementCounts,
+    coordination: await coordination?.check(),
   };
 }
 

@@ -206,7 +206,14 @@ function serveRedis(
   };
   const advertise = (bound: string): string =>
     toAdvertisedAddress(bound, settings, rest.replica.status().members);
-  return RespServer.listen({ listen: settings.client, advertise, tls: acceptor, users, limits, ...rest });
+  return RespServer.listen({
+    listen: settings.client,
+    advertise,
+    tls: acceptor,
+    users,
+    limits,
+    ...rest,
+  });
 }
 
 type Stop = (reason: string, exitCode: number) => Promise<void>;

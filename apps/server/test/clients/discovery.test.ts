@@ -1,7 +1,10 @@
-/** Tests the replies to SENTINEL and CLUSTER. `npm run e2e -- client-failover` runs the clients. */
+/** Tests SENTINEL and CLUSTER. `npm run e2e -- client-failover` tests the failover itself. */
+import { createUsers, hashPassword } from '@rsl/core/client';
 import { Redis } from 'ioredis';
+import { createCluster, createSentinel } from 'redis';
 import { expect, onTestFinished, test } from 'vitest';
 import { Cluster } from '../cluster.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
 
 test('a server names itself as the master only while it can reach a majority', async () => {
   const cluster = await Cluster.start();
@@ -34,4 +37,29 @@ test('a server names itself as the master only while it can reach a majority', a
   expect(await call(1, 'CLUSTER KEYSLOT {foo}bar')).toBe(12_182);
   await expect(call(1, 'CLUSTER KEYSLOT')).rejects.toThrow("arguments for 'cluster|keyslot'");
   await expect(call(1, 'CLUSTER constructor')).rejects.toThrow('unknown subcommand');
+});
+
+test('Sentinel and Cluster clients connect with a password', async () => {
+  const password = 'a long test password';
+  const users = createUsers(`default read-write ${await hashPassword(password)}`);
+  const server = await ServerUnderTest.start({}, undefined, { users });
+  onTestFinished(() => server.close());
+  const node = { host: '127.0.0.1', port: server.port };
+  const a = new Redis({ sentinels: [node], name: 'rsl', password, sentinelPassword: password });
+  const b = new Redis.Cluster([node], { redisOptions: { password } });
+  const c = createSentinel({
+    name: 'rsl',
+    sentinelRootNodes: [node],
+    nodeClientOptions: { password },
+    sentinelClientOptions: { password },
+  });
+  const d = createCluster({ rootNodes: [{ socket: node }], defaults: { password } });
+  onTestFinished(async () => {
+    a.disconnect();
+    b.disconnect();
+    await c.destroy();
+    d.destroy();
+  });
+  await Promise.all([c.connect(), d.connect()]);
+  for (const [i, client] of [a, b, c, d].entries()) expect(await client.incr('n')).toBe(i + 1);
 });
