@@ -45,10 +45,7 @@ export function formatDouble(value: number): string {
   if (Number.isSafeInteger(value)) return Object.is(value, -0) ? '-0' : String(value);
   if (value < 0) return `-${formatDouble(-value)}`;
   if (value === Infinity) return 'inf';
-  // JavaScript rounds a tie up, and C rounds it to even. A tie has at most 25 fractional bits.
-  const exact = Number.isInteger(value * 0x2000000) && value < 1e17 ? value.toExponential(45) : '';
-  const tie = /^(\d\.\d{15}[02468])50*e(.+)/.exec(exact);
-  const [mantissa = '', power] = tie?.slice(1) ?? value.toExponential(16).split('e');
+  const [mantissa = '', power] = roundTo17Digits(value).split('e');
   const exponent = Number(power);
   if (exponent < -4 || exponent >= 17) {
     const suffix = String(Math.abs(exponent)).padStart(2, '0');
@@ -124,6 +121,15 @@ function magnitudeOf({ significand, exponent }: Finite): number {
   if (significand === 0n) return 0;
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
   return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
+}
+
+/** Returns exponential notation. JavaScript rounds a tie up, whereas C rounds it to even. */
+function roundTo17Digits(value: number): string {
+  const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
+  const decimals = 17 - Number(tie?.[2]);
+  // The 18 digits are exact if the value has no more fractional bits than they have decimals.
+  const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
+  return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }
 
 function insertPoint(digits: string, decimals: number): string {
