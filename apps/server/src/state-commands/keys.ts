@@ -26,7 +26,7 @@ const renameDifference = 'When memory is full, a key cannot get a longer name.';
 const dumpDifference = 'Payloads have their own format, and cannot be exchanged with Redis.';
 const sortDifference =
   'ALPHA compares bytes, as Redis does in the C locale. With a BY pattern that has no `*`, ' +
-  'the members of a set are in that order too.';
+  'the members of a set are in that order too. The work limit allows about 40,000 short items.';
 
 export const keyCommands: readonly StateCommand[] = [
   {

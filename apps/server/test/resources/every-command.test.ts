@@ -94,7 +94,7 @@ const samples: Readonly<Record<string, string>> = {
   lindex: '$ -1 | $ x',
   lset: `$ 1 ${long} | $ 0 a`,
   ltrim: '$ 1 -2 | $ 1 2 | $ 2 1',
-  lpos: `$ ${long} COUNT 0 | $ a RANK 0`,
+  lpos: `$ ${long} COUNT 0 | $ a RANK x`,
   linsert: `$ AFTER item-9 ${long}`,
   lrem: `$ 0 ${long} | $ -1 item-9`,
   lmove: '$ a LEFT RIGHT | list $ RIGHT LEFT',
