@@ -23,8 +23,8 @@ catalog:
   '@socket.io/redis-adapter': 8.3.0
   '@types/cli-progress': 3.11.6
   '@types/express': 5.0.6
-  '@types/functional-red-black-tree': 1.0.6
   '@types/express-session': 1.19.0
+  '@types/functional-red-black-tree': 1.0.6
   '@types/markdown-it': 14.2.0
   '@types/node': 20.19.43
   '@types/redlock': 4.0.8

@@ -106,7 +106,7 @@ class ViewReader {
   }
 }
 
-test('a large collection that has shrunk retains its representation after a load', async () => {
+test('a large collection that has shrunk keeps its order after a load', async () => {
   const original = new Database();
   const fields = makeItems(0, 200);
   original.run('HSET', 'hash', ...fields.flatMap((field) => [field, '1']));
