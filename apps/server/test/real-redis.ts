@@ -15,7 +15,7 @@ export class RealRedis {
   static async start(): Promise<RealRedis | string> {
     const port = await freePort();
     const directory = mkdtempSync(join(tmpdir(), 'rsl-redis-'));
-    const options = ['--save', '', '--appendonly', 'no', '--bind', '127.0.0.1'];
+    const options = ['--save', '', '--appendonly', 'no', '--databases', '1', '--bind', '127.0.0.1'];
     const redis = spawn('redis-server', ['--port', String(port), '--dir', directory, ...options], {
       stdio: ['ignore', 'pipe', 'ignore'],
       // SORT ALPHA depends on the locale.

@@ -37,6 +37,8 @@ export const loginCommands: readonly LoginCommand[] = [
     name: 'hello',
     arity: -1,
     summary: 'Selects the protocol version, authenticates, and returns server properties.',
+    difference:
+      'Reports the role `master` on every replica. A syntax error does not quote the option.',
     parse: parseHello,
   },
 ];
@@ -50,6 +52,7 @@ export const aclCommand: ConnectionCommand = {
   group: 'server',
   role: 'read-only',
   summary: 'Returns the name of the current user. Only WHOAMI is supported.',
+  difference: 'Has only `WHOAMI`. Manage users with `rsl-server users`.',
   run({ principal }, args, reply) {
     if (args.count === 1 && args.is(0, 'WHOAMI')) return reply.bulk(toLatin1(principal.name));
     throw new CommandError('ERR only ACL WHOAMI is supported; use `rsl-server users` instead');

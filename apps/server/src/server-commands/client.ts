@@ -42,6 +42,12 @@ export const clientCommand: ConnectionCommand = {
   group: 'connection',
   role: (args) => subcommands[args.text(0).toUpperCase()]?.[0] ?? 'read-only',
   summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
+  difference:
+    `Has only ${Object.keys(subcommands)
+      .map((name) => `\`${name}\``)
+      .join(', ')}. ` +
+    '`KILL` takes one filter (`ID`, `ADDR` or `USER`), and `LIST` none. `LIST` and `INFO` ' +
+    'have fewer fields. A name has at most 256 characters.',
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
     const [, required, run, optional = 0] = subcommands[name] ?? [];

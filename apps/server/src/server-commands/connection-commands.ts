@@ -39,6 +39,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Serves reads on this connection from local state, which may be stale.',
+    difference: 'Selects local reads, which may be stale, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'local';
       reply.simple('OK');
@@ -52,6 +53,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Makes reads on this connection linearizable, which is the default.',
+    difference: 'Selects linearizable reads, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'linearizable';
       reply.simple('OK');

@@ -2,6 +2,8 @@
 import type { Args } from '../args.ts';
 import { CommandError, type CommandSpec, matchesArity } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { syntaxError } from '../state/error-messages.ts';
+import { keysOfCommand } from './command-keys.ts';
 import type { ConnectionCommand } from './command-types.ts';
 
 const subcommands = ['COUNT', 'LIST', 'INFO', 'DOCS', 'GETKEYS', 'HELP'];
@@ -15,11 +17,14 @@ export const commandCommand: ConnectionCommand = {
   group: 'server',
   role: 'read-only',
   summary: `Describes the commands: ${subcommands.join(', ')}.`,
+  difference:
+    'Has no `GETKEYSANDFLAGS` or `LIST FILTERBY`. Replies omit arguments, tips, key ' +
+    'specifications and subcommands, and have one ACL category.',
   run({ server }, args, reply) {
     const { commands } = server;
     if (args.count === 0) return describeAll(commands, reply);
     if (args.is(0, 'COUNT')) reply.integer(commands.length);
-    else if (args.is(0, 'LIST')) listNames(commands, reply);
+    else if (args.is(0, 'LIST')) listNames(commands, args, reply);
     else if (args.is(0, 'INFO')) describeNamed(commands, args, reply);
     else if (args.is(0, 'DOCS')) writeDocs(commands, args, reply);
     else if (args.is(0, 'GETKEYS')) listKeys(commands, args, reply);
@@ -33,7 +38,8 @@ function help(reply: ReplySink): void {
   for (const name of subcommands) reply.simple(`COMMAND ${name}`);
 }
 
-function listNames(commands: readonly CommandSpec[], reply: ReplySink): void {
+function listNames(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
+  if (args.count > 1) throw new CommandError(syntaxError);
   reply.array(commands.length);
   for (const { name } of commands) reply.bulk(name);
 }
@@ -48,7 +54,7 @@ function describeNamed(commands: readonly CommandSpec[], args: Args, reply: Repl
   reply.array(args.count - 1);
   for (let i = 1; i < args.count; i++) {
     const command = findCommand(commands, args.text(i));
-    if (command === undefined) reply.nullArray();
+    if (command === undefined) reply.null();
     else describe(command, reply);
   }
 }
@@ -83,15 +89,13 @@ function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySin
 function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
   const command = args.count > 1 ? findCommand(commands, args.text(1)) : undefined;
   if (command === undefined) throw new CommandError('ERR Invalid command specified');
-  const [first, last, step] = command.keys;
-  const count = args.count - 1;
-  if (!matchesArity(command, count)) {
+  if (command.keys[0] === 0 && !command.flags.includes('movablekeys')) {
+    throw new CommandError('ERR The command has no key arguments');
+  }
+  if (!matchesArity(command, args.count - 1)) {
     throw new CommandError('ERR Invalid number of arguments specified for command');
   }
-  if (first === 0) throw new CommandError('ERR The command has no key arguments');
-  const keys: string[] = [];
-  const end = last < 0 ? count + last : last;
-  for (let i = first; i <= end; i += step) keys.push(args.text(i + 1));
+  const keys = keysOfCommand(command, args.texts(1));
   reply.array(keys.length);
   for (const key of keys) reply.bulk(key);
 }

@@ -47,11 +47,17 @@ export const pureCommands: readonly StateCommand[] = [
     id: 4,
     version: 1,
     arity: 2,
-    summary: 'Selects a database. Only database 0 exists.',
+    summary: 'Selects a database.',
+    difference: 'Only database 0 exists.',
     estimate: 'arguments',
     execute(_, args, reply) {
       const database = parseInteger(args.text(0));
       if (database === undefined) throw new CommandError(notAnInteger);
+      if (database < -(2 ** 31) || database >= 2 ** 31) {
+        throw new CommandError(
+          'ERR value is out of range, value must between -2147483648 and 2147483647',
+        );
+      }
       if (database !== 0) throw new CommandError('ERR DB index is out of range');
       reply.simple('OK');
     },

@@ -23,8 +23,6 @@ export interface Comparison {
   readonly differences: readonly string[];
 }
 
-const exists = ([name = '']: Words): boolean => allCommands.findByName(name) !== undefined;
-const hasEvents = exists(['psubscribe']);
 /** Separates the keyspace events of the trials. */
 const marker = ['publish', '__keyevent-marker', 'end'];
 
@@ -58,7 +56,7 @@ function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[]
     after.push(...keys.flatMap((key) => Object.values(readers).map((read) => read(key))));
   }
   after.push(['dbsize'], ...keys.map((key) => ['pttl', key]), marker);
-  return { before: before.filter(exists), after: after.filter(exists) };
+  return { before, after };
 }
 
 /** Follows the cursor to the end, and returns all items. */
@@ -119,10 +117,7 @@ async function observe(
       if (isScanning) client.send([...before, ...commands]);
       const replies = (await client.take(before.length + commands.length)).slice(before.length);
       if (isScanning) replies[0] = await finishScan(client, trial[0] as Words, replies[0] as Frame);
-      results.push([
-        ...toObservations(commands, replies),
-        ...(hasEvents ? [await readEvents(subscriber)] : []),
-      ]);
+      results.push([...toObservations(commands, replies), await readEvents(subscriber)]);
     }
     return results;
   } finally {

@@ -1,0 +1,35 @@
+/** Finds the keys among the arguments of a command, for COMMAND GETKEYS. */
+import { CommandError, type CommandSpec } from '../state-commands/command.ts';
+
+/** `words` includes the command name. */
+export function keysOfCommand(command: CommandSpec, words: readonly string[]): string[] {
+  const [first, last, step] = command.keys;
+  const end = last < 0 ? words.length + last : last;
+  const keys = words.filter(
+    (_, i) => first > 0 && i >= first && i <= end && (i - first) % step === 0,
+  );
+  if (!command.flags.includes('movablekeys') || command.name === 'sort_ro') return keys;
+  return keys.concat(
+    command.name === 'sort' ? sortDestination(words) : countedKeys(command, words),
+  );
+}
+
+/** The number of keys is the first argument, or follows a script, a timeout or a destination. */
+function countedKeys({ flags, group, keys }: CommandSpec, words: readonly string[]): string[] {
+  const isScript = group === 'scripting';
+  const index = isScript || flags.includes('blocking') || keys[0] > 0 ? 2 : 1;
+  const count = Number(words[index]);
+  if (count >= 1 && index + count < words.length) return words.slice(index + 1, index + 1 + count);
+  if (isScript) return [];
+  throw new CommandError('ERR Invalid arguments specified for command');
+}
+
+function sortDestination(words: readonly string[]): string[] {
+  let destination: string[] = [];
+  for (let i = 2; i + 1 < words.length; i++) {
+    const option = words[i]?.toUpperCase();
+    if (option === 'STORE') destination = words.slice(i + 1, i + 2);
+    if (option === 'STORE' || option === 'BY' || option === 'GET') i++;
+  }
+  return destination;
+}

@@ -1,0 +1,87 @@
+/** Keeps docs/reference/redis-compatibility.md current. Run it with `-u` to rewrite the page. */
+import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { allCommands } from '../../src/server-commands/command-table.ts';
+import { useReference } from './reference.ts';
+
+const reference = useReference();
+const path = fileURLToPath(
+  new URL('../../../../docs/reference/redis-compatibility.md', import.meta.url),
+);
+const generated = /(?<=<!-- generated from the command table -->\n)[^]*(?=<!-- end of generated)/;
+
+/** Each command of these groups must exist, or have an entry in `omissions`. */
+const completeGroups = {
+  string: 'Strings',
+  generic: 'Keys and expiry',
+  hash: 'Hashes',
+  list: 'Lists',
+  set: 'Sets',
+  'sorted-set': 'Sorted sets',
+  transactions: 'Transactions',
+  pubsub: 'Pub/sub',
+  scripting: 'Scripts',
+  connection: 'Connections',
+};
+const titles = {
+  ...completeGroups,
+  server: 'Server',
+  cluster: 'Cluster',
+  sentinel: 'Sentinel',
+  bitmap: 'Bitmaps',
+  hyperloglog: 'HyperLogLog',
+  geo: 'Geospatial indexes',
+  stream: 'Streams',
+};
+const noFunctions = 'Functions are not implemented. Use `EVAL`.';
+const omissions: Readonly<Record<string, string>> = {
+  fcall: noFunctions,
+  fcall_ro: noFunctions,
+  function: noFunctions,
+  migrate: 'A replicated command cannot connect to another server.',
+};
+
+const exists = (name: string): boolean => allCommands.findByName(name) !== undefined;
+const groupOf = (name: string): string => reference.grammar[name]?.group ?? name;
+/** Redis reports SENTINEL only in Sentinel mode. */
+const allNames = (): string[] => [...Object.keys(reference.grammar), 'sentinel'].sort();
+const formatNames = (names: readonly string[]): string =>
+  names.map((name) => `\`${name.toUpperCase()}\``).join(', ');
+const wrap = (text: string, indent = ''): string =>
+  (text.match(/\S.{0,116}(?= |$)/g) ?? []).join(`\n${indent}`);
+
+function renderGroup([group, title]: readonly [string, string]): string {
+  const names = allNames().filter((name) => groupOf(name) === group);
+  const noteOf = (name: string): string | undefined =>
+    allCommands.findByName(name)?.difference ?? omissions[name];
+  const notes = [...new Set(names.flatMap((name) => noteOf(name) ?? []))].map((note) =>
+    wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`, '  '),
+  );
+  const list = (label: string, some: readonly string[]): string =>
+    some.length === 0 ? '' : wrap(`**${label}:** ${formatNames(some)}`);
+  return [
+    `## ${title}`,
+    list('Supported', names.filter(exists)),
+    list(
+      'Not supported',
+      names.filter((name) => !exists(name)),
+    ),
+    notes.join('\n'),
+  ]
+    .filter((text) => text !== '')
+    .join('\n\n');
+}
+
+test('every command of the supported families exists, or is omitted for a stated reason', () => {
+  const missing = allNames().filter((name) => groupOf(name) in completeGroups && !exists(name));
+  expect(missing).toEqual(Object.keys(omissions));
+});
+
+test('the compatibility page lists every command and difference', async () => {
+  expect(allNames().filter((name) => !(groupOf(name) in titles))).toEqual([]);
+  const text = readFileSync(path, 'utf8');
+  expect(text).toMatch(generated);
+  const lists = Object.entries(titles).map(renderGroup).join('\n\n');
+  await expect(text.replace(generated, () => `\n${lists}\n\n`)).toMatchFileSnapshot(path);
+});
