@@ -29,6 +29,7 @@ export const loginCommands: readonly LoginCommand[] = [
     name: 'auth',
     arity: -2,
     summary: 'Authenticates the connection. Without a user name, the user is `default`.',
+    difference: 'Without `--users-file`, every password is refused, even for the user `default`.',
     parse: parseAuth,
   },
   {

@@ -1,8 +1,15 @@
 /** Finds the keys among the arguments of a command, for COMMAND GETKEYS. */
 import { CommandError, type CommandSpec } from '../state-commands/command.ts';
 
+const keyFollowsSubcommand = (name: string): boolean => name === 'object' || name === 'memory';
+
+/** A shard channel has a key position, by which Cluster clients route it, but is not a key. */
+export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
+  (keys[0] > 0 && group !== 'pubsub') || flags.includes('movablekeys') || keyFollowsSubcommand(name);
+
 /** `words` includes the command name. */
 export function keysOfCommand(command: CommandSpec, words: readonly string[]): string[] {
+  if (keyFollowsSubcommand(command.name)) return words.slice(2, 3);
   const [first, last, step] = command.keys;
   const end = last < 0 ? words.length + last : last;
   const keys = words.filter(

@@ -3,7 +3,7 @@ import type { Args } from '../args.ts';
 import { CommandError, type CommandSpec, matchesArity } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { syntaxError } from '../state/error-messages.ts';
-import { keysOfCommand } from './command-keys.ts';
+import { hasKeys, keysOfCommand } from './command-keys.ts';
 import type { ConnectionCommand } from './command-types.ts';
 
 const subcommands = ['COUNT', 'LIST', 'INFO', 'DOCS', 'GETKEYS', 'HELP'];
@@ -89,9 +89,7 @@ function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySin
 function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
   const command = args.count > 1 ? findCommand(commands, args.text(1)) : undefined;
   if (command === undefined) throw new CommandError('ERR Invalid command specified');
-  if (command.keys[0] === 0 && !command.flags.includes('movablekeys')) {
-    throw new CommandError('ERR The command has no key arguments');
-  }
+  if (!hasKeys(command)) throw new CommandError('ERR The command has no key arguments');
   if (!matchesArity(command, args.count - 1)) {
     throw new CommandError('ERR Invalid number of arguments specified for command');
   }

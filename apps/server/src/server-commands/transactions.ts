@@ -15,6 +15,7 @@ export const transactionCommands: readonly TransactionCommand[] = [
     ...common,
     kind: 'exec',
     name: 'exec',
+    flags: ['noscript'],
     arity: 1,
     summary: 'Executes all commands of a transaction, or none if a watched key has changed.',
   },

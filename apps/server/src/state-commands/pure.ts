@@ -36,6 +36,7 @@ export const pureCommands: readonly StateCommand[] = [
     id: 5,
     version: 1,
     arity: 1,
+    flags: ['noscript', 'fast'],
     group: 'transactions',
     summary: 'Stops watching all keys.',
     estimate: 'arguments',

@@ -21,7 +21,7 @@ import { hasType, type Words } from './typed-client.ts';
 const reference = useReference();
 /** Multiplies the number of trials, for a longer search. */
 const rounds = Number(process.env['DIFFERENTIAL_ROUNDS'] ?? 1);
-/** With one database, the source and the destination of MOVE are always the same. */
+/** MOVE needs a second database. */
 const alwaysFails = ['move'];
 
 async function check(version: number, trials: readonly Trial[]): Promise<Comparison['expected']> {

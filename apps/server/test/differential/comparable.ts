@@ -2,10 +2,12 @@
 import { allCommands } from '../../src/server-commands/command-table.ts';
 import { formatFrame, type Frame, itemsOf, scalarsOf, type Words } from './typed-client.ts';
 
-/** The subcommands that are generated. The others describe the internals of a server. */
+/** The subcommands that are generated. */
 const subcommands: Readonly<Record<string, Words>> = {
   script: ['script|load', 'script|exists', 'script|flush'],
-  object: [],
+  object: ['object|encoding', 'object|idletime', 'object|refcount'],
+  memory: ['memory|usage'],
+  pubsub: ['pubsub|channels', 'pubsub|numsub', 'pubsub|shardchannels', 'pubsub|shardnumsub'],
 };
 
 /** The commands that run in the state machine, and that Redis has too. */
@@ -26,7 +28,7 @@ export function isComparable(words: Words): boolean {
   const [name = '', key = ''] = words;
   // The key could expire during the test.
   const isShort = (word = ''): boolean => /^[1-9]\d{0,5}$/.test(word);
-  if (/^p?(expire|setex)$/.test(name) && isShort(words[2])) return false;
+  if (/^p?(expire|setex|restore)$/.test(name) && isShort(words[2])) return false;
   if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
   // A range of members is defined only if all scores are equal.
   if (isLexRange(words)) return !words.some((word) => word.startsWith('zset'));
@@ -54,10 +56,10 @@ export const shapeOf = (frame: Frame): Frame =>
     ? frame.replace(/^([$,:=]).*/s, '$1')
     : { type: frame.type, items: frame.items.map(shapeOf) };
 
-/** Sorts the reply if its order is unspecified. */
+/** Sorts an unordered reply, and keeps only the types of one that depends on the server. */
 export function normalize(name: string, frame: Frame): Frame {
+  if (/^(time|dump|object|memory)$/.test(name)) return shapeOf(frame);
   if (typeof frame === 'string') return frame;
-  if (name === 'time') return shapeOf(frame);
   if (!unordered.test(name) && !unorderedPairs.test(name)) return frame;
   const items = chunk(frame.items.map(formatFrame), unordered.test(name) ? 1 : 2).sort();
   return { type: frame.type, items: isScan(name) ? [...new Set(items)] : items };

@@ -93,7 +93,7 @@ test('subscriptions behave as in Redis', async () => {
 
 test('connection and configuration commands behave as in Redis', async () => {
   await expectSame(
-    parse(`nosuch; nosuch a b; hello 4; hello x; auth; auth x; auth a b c; auth default x
+    parse(`nosuch; nosuch a b; hello 4; hello x; auth; auth x; auth a b c; auth nobody x
       acl whoami; client; client nope; client getname; client setname é; client setname a
       client getname; client id x; client no-evict on; client no-evict x; client unblock 999999
       client unblock x; client unblock 999999 x; client kill id 999999; wait 0 0; wait x 0
@@ -101,6 +101,7 @@ test('connection and configuration commands behave as in Redis', async () => {
       config get databases; config get nosuch; config set notify-keyspace-events ?
       config set notify-keyspace-events KEA; config get notify-keyspace-events; object
       object nope; object encoding; object encoding missing; object refcount missing
-      object idletime missing; object freq missing; reset x; reset; client getname`),
+      object idletime missing; object freq missing; set k v; object freq k
+      reset x; reset; client getname`),
   );
 });

@@ -79,6 +79,9 @@ export const scripts = [
   'return {cjson.encode(ARGV), cmsgpack.pack(ARGV)}',
 ];
 
+/** Stands for a result of DUMP, for which each server has its own format. */
+export const dumpedList = 'dumped-list';
+
 const times = split('3000000 7000000 9000000000 0 -5');
 
 /** Plausible values, by the name of an argument or else by its type. */
@@ -88,6 +91,9 @@ export const values: Readonly<Record<string, Words>> = {
   double: split('0 1 2 -3 2.5 0.1 -1.25 1e3 3.0e-5 1e17 inf -inf'),
   pattern: split('* * a* ? m1* *-ttl [a-c] [^a]* \\a *e*t l?st [ m[9-1]'),
   'unix-time': split('9000000000 9000000000123 8000000000999 1000000 0'),
+  'serialized-value': [dumpedList],
+  ttl: split('0 3000000 9000000000123'),
+  frequency: split('0 5 255 256'),
   seconds: times,
   milliseconds: times,
   weight: split('1 2 -1 0.5 0 inf'),

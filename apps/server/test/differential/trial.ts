@@ -2,7 +2,7 @@
 import { allCommands } from '../../src/server-commands/command-table.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 import { describeChoice, isRandom, isSameTime, isScan, normalize } from './comparable.ts';
-import { allKeys, createKeys, scripts, sortWeights } from './fixtures.ts';
+import { allKeys, createKeys, dumpedList, scripts, sortWeights } from './fixtures.ts';
 import {
   formatFrame,
   type Frame,
@@ -106,11 +106,14 @@ async function observe(
   const client = await TypedClient.connect(port, version);
   const subscriber = await TypedClient.connect(port, version);
   try {
+    await client.pipeline([['flushall'], ...createKeys(['list'])]);
+    const payload = formatFrame(await client.call('dump', 'list')).slice(1);
+ const withPayload = (words: Words): Words => words[0] === 'restore' && words[3] === dumpedList ? words.with(3, payload) : words;
     await client.call('config', 'set', 'notify-keyspace-events', 'EAn');
     await subscriber.call('psubscribe', '__keyevent*');
     const plans = trials.map((trial) => ({ trial, ...plan(trial) }));
     const isScanning = isScan(trials[0]?.[0]?.[0] ?? '');
-    if (!isScanning) client.send(plans.flatMap((p) => [...p.before, ...p.trial, ...p.after]));
+    if (!isScanning) client.send(plans.flatMap((p) => [...p.before, ...p.trial.map(withPayload), ...p.after]));
     const results: Observation[][] = [];
     for (const { before, trial, after } of plans) {
       const commands = [...trial, ...after];
