@@ -5,7 +5,9 @@ const keyFollowsSubcommand = (name: string): boolean => name === 'object' || nam
 
 /** A shard channel has a key position, by which Cluster clients route it, but is not a key. */
 export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
-  (keys[0] > 0 && group !== 'pubsub') || flags.includes('movablekeys') || keyFollowsSubcommand(name);
+  (keys[0] > 0 && group !== 'pubsub') ||
+  flags.includes('movablekeys') ||
+  keyFollowsSubcommand(name);
 
 /** `words` includes the command name. */
 export function keysOfCommand(command: CommandSpec, words: readonly string[]): string[] {

@@ -41,6 +41,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   {
     ...commonSpec,
     name: 'role',
+    flags: ['noscript', 'loading', 'stale', 'fast'],
     arity: 1,
     role: 'read-only',
     summary: 'Returns the role `master` and the last executed slot.',

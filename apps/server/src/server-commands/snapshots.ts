@@ -42,6 +42,7 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
     ...commonFields,
     kind: 'connection',
     name: 'lastsave',
+    flags: ['loading', 'stale', 'fast'],
     arity: 1,
     summary: 'Returns the Unix time of the last save, or of server startup if there was none.',
     run({ server }, _, reply) {

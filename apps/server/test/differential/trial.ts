@@ -108,12 +108,14 @@ async function observe(
   try {
     await client.pipeline([['flushall'], ...createKeys(['list'])]);
     const payload = formatFrame(await client.call('dump', 'list')).slice(1);
- const withPayload = (words: Words): Words => words[0] === 'restore' && words[3] === dumpedList ? words.with(3, payload) : words;
+    const withPayload = (words: Words): Words =>
+      words[0] === 'restore' && words[3] === dumpedList ? words.with(3, payload) : words;
     await client.call('config', 'set', 'notify-keyspace-events', 'EAn');
     await subscriber.call('psubscribe', '__keyevent*');
     const plans = trials.map((trial) => ({ trial, ...plan(trial) }));
     const isScanning = isScan(trials[0]?.[0]?.[0] ?? '');
-    if (!isScanning) client.send(plans.flatMap((p) => [...p.before, ...p.trial.map(withPayload), ...p.after]));
+    if (!isScanning)
+      client.send(plans.flatMap((p) => [...p.before, ...p.trial.map(withPayload), ...p.after]));
     const results: Observation[][] = [];
     for (const { before, trial, after } of plans) {
       const commands = [...trial, ...after];
