@@ -174,15 +174,17 @@ const samples: Readonly<Record<string, string>> = {
   sismember: '$ item-0',
 };
 
-function createDatabase(): Database {
+/** To save time, creates a large hash, set or sorted set only if `line` names it. */
+function createDatabase(line = ''): Database {
   const database = new Database();
+  const itemsFor = (key: string): string[] => (line.includes(` ${key}`) ? items : []);
   database.run('MSET', 'string', long, 'number', 9);
   database.run('RPUSH', 'list', long, ...items, long);
-  database.run('HSET', 'hash', 'long', long, ...items.flatMap((item) => [item, item]));
+  database.run('HSET', 'hash', 'long', long, ...itemsFor('hash').flatMap((item) => [item, item]));
   database.run('HSET', 'small-hash', 'long', long);
-  database.run('SADD', 'set', long, ...items);
+  database.run('SADD', 'set', long, ...itemsFor('set'));
   database.run('SADD', 'small-set', long);
-  database.run('ZADD', 'zset', 0, long, ...items.flatMap((item, i) => [i / 7, item]));
+  database.run('ZADD', 'zset', 0, long, ...itemsFor('zset').flatMap((item, i) => [i / 7, item]));
   database.run('EXPIRE', 'list', 99);
   return database;
 }
@@ -200,7 +202,7 @@ test('every state command has samples', () => {
 test('every command stays within its estimate, and counts memory as a load does', async () => {
   for (const line of stateCommands.flatMap(({ name }) => linesOf(name))) {
     const [title, words] = [line.slice(0, 40), line.split(' ')];
-    const database = createDatabase();
+    const database = createDatabase(line);
     const { keyspace } = database.machine;
     const work = new Work().reset(Infinity);
     const [command, [, args]] = [stateCommandNamed(words[0] ?? ''), parseStateCommand(words)];
