@@ -18,6 +18,8 @@ import { checkSpeedOption, printCounts, reportMissedSpeedTarget } from './suite.
 
 interface Client {
   set(key: string, value: string): Promise<unknown>;
+  blpop?(key: string, seconds: number): Promise<unknown>;
+  blPop?(key: string, seconds: number): Promise<unknown>;
 }
 type Open = (nodes: { host: string; port: number }[]) => Promise<[Client, close: () => unknown]>;
 
@@ -102,10 +104,21 @@ async function runRound(role: 'leader' | 'follower'): Promise<void> {
   for (const [name, open] of Object.entries(kinds)) {
     clients.push({ name, client: await connectTo(index, name, open) });
   }
+  // Each client has an unanswered command, which it must reject instead of sending it again.
+  const rejected = new Set<string>();
+  for (const { name, client } of clients) {
+    (client.blpop?.('empty', 0) ?? client.blPop?.('empty', 0))?.catch(() => rejected.add(name));
+  }
+  const blocked = `blocked_clients:${clients.length}`;
+  await pWaitFor(
+    async () => String(await monitors[index]?.info('clients')).includes(blocked),
+    waitOptions('the clients to block'),
+  );
   const killedAtMs = performance.now();
   await servers[index]?.kill();
   await Promise.all(
     clients.map(async ({ name, client }) => {
+      await pWaitFor(() => rejected.has(name), waitOptions(`${name} to reject its BLPOP`));
       await waitForWrite(client, name);
       const tookMs = Math.round(performance.now() - killedAtMs);
       const result = `${name} resumed ${tookMs} ms after its ${role} was killed`;

@@ -2,6 +2,7 @@
  * The torture suite's coordination load: a counter protected by redlock, a queue that a script
  * fills and BLMOVE drains, and hostile scripts. No command is sent twice.
  */
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import Redlock from 'redlock';
@@ -43,6 +44,7 @@ export class CoordinationLoad {
   constructor(endpoints: readonly Endpoint[], unexpectedReplies: string[]) {
     this.#endpoints = endpoints;
     this.#unexpectedReplies = unexpectedReplies;
+    setMaxListeners(0, this.#stopping.signal);
     this.#workers = endpoints.flatMap((endpoint) => [
       this.#repeat(endpoint, pauseMs, (redis) => this.#increment(redis)),
       this.#repeat(endpoint, pauseMs, (redis) => this.#enqueue(redis)),

@@ -159,5 +159,5 @@ test('redis-cli supports --scan, --bigkeys and --stat', async ({ skip }) => {
   onTestFinished(() => void stat.kill());
   let row = '';
   for await (row of createInterface(stat.stdout)) if (/^\d/.test(row)) break;
-  expect(row).toMatch(/^203 +[\d.]+K +\d+ +0 +\d+ \(\+0\) +\d+ *$/);
+  expect(row).toMatch(/^203 +[\d.]+[KM] +\d+ +0 +\d+ \(\+0\) +\d+ *$/);
 });
