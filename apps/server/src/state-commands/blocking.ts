@@ -4,19 +4,33 @@
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { SortedSet } from '../state/collections/sorted-set.ts';
 import type { ListEnd } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { List } from '../state/list.ts';
+import { planSortedPop } from './collections/sorted-pops.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { estimatePop, move, parseMove, popFirst } from './lists/ends.ts';
 import { estimateWith, findFirst, type PopRequest, parseMultiPop } from './lists/requests.ts';
-import { longDoubleLengthMax, parseDouble } from './parsing/floats.ts';
+import {
+  longDoubleLengthMax,
+  longDoubleSteps,
+  parseDouble,
+  parseLongDouble,
+} from './parsing/floats.ts';
 import { requireInteger } from './values.ts';
 
 const lists = {
   group: 'list',
   estimate: estimatePop,
   countItems: (value: unknown) => (value instanceof List ? value.length : 0),
+};
+
+const sortedSets: typeof lists = {
+  group: 'sorted-set',
+  estimate: (keyspace, request, work) =>
+    planSortedPop(keyspace, request, 'key-and-pairs').estimate(work),
+  countItems: (value) => (value instanceof SortedSet ? value.size : 0),
 };
 
 /** Builds the behavior of a command. Its timeout is the first or the last argument. */
@@ -26,16 +40,21 @@ function popOrBlock<Request extends PopRequest>(
   parsePop: (args: Args) => Request,
   pop: (keyspace: Keyspace, request: Request, reply: ReplySink) => void,
 ): Pick<StateCommand, 'kind' | 'group' | 'parseBlocking' | 'estimate' | 'execute'> {
+  const timeoutOf = (args: Args): string => args.text(timeoutAt === 'first' ? 0 : args.count - 1);
+  const estimateItems = estimateWith(parsePop, estimate);
   const parse = (args: Args) => ({
     ...parsePop(args),
-    timeoutMs: parseTimeoutMs(args.text(timeoutAt === 'first' ? 0 : args.count - 1)),
+    timeoutMs: parseTimeoutMs(timeoutOf(args)),
     countItems,
   });
   return {
     kind: 'write',
     group,
     parseBlocking: parse,
-    estimate: estimateWith(parsePop, estimate),
+    estimate(keyspace, args, work) {
+      work.itemSteps += longDoubleSteps(timeoutOf(args));
+      estimateItems(keyspace, args, work);
+    },
     execute(keyspace, args, reply) {
       const request = parse(args);
       const source = findFirst(keyspace, request.keys);
@@ -46,12 +65,20 @@ function popOrBlock<Request extends PopRequest>(
 }
 
 function parseTimeoutMs(text: string): number {
-  const seconds = text.length > longDoubleLengthMax ? undefined : parseDouble(text);
+  const seconds = text.length > longDoubleLengthMax ? undefined : parseSeconds(text);
   if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
   // Redis gives the same error for a timeout that overflows 64 bits.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
   return ms;
+}
+
+/** Redis reads a long double, so a value outside the range of a double is clamped to that range. */
+function parseSeconds(text: string): number | undefined {
+  const seconds = parseDouble(text);
+  if (seconds !== undefined || parseLongDouble(text) === undefined) return seconds;
+  const isTiny = Number(text) === 0 || /p-/i.test(text);
+  return (text.startsWith('-') ? -1 : 1) * (isTiny ? Number.MIN_VALUE : Number.MAX_VALUE);
 }
 
 const parseKeys =
@@ -60,6 +87,9 @@ const parseKeys =
 
 const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
   popFirst(keyspace, request, 'item', reply);
+
+const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
+  planSortedPop(keyspace, request, 'key-and-item').execute(reply);
 
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
 const difference = `${orderDifference} A woken client checks all of its keys again, in order.`;
@@ -122,6 +152,38 @@ export const blockingCommands: readonly StateCommand[] = [
       'first',
       (args) => parseMultiPop(args, 1),
       (keyspace, request, reply) => popFirst(keyspace, request, 'array', reply),
+    ),
+  },
+  {
+    ...popSpec,
+    name: 'bzpopmin',
+    id: 206,
+    version: 1,
+    flags: [...flags, 'fast'],
+    summary: 'Waits until one of the sorted sets has members, and pops the lowest one.',
+    ...popOrBlock(sortedSets, 'last', parseKeys('left'), popMember),
+  },
+  {
+    ...popSpec,
+    name: 'bzpopmax',
+    id: 207,
+    version: 1,
+    flags: [...flags, 'fast'],
+    summary: 'Waits until one of the sorted sets has members, and pops the highest one.',
+    ...popOrBlock(sortedSets, 'last', parseKeys('right'), popMember),
+  },
+  {
+    ...multiPopSpec,
+    name: 'bzmpop',
+    id: 208,
+    version: 1,
+    summary: 'Waits until one of the sorted sets has members, and pops up to a given number.',
+    ...popOrBlock(
+      sortedSets,
+      'first',
+      (args) => parseMultiPop(args, 1, ['MIN', 'MAX']),
+      (keyspace, request, reply) =>
+        planSortedPop(keyspace, request, 'key-and-pairs').execute(reply),
     ),
   },
 ];

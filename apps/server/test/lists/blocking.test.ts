@@ -47,6 +47,9 @@ test.each([
   ['BLPOP q 0', 'RPUSH a 1; RENAME a q', ['q', '1']],
   ['BLPOP q 0', 'RPUSH a 1; COPY a q', ['q', '1']],
   ['BLPOP q 0', 'SADD a 1; SORT a STORE q', ['q', '1']],
+  ['BZPOPMIN q 0', 'ZADD q 1 a 2 b', ['q', 'a', '1']],
+  ['BZPOPMAX q 0', 'ZADD a 1 a 2 b; ZUNIONSTORE q 1 a', ['q', 'b', '2']],
+  ['BZMPOP 0 1 q MAX COUNT 2', 'ZADD q 1 a', ['q', [['a', '1']]]],
 ])('%s is woken by %s', async (command, writes, expected) => {
   const { block, execute } = await start();
   const client = await block(command);
