@@ -2,7 +2,7 @@
 import { allCommands } from '../../src/server-commands/command-table.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 import { describeChoice, isRandom, isSameTime, isScan, normalize } from './comparable.ts';
-import { allKeys, createKeys, scripts, sortWeights } from './fixtures.ts';
+import { allKeys, createKeys, dumpedList, scripts, sortWeights } from './fixtures.ts';
 import {
   formatFrame,
   type Frame,
@@ -23,8 +23,6 @@ export interface Comparison {
   readonly differences: readonly string[];
 }
 
-const exists = ([name = '']: Words): boolean => allCommands.findByName(name) !== undefined;
-const hasEvents = exists(['psubscribe']);
 /** Separates the keyspace events of the trials. */
 const marker = ['publish', '__keyevent-marker', 'end'];
 
@@ -58,7 +56,7 @@ function plan(trial: Trial): { readonly before: Words[]; readonly after: Words[]
     after.push(...keys.flatMap((key) => Object.values(readers).map((read) => read(key))));
   }
   after.push(['dbsize'], ...keys.map((key) => ['pttl', key]), marker);
-  return { before: before.filter(exists), after: after.filter(exists) };
+  return { before, after };
 }
 
 /** Follows the cursor to the end, and returns all items. */
@@ -108,21 +106,23 @@ async function observe(
   const client = await TypedClient.connect(port, version);
   const subscriber = await TypedClient.connect(port, version);
   try {
+    await client.pipeline([['flushall'], ...createKeys(['list'])]);
+    const payload = formatFrame(await client.call('dump', 'list')).slice(1);
+    const withPayload = (words: Words): Words =>
+      words[0] === 'restore' && words[3] === dumpedList ? words.with(3, payload) : words;
     await client.call('config', 'set', 'notify-keyspace-events', 'EAn');
     await subscriber.call('psubscribe', '__keyevent*');
     const plans = trials.map((trial) => ({ trial, ...plan(trial) }));
     const isScanning = isScan(trials[0]?.[0]?.[0] ?? '');
-    if (!isScanning) client.send(plans.flatMap((p) => [...p.before, ...p.trial, ...p.after]));
+    if (!isScanning)
+      client.send(plans.flatMap((p) => [...p.before, ...p.trial.map(withPayload), ...p.after]));
     const results: Observation[][] = [];
     for (const { before, trial, after } of plans) {
       const commands = [...trial, ...after];
       if (isScanning) client.send([...before, ...commands]);
       const replies = (await client.take(before.length + commands.length)).slice(before.length);
       if (isScanning) replies[0] = await finishScan(client, trial[0] as Words, replies[0] as Frame);
-      results.push([
-        ...toObservations(commands, replies),
-        ...(hasEvents ? [await readEvents(subscriber)] : []),
-      ]);
+      results.push([...toObservations(commands, replies), await readEvents(subscriber)]);
     }
     return results;
   } finally {
