@@ -32,7 +32,7 @@ const keyspace = inFile(
 
 const itemTable = inFile(
   'apps/server/src/state/collections/item-table.ts',
-  [frozenViewsTest],
+  ['apps/server/test/collections.test.ts'],
   [
     {
       name: 'modifies a large hash or set that a view shares',

@@ -65,6 +65,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/transport-tcp',
     'cli-progress',
     'commander',
+    'functional-red-black-tree',
     'pino',
     'pretty-bytes',
     'prom-client',
