@@ -179,8 +179,11 @@ export class BundleExecutor {
     command.estimate(this.keyspace, args, work.reset(stepsLeft));
     const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
     this.#stepsLeft[kind] -= fits ? work.steps : work.scannedItems;
-    if (fits) return this.#charge();
+    const { memoryLimits, usedBytes } = this.keyspace;
+    const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.overshootBytesMax - usedBytes);
+    if (fits && hasRoom) return this.#charge();
     this.#budget.chargeEstimate(work);
+    if (!hasRoom) this.#refuse('memory', formatRefusal('memory', work));
     this.#refuse(
       'too-costly',
       'ERR too much work: earlier commands of the transaction have used up its work budget',
@@ -210,7 +213,7 @@ export class BundleExecutor {
     const watchedCount = cursor.readVarint();
     for (let i = 0; i < watchedCount; i++) {
       const key = cursor.readString();
-      if (keyspace.versionOf(key) !== cursor.readVarint()) return this.#reply.nullArray();
+      if (keyspace.hasChangedSince(key, cursor.readVarint())) return this.#reply.nullArray();
     }
     const count = cursor.readVarint();
     // The loop below does not stop at the end of the data, so reject an impossible count here.

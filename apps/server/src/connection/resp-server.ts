@@ -11,9 +11,11 @@ import {
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
 import { registerServerMetrics } from '../admin/server-metrics.ts';
+import { Waiters } from '../blocking/waiters.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
+import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
 import { isGuest, plaintext, principalOf } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
@@ -34,6 +36,7 @@ export interface RespServerOptions {
   readonly snapshots?: SnapshotAdmin;
   readonly members?: MembersAdmin;
   readonly admin?: ServerContext['admin'];
+  readonly advertise?: ServerContext['advertise'];
   readonly limits: ClientLimits;
   readonly logger: Logger;
 }
@@ -88,16 +91,19 @@ export class RespServer {
     this.#context = {
       replica,
       machine,
+      broker: new Broker(replica, machine, limits),
       snapshots: options.snapshots,
       members: options.members,
       admin: options.admin,
       users,
       tls,
       refusals,
+      waiters: new Waiters(replica, machine, limits.timeoutMs),
       limits,
       commands: allCommands.all,
       startedAtMs: Date.now(),
       address: formatAddress({ host: options.listen.host, port }),
+      advertise: options.advertise ?? ((address) => address),
       counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };
@@ -155,6 +161,7 @@ export class RespServer {
     }, withinMs);
     await closed;
     clearTimeout(deadline);
+    this.#context.broker.close();
   }
 
   #accept(accepted: AcceptedConnection): void {

@@ -5,6 +5,7 @@ import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { parseInteger } from '../state/integers.ts';
 import { notAnInteger, syntaxError, formatWrongArity } from '../state/error-messages.ts';
+import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { ClientContext, ConnectionCommand } from './command-types.ts';
 
 const textBytesMax = 256;
@@ -25,6 +26,7 @@ const subcommands: Readonly<Record<string, Entry>> = {
   INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
   LIST: ['admin', 0, listClients],
   KILL: ['admin', 2, killClients],
+  UNBLOCK: ['admin', 1, unblockClient, Infinity],
   'NO-EVICT': ['read-only', 1, acceptOnOrOff],
   'NO-TOUCH': ['read-only', 1, acceptOnOrOff],
   'RSL-READ': ['read-only', 1, setReadLevel, 1],
@@ -40,6 +42,12 @@ export const clientCommand: ConnectionCommand = {
   group: 'connection',
   role: (args) => subcommands[args.text(0).toUpperCase()]?.[0] ?? 'read-only',
   summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
+  difference:
+    `Has only ${Object.keys(subcommands)
+      .map((name) => `\`${name}\``)
+      .join(', ')}. ` +
+    '`KILL` takes one filter (`ID`, `ADDR` or `USER`), and `LIST` none. `LIST` and `INFO` ' +
+    'have fewer fields. A name has at most 256 characters.',
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
     const [, required, run, optional = 0] = subcommands[name] ?? [];
@@ -96,6 +104,25 @@ function killClients(context: ClientContext, args: Args, reply: ReplySink): void
   reply.integer(matches.length);
 }
 
+/** Handles CLIENT UNBLOCK id [TIMEOUT | ERROR]. */
+function unblockClient({ server }: ClientContext, args: Args, reply: ReplySink): void {
+  if (args.count > 3) {
+    const problem = `unknown subcommand or wrong number of arguments for '${args.text(0)}'`;
+    throw new CommandError(`ERR ${problem}. Try CLIENT HELP.`);
+  }
+  const isError = args.is(2, 'ERROR');
+  if (args.count === 3 && !isError && !args.is(2, 'TIMEOUT')) {
+    throw new CommandError('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
+  }
+  const id = parseInteger(args.text(1));
+  if (id === undefined) throw new CommandError(notAnInteger);
+  const blocked = [...server.clients].find((client) => client.id === id)?.blocked;
+  reply.integer(Number(blocked !== undefined));
+  blocked?.unblock(
+    isError ? new CommandError('UNBLOCKED client unblocked via CLIENT UNBLOCK') : undefined,
+  );
+}
+
 const killFilters: Readonly<Record<string, (client: ClientContext) => string>> = {
   ID: ({ id }) => String(id),
   ADDR: ({ address }) => address,
@@ -108,13 +135,18 @@ const userOf = ({ principal }: ClientContext): string =>
 
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
+  const { counts, isSubscribed } = client.subscriber;
+  const flags = `${isSubscribed ? 'P' : ''}${client.blocked ? 'b' : ''}`;
   const fields = {
     id: client.id,
     addr: client.address,
     name: client.name,
     age: ageSeconds,
-    flags: client.readLevel === 'linearizable' ? 'N' : 'r',
+    flags: `${flags}${client.readLevel === 'linearizable' ? '' : 'r'}` || 'N',
     db: 0,
+    sub: counts[topicKinds.channel],
+    psub: counts[topicKinds.pattern],
+    ssub: counts[topicKinds.shard],
     user: userOf(client),
     resp: client.respVersion,
     'lib-name': client.libraryName,

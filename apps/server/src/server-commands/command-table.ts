@@ -6,12 +6,14 @@ import { clientCommand } from './client.ts';
 import type { RedisCommand } from './command-types.ts';
 import { configCommand } from './config.ts';
 import { connectionCommands, slotCommand } from './connection-commands.ts';
+import { discoveryCommands } from './discovery.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
 import { leaderCommand } from './leader.ts';
 import { membersCommand } from './members.ts';
 import { resetTimeCommand } from './reset-time.ts';
 import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
+import { subscriptionCommands } from './subscriptions.ts';
 import { transactionCommands } from './transactions.ts';
 
 const bucketCount = 256;
@@ -56,11 +58,13 @@ function bucketOf(bytes: Uint8Array, start: number, end: number): number {
 export const allCommands = new CommandTable([
   ...stateCommands,
   ...transactionCommands,
+  ...subscriptionCommands,
   ...connectionCommands,
   ...loginCommands,
   aclCommand,
   slotCommand,
   ...infoCommands,
+  ...discoveryCommands,
   ...immediateSnapshotCommands,
   ...asyncSnapshotCommands,
   membersCommand,

@@ -1,4 +1,7 @@
-/** Defines the commands QUIT, RESET, READONLY, READWRITE and RSL.SLOT. */
+/** Defines the commands QUIT, RESET, READONLY, READWRITE, WAIT and RSL.SLOT. */
+import { parseInteger } from '../state/integers.ts';
+import { CommandError } from '../state-commands/command.ts';
+import { requireInteger } from '../state-commands/values.ts';
 import type { ConnectionCommand, SlotCommand } from './command-types.ts';
 
 const commonFields = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
@@ -36,6 +39,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Serves reads on this connection from local state, which may be stale.',
+    difference: 'Selects local reads, which may be stale, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'local';
       reply.simple('OK');
@@ -49,9 +53,33 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Makes reads on this connection linearizable, which is the default.',
+    difference: 'Selects linearizable reads, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'linearizable';
       reply.simple('OK');
+    },
+  },
+  {
+    ...commonFields,
+    name: 'wait',
+    arity: 3,
+    flags: ['noscript'],
+    group: 'generic',
+    role: 'read-only',
+    summary:
+      'Returns how many voters, apart from one, are certain to have each acknowledged write.',
+    difference:
+      'Never waits, because a majority has every acknowledged write. Returns the size of a ' +
+      'majority minus one. Not allowed in a transaction.',
+    run({ server }, args, reply) {
+      requireInteger(args.text(0));
+      const timeoutMs = parseInteger(args.text(1));
+      if (timeoutMs === undefined) {
+        throw new CommandError('ERR timeout is not an integer or out of range');
+      }
+      if (timeoutMs < 0) throw new CommandError('ERR timeout is negative');
+      const voters = server.replica.status().members.filter(({ role }) => role === 'voter');
+      reply.integer(Math.floor(voters.length / 2));
     },
   },
 ];

@@ -1,4 +1,5 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS, RSL.GROUP and RSL.METRICS. */
+import { topicKinds } from '../state/pubsub/subscription-counts.ts';
 import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
 import { descriptorBudget } from '@rsl/transport-tcp';
 import { formatReplicaAddress } from '../members/member-list.ts';
@@ -40,9 +41,11 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
   {
     ...commonSpec,
     name: 'role',
+    flags: ['noscript', 'loading', 'stale', 'fast'],
     arity: 1,
     role: 'read-only',
-    summary: 'Returns the replication role of this replica and the addresses of its peers.',
+    summary: 'Returns the role `master` and the last executed slot.',
+    difference: 'Every replica accepts writes, so each reports a master without replicas.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
@@ -110,9 +113,10 @@ const sections: Readonly<
     tcp_port: address.slice(address.lastIndexOf(':') + 1),
     uptime_in_seconds: Math.floor((Date.now() - startedAtMs) / 1_000),
   }),
-  Clients: ({ counters, limits }) => ({
+  Clients: ({ counters, limits, waiters }) => ({
     connected_clients: counters.connections,
     maxclients: limits.connectionsMax,
+    blocked_clients: waiters.blockedCount,
   }),
   Memory: ({ counters, machine }) => {
     const { memoryLimits, usedBytes } = machine.keyspace;
@@ -131,13 +135,18 @@ const sections: Readonly<
   Persistence: ({ snapshots, startedAtMs }, status) => ({
     // Redis clients wait until this is 0. It is always 0, since a starting replica queues commands.
     loading: 0,
+    rdb_bgsave_in_progress: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
     aof_enabled: 1,
+    aof_rewrite_in_progress: 0,
     aof_current_size: status.log.bytesUsed,
   }),
   Snapshots: ({ snapshots }): InfoFields =>
     snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
-  Stats: ({ counters, machine: { refusals } }, status) => ({
+  Stats: ({ counters, machine: { keyspace, refusals } }, status) => ({
+    pubsub_channels: keyspace.pubsub.counts.totals(topicKinds.channel).size,
+    pubsub_patterns: keyspace.pubsub.counts.totals(topicKinds.pattern).size,
+    pubsubshard_channels: keyspace.pubsub.counts.totals(topicKinds.shard).size,
     work_refusals: refusals['too-costly'] + refusals.busy,
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
@@ -147,8 +156,9 @@ const sections: Readonly<
   }),
   Security: securityInfoFields,
   Replication: (_, status) => ({
-    role: status.state === 'leader' ? 'master' : 'slave',
-    connected_slaves: status.members.filter((m) => m.connected && m.id !== status.self).length,
+    // Every replica accepts writes, and Sentinel clients write only to a master.
+    role: 'master',
+    connected_slaves: 0,
     master_repl_offset: status.executedThrough,
   }),
   Rsl: ({ machine }, status) => ({
@@ -292,31 +302,9 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** Replies to ROLE in Redis' format, but with replica-to-replica ports instead of client ports. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
-  const addressOf = (id: number | undefined): [string, string] => {
-    const member = status.members.find((candidate) => candidate.id === id);
-    const address = member?.addresses['tcp'] ?? member?.addresses['rdma'] ?? ':0';
-    const colon = address.lastIndexOf(':');
-    return [address.slice(0, colon), address.slice(colon + 1)];
-  };
-  if (status.state !== 'leader') {
-    const [host, port] = addressOf(status.leader);
-    reply.array(5);
-    reply.bulk('slave');
-    reply.bulk(host);
-    reply.integer(Number(port));
-    reply.bulk(status.leader === undefined ? 'connect' : 'connected');
-    return reply.integer(status.executedThrough);
-  }
-  const others = status.members.filter(({ id, connected }) => connected && id !== status.self);
   reply.array(3);
   reply.bulk('master');
   reply.integer(status.executedThrough);
-  reply.array(others.length);
-  for (const { id } of others) {
-    reply.array(3);
-    for (const part of addressOf(id)) reply.bulk(part);
-    reply.bulk(String(status.executedThrough));
-  }
+  reply.array(0);
 }

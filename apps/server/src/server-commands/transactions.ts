@@ -15,6 +15,7 @@ export const transactionCommands: readonly TransactionCommand[] = [
     ...common,
     kind: 'exec',
     name: 'exec',
+    flags: ['noscript'],
     arity: 1,
     summary: 'Executes all commands of a transaction, or none if a watched key has changed.',
   },
@@ -26,5 +27,8 @@ export const transactionCommands: readonly TransactionCommand[] = [
     arity: -2,
     keys: [1, -1, 1],
     summary: 'Makes the next EXEC fail if any of the keys changes.',
+    difference:
+      'For a key that stays missing, EXEC can also fail if more than 16,384 other keys are ' +
+      'removed between WATCH and EXEC.',
   },
 ];

@@ -1,4 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
+import { blockingCommands, claimCommand } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -6,23 +7,31 @@ import { keyCommands } from './keys.ts';
 import { listCommands } from './lists.ts';
 import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
+import { eventFlagsCommand, pubsubCommands, registerCommand } from './pubsub.ts';
 import { pureCommands } from './pure.ts';
 import { setCommands } from './sets.ts';
+import { sortedSetCommands } from './sorted-sets.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
   ...pureCommands,
+  ...pubsubCommands,
   ...stringCommands,
   ...numberCommands,
   ...keyCommands,
   ...expiryCommands,
   ...listCommands,
+  ...blockingCommands,
   ...hashCommands,
   ...setCommands,
+  ...sortedSetCommands,
 ];
 
 /** Also has the commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
-  (_, id) => [...stateCommands, memoryLimitCommand].find((command) => command.id === id),
+  (_, id) =>
+    [...stateCommands, claimCommand, memoryLimitCommand, registerCommand, eventFlagsCommand].find(
+      (command) => command.id === id,
+    ),
 );
