@@ -105,6 +105,9 @@ catalogs:
     keyv:
       specifier: 5.6.0
       version: 5.6.0
+    lua-redis-wasm:
+      specifier: 1.5.0
+      version: 1.5.0
     markdown-it:
       specifier: 14.3.3
       version: 14.3.3
@@ -213,6 +216,9 @@ catalogs:
     vue:
       specifier: 3.5.48
       version: 3.5.48
+    wasmparser:
+      specifier: 5.11.1
+      version: 5.11.1
     yaml:
       specifier: 2.9.1
       version: 2.9.1
@@ -421,6 +427,9 @@ importers:
       keyv:
         specifier: 'catalog:'
         version: 5.6.0
+      lua-redis-wasm:
+        specifier: 'catalog:'
+        version: 1.5.0
       rate-limiter-flexible:
         specifier: 'catalog:'
         version: 11.7.1
@@ -436,6 +445,9 @@ importers:
       socket.io:
         specifier: 'catalog:'
         version: 4.8.4(supports-color@7.2.0)
+      wasmparser:
+        specifier: 'catalog:'
+        version: 5.11.1
 
   packages/addon:
     dependencies:
@@ -2543,6 +2555,9 @@ packages:
   '@types/node@12.20.55':
     resolution: {integrity: sha512-J8xLz7q2OFulZ2cyGTLE1TbbZcjpno7FaN6zdJNrgAdrJ+DZzh/uFR6YrTb4C+nXakvud8Q4+rbhoIWlYQbUFQ==}
 
+  '@types/node@18.19.130':
+    resolution: {integrity: sha512-GRaXQx6jGfL8sKfaIDD6OupbIHBr9jv7Jnaml9tB7l4v068PAOXqfcujMMo5PhbIs6ggR1XODELqahT2R8v0fg==}
+
   '@types/node@20.19.43':
     resolution: {integrity: sha512-6oYBAi5ikg4Pl+kGsoYtawUMBT2zZMCvPNF7pVLnHZfd1zf38DRiWn/gT01RYCdUqkv7Fhr+C9ot4/tb+2sVvA==}
 
@@ -3819,6 +3834,10 @@ packages:
     resolution: {integrity: sha512-U4N8FgzmWxc8k1VH8Kr6lQg18U7Fjvby6wXHVRX/ZZ7IwWbRMgrRbP0Wrb5q5NVinryp4SQampHKdvtecItxUg==}
     engines: {node: 20 || >=22}
 
+  lua-redis-wasm@1.5.0:
+    resolution: {integrity: sha512-iDrhx7hi+IFjfGzGnie78Una66XEFJ0ToBpchahT2xtAZbG9TfazewfEGURQWlflnIim05h834uY8SEOp484Aw==}
+    engines: {node: '>=22'}
+
   lunr@2.3.9:
     resolution: {integrity: sha512-zTU3DaZaF3Rt9rhN3uBMGQD3dD2/vFQqnvZCDv4dl5iOzq2IZQqTxu90r4E5J+nP70J3ilqVCrbho2eWaeW8Ow==}
 
@@ -4673,6 +4692,9 @@ packages:
     resolution: {integrity: sha512-+I6aJUv63YAcY9n4mQreLUt0d4lvwkkopDNmpomkAUz0fAkEMV9pRWxN0EjhW1YfRhcuyHg2v3mwddCDW1+LFQ==}
     engines: {node: '>= 4.0.0'}
 
+  undici-types@5.26.5:
+    resolution: {integrity: sha512-JlCMO+ehdEIKqlFxk6IfVoAUVmgz7cU7zD/h9XZ0qzeosSHmUJVOzSQvvYSYWXkFXC+IfLKSIffhv0sVZup6pA==}
+
   undici-types@6.21.0:
     resolution: {integrity: sha512-iwDZqg0QAGrg9Rav5H4n0M64c3mkR59cJ6wQp+7C4nI0gsmExaedaYLNO44eT4AtBBwjbTiGPMlt2Md0T9H9JQ==}
 
@@ -4866,6 +4888,10 @@ packages:
     peerDependenciesMeta:
       typescript:
         optional: true
+
+  wasmparser@5.11.1:
+    resolution: {integrity: sha512-vBBLwR/t9torELv+Pi1qZeYFng3pTWKUoD3gHTX9pVQb3Esv9nca8nT9/dXNpnGJMN/bsgYuKwA46UFaAOgzxg==}
+    hasBin: true
 
   which@2.0.2:
     resolution: {integrity: sha512-BLI3Tl1TW3Pvl70l3yq3Y64i+awpwXqsGBYWkkqMtnbXgrMD+yj7rhW0kuEDxzJaYXGjEW5ogapKNMEKNMjibA==}
@@ -6400,6 +6426,10 @@ snapshots:
 
   '@types/node@12.20.55': {}
 
+  '@types/node@18.19.130':
+    dependencies:
+      undici-types: 5.26.5
+
   '@types/node@20.19.43':
     dependencies:
       undici-types: 6.21.0
@@ -7689,6 +7719,8 @@ snapshots:
 
   lru-cache@11.5.3: {}
 
+  lua-redis-wasm@1.5.0: {}
+
   lunr@2.3.9: {}
 
   magic-string@0.30.21:
@@ -8669,6 +8701,8 @@ snapshots:
 
   uid2@1.0.0: {}
 
+  undici-types@5.26.5: {}
+
   undici-types@6.21.0: {}
 
   unicode-emoji-modifier-base@1.0.0: {}
@@ -8834,6 +8868,10 @@ snapshots:
       '@vue/shared': 3.5.48
     optionalDependencies:
       typescript: 6.0.3
+
+  wasmparser@5.11.1:
+    dependencies:
+      '@types/node': 18.19.130
 
   which@2.0.2:
     dependencies:

@@ -47,6 +47,7 @@ catalog:
   htmlparser2: 10.1.0
   ioredis: 6.0.0
   keyv: 5.6.0
+  lua-redis-wasm: 1.5.0
   markdown-it: 14.3.3
   mdast-util-from-markdown: 2.1.0
   mermaid: 11.17.2
@@ -83,5 +84,6 @@ catalog:
   vitepress: 1.6.4
   vitest: 4.1.12
   vue: 3.5.48
+  wasmparser: 5.11.1
   yaml: 2.9.1
   zod: 4.6.7

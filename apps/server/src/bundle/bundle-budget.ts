@@ -56,9 +56,10 @@ export class BundleBudget {
     this.#spend(work.scannedItems);
   }
 
-  #checkWork({ replyBytes, steps }: Work): Refusal | undefined {
+  #checkWork({ isBusy, replyBytes, steps }: Work): Refusal | undefined {
     const { replyBytesMax, stepsMax } = workLimits;
     if (steps > stepsMax || replyBytes > replyBytesMax) return 'too-costly';
+    if (isBusy) return 'busy';
     return steps <= this.stepsAvailable && replyBytes <= this.replyBytesAvailable
       ? undefined
       : 'busy';

@@ -2,9 +2,9 @@
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { memoryModel, withSlack } from '../state/memory-model.ts';
+import { memoryModel } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
-import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { growthBytesMaxOf, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { setStringCommand } from '../state-commands/set-string.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, readArguments } from './framing.ts';
@@ -64,14 +64,4 @@ export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, 
     cursor.end = outerEnd;
   }
   cursor.offset = start;
-}
-
-/** Assumes that every key is new, and that every other argument is stored. */
-function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
-  const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
-  const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
-  // 20 more bytes cover a counter, which can be longer than its arguments.
-  const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
-  if (group === 'string') return keyCount * keyBytes + textBytes;
-  return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
 }

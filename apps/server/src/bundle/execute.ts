@@ -3,7 +3,7 @@
  * Every command passes through here, so this is where memory and work are limited. Work is measured
  * in *steps*. *Cheap* commands, which take few steps, have a separate budget.
  */
-import type { BatchResults } from '@rsl/core';
+import { type BatchResults, IncompatibleError } from '@rsl/core';
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import { nullReplySink, type ReplySink } from '../resp/reply-sink.ts';
@@ -106,6 +106,8 @@ export class BundleExecutor {
       if (id === execCommandId && !isNested) this.#executeTransaction(cursor);
       else this.#executeCommand(id, cursor, isNested);
     } catch (error) {
+      // Other replicas may have executed the command, so this one must stop.
+      if (error instanceof IncompatibleError) throw error;
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }
@@ -160,6 +162,7 @@ export class BundleExecutor {
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!mayTakeSteps(command, args) && isFarFromLimit(this.keyspace, args)) return;
+    this.keyspace.scripts.renewAllowance();
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);
     if (refusal !== undefined) this.#refuse(refusal, formatRefusal(refusal, work));
@@ -229,6 +232,7 @@ export class BundleExecutor {
     // that the transaction adds, because each item takes at least one byte.
     this.#stepsLeft.reads = stepsAvailable - work.writeSteps + (cursor.end - cursor.offset);
     this.#stepsLeft.writes = 2 * workLimits.stepsMax;
+    keyspace.scripts.renewAllowance();
     this.#reply.array(count);
     for (let i = 0; i < count; i++) this.#executeNext(cursor, true);
   }

@@ -17,6 +17,10 @@ export interface ReplySink {
   integerString(digits: string): void;
   /** A floating-point number in decimal form. RESP2 sends it as a bulk string. */
   double(text: string): void;
+  /** RESP2 sends it as 1 or 0. */
+  boolean(value: boolean): void;
+  /** An integer of any size. RESP2 sends it as a bulk string. */
+  bigNumber(digits: string): void;
   bulk(value: string): void;
   null(): void;
   /** RESP2 distinguishes a null array from a null bulk string. */
@@ -38,6 +42,8 @@ export const nullReplySink: ReplySink = {
   integer() {},
   integerString() {},
   double() {},
+  boolean() {},
+  bigNumber() {},
   bulk() {},
   null() {},
   nullArray() {},

@@ -73,6 +73,16 @@ export class ReplyWriter implements ReplySink {
     else this.#writeLine(0x2c, text);
   }
 
+  boolean(value: boolean): void {
+    if (this.version === 2) this.integer(Number(value));
+    else this.#writeLine(0x23, value ? 't' : 'f');
+  }
+
+  bigNumber(digits: string): void {
+    if (this.version === 2) this.bulk(digits);
+    else this.#writeLine(0x28, digits);
+  }
+
   bulk(value: string): void {
     if (!this.#reserve(value.length + 24)) return;
     this.#writeNumber(0x24, value.length);

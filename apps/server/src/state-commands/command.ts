@@ -3,6 +3,7 @@ import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
+import { memoryModel, withSlack } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
@@ -38,8 +39,8 @@ export interface StateCommand extends CommandSpec {
   readonly id: number;
   /** The application version that introduced the command. A group at a lower version refuses it. */
   readonly version: number;
-  /** Set if the command needs a higher role than others of its kind. */
-  readonly role?: 'admin';
+  /** Set if the command needs a different role than others of its kind. */
+  readonly role?: Role;
   /**
    * Adds to `work` what `execute` would cost in the current state: the items that it visits, the
    * stored strings that it returns, and any growth that its arguments do not contain. Must be
@@ -79,6 +80,16 @@ export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?
 /** `count` includes the command name. */
 export function matchesArity({ arity }: CommandSpec, count: number): boolean {
   return arity < 0 ? count >= -arity : count === arity;
+}
+
+/** Assumes that every key is new, and that every other argument is stored. */
+export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
+  const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
+  const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
+  // 20 more bytes cover a counter, which can be longer than its arguments.
+  const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
+  if (group === 'string') return keyCount * keyBytes + textBytes;
+  return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
 }
 
 /** Thrown to reject a command before it has any effect. The message is sent as the error reply. */

@@ -9,6 +9,7 @@ import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
 import { eventFlagsCommand, pubsubCommands, registerCommand } from './pubsub.ts';
 import { pureCommands } from './pure.ts';
+import { createScriptCommands } from './scripts.ts';
 import { setCommands } from './sets.ts';
 import { sortedSetCommands } from './sorted-sets.ts';
 import { stringCommands } from './strings.ts';
@@ -25,7 +26,10 @@ export const stateCommands: readonly StateCommand[] = [
   ...hashCommands,
   ...setCommands,
   ...sortedSetCommands,
+  ...createScriptCommands((name) => stateCommandByName.get(name)),
 ];
+
+const stateCommandByName = new Map(stateCommands.map((command) => [command.name, command]));
 
 /** Also has the commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(

@@ -3,6 +3,7 @@ import type { Entry } from './entry.ts';
 import type { MemoryLimits } from './memory-limits.ts';
 import type { RemovedKeys } from './watch/removed-keys.ts';
 import type { PubSubState } from './pubsub/pubsub-state.ts';
+import type { ScriptState } from './scripts/script-state.ts';
 import type { WorkMeter } from './work.ts';
 
 type Copied = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
@@ -16,7 +17,8 @@ export class KeyspaceView {
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
   readonly removedKeys: readonly number[];
-  readonly pubsubRecords: readonly (readonly (number | string)[])[];
+  /** The snapshot records of pub/sub and scripting. */
+  readonly records: readonly (readonly (number | string)[])[];
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -29,6 +31,7 @@ export class KeyspaceView {
       readonly removedKeys: RemovedKeys;
       readonly workMeter: WorkMeter;
       readonly pubsub: PubSubState;
+      readonly scripts: ScriptState;
     },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
@@ -43,7 +46,7 @@ export class KeyspaceView {
     this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
-    this.pubsubRecords = source.pubsub.toRecords();
+    this.records = [...source.pubsub.toRecords(), ...source.scripts.toRecords()];
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

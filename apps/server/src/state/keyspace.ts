@@ -12,6 +12,7 @@ import { KeyspaceView } from './keyspace-view.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
+import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
 import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
@@ -45,6 +46,7 @@ export interface KeyObserver {
 export class Keyspace {
   onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
   readonly pubsub = new PubSubState();
+  readonly scripts = new ScriptState();
   readonly random = new ReplicatedRandom();
   readonly removedKeys = new RemovedKeys();
   readonly expiries = new ExpiryHeap();
@@ -219,6 +221,7 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
+    this.scripts.beginSlot(elapsedMs);
     this.pubsub.counts.dropExpired(this.timeMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;

@@ -108,6 +108,7 @@ class Loader {
     if (kind === snapshotEntryKinds.end) return this.#readEnd();
     if (kind === snapshotEntryKinds.removedKeys)
       return this.#keyspace.removedKeys.load(this.#cursor);
+    if (this.#keyspace.scripts.readRecord(kind, this.#cursor)) return;
     if (this.#keyspace.pubsub.readRecord(kind, this.#cursor)) return;
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();

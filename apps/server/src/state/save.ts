@@ -34,6 +34,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *             decimal score for a sorted set)
  *     removed kind 10, then the numbers of `RemovedKeys`; present once a key has been removed
  *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
+ *     scripts the records of `ScriptState`, which have the kinds 16 and 17
  *     end     kind 0, key count
  *
  * `version` is the group's application version, and selects the format. So far there is only one.
@@ -65,7 +66,7 @@ function* encodeBlocks(
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
     for (const number of view.removedKeys) writer.number(number);
-    for (const record of view.pubsubRecords) {
+    for (const record of view.records) {
       for (const field of record) {
         if (typeof field === 'string') writer.text(field);
         else writer.number(field);

@@ -45,6 +45,8 @@ export class Work {
   scannedItems = 0;
   /** The part of `steps` that is for the writes of a transaction. */
   writeSteps = 0;
+  /** True if the work includes a script that the meter for scripts does not admit now. */
+  isBusy = false;
   #stepsAvailable = 0;
 
   get steps(): number {
@@ -59,6 +61,7 @@ export class Work {
   /** Work beyond `stepsAvailable` will be refused, so its estimate may be too low. */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;
+    this.isBusy = false;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }

@@ -31,6 +31,13 @@ const samples: Readonly<Record<string, string>> = {
   publish: 'a b',
   spublish: 'a b',
   pubsub: 'CHANNELS * | SHARDCHANNELS | NUMSUB a b c | NUMPAT | HELP',
+  // A script is charged while it runs, which test/scripts checks.
+  eval: 'return 1 $',
+  eval_ro: 'return 0',
+  evalsha: 'a 0',
+  evalsha_ro: 'a 0',
+  script: 'LOAD return | EXISTS a b',
+  time: '',
   unwatch: '',
   select: '0',
   get: '$',

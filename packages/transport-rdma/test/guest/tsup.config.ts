@@ -3,6 +3,7 @@
  * and 20 seconds just to resolve the modules of a server.
  */
 import { defineConfig } from 'tsup';
+import { embedLua } from '../../../../apps/server/embed-lua.ts';
 
 export default defineConfig({
   entry: {
@@ -27,6 +28,7 @@ export default defineConfig({
       'const require = requireFrom(import.meta.url);',
     ].join('\n'),
   },
+  esbuildPlugins: [embedLua],
   esbuildOptions(options) {
     options.conditions = ['@rsl/source'];
     options.minifyWhitespace = true;

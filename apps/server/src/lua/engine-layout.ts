@@ -1,0 +1,22 @@
+/**
+ * Facts about the binary of lua-redis-wasm, as `disassemble-wasm` from wasmparser shows them.
+ * Another binary would count work differently, so it also needs a new application version.
+ */
+export const engineLayout = {
+  sha256: 'c95b450f963b03479fe34da98bfecff67f277708dff89893ce2e40f898a0b42a',
+  importCount: 21,
+  /** The only caller of the import `host_redis_call`. */
+  redisCallFunction: 51,
+  /** `lua_tolstring`. */
+  toStringFunction: 70,
+  /** The string `%.14g`. */
+  numberFormatAddress: 4307,
+  /** The C stack grows downwards, towards the static data. */
+  stackAddress: 96_800,
+  stackAddressMin: 32_768,
+  /** The offset of the read-only flag in a Lua table. */
+  readOnlyOffset: 8,
+} as const;
+
+export const pageBytes = 64 * 1024;
+export const memoryPages = { initial: 6, max: 512 } as const;

@@ -1,0 +1,193 @@
+/**
+ * Rewrites the Lua engine's WebAssembly so that it is bounded and deterministic. The result counts
+ * its instructions (*fuel*) and its call depth, traps when either runs out, and has only one NaN.
+ */
+import { createRequire } from 'node:module';
+import type * as WasmParser from 'wasmparser';
+import { engineLayout, memoryPages } from './engine-layout.ts';
+
+const op = {
+  unreachable: 0x00,
+  loop: 0x03,
+  if: 0x04,
+  end: 0x0b,
+  return: 0x0f,
+  call: 0x10,
+  callIndirect: 0x11,
+  select: 0x1b,
+  get: 0x23,
+  set: 0x24,
+  store8: 0x3a,
+  i32: 0x41,
+  f32: 0x43,
+  f64: 0x44,
+  lessThan: 0x48,
+  equalF32: 0x5b,
+  equalF64: 0x61,
+  add: 0x6a,
+  subtract: 0x6b,
+  shiftRight: 0x76,
+  memoryCopy: 0xfc0a,
+  memoryFill: 0xfc0b,
+} as const;
+const types = { none: 0x40, i32: 0x7f, f32: 0x7d, f64: 0x7c } as const;
+const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
+/** The engine has the first two globals, and the others are added. */
+const globals = {
+  stackPointer: 0,
+  longjmpValue: 1,
+  fuel: 2,
+  depthLeft: 3,
+  scratchI32: 4,
+  scratchF32: 5,
+  scratchF64: 6,
+} as const;
+
+/** The arithmetic and conversions whose NaN results differ between processors. */
+const mayGiveNanF32 = (code: number): boolean => (code >= 0x8d && code <= 0x97) || code === 0xb6;
+const mayGiveNanF64 = (code: number): boolean => (code >= 0x9b && code <= 0xa5) || code === 0xbb;
+const nanF32 = [op.f32, 0, 0, 0xc0, 0xff];
+const nanF64 = [op.f64, 0, 0, 0, 0, 0, 0, 0xf8, 0xff];
+
+/** Encodes a non-negative number, in a form that is valid as signed and as unsigned LEB128. */
+const leb = (value: number): number[] =>
+  value < 64 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
+const constant = (value: number): number[] => [op.i32, ...leb(value)];
+const withLength = (bytes: Uint8Array): Buffer =>
+  Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
+
+function update(global: number, operator: number, operand: number[]): number[] {
+  return [op.get, global, ...operand, operator, op.set, global];
+}
+
+function trapIfBelow(global: number, limit: number): number[] {
+  return [
+    op.get,
+    global,
+    ...constant(limit),
+    op.lessThan,
+    op.if,
+    types.none,
+    op.unreachable,
+    op.end,
+  ];
+}
+
+function replaceNan(scratch: number, nan: number[], equal: number): number[] {
+  const value = [op.get, scratch];
+  return [op.set, scratch, ...value, ...nan, ...value, ...value, equal, op.select];
+}
+
+export function instrument(original: Uint8Array): Buffer {
+  const parser = createRequire(import.meta.url)('wasmparser') as typeof WasmParser;
+  const reader = new parser.BinaryReader();
+  reader.setData(new Uint8Array(original).buffer, 0, original.length);
+  reader.read();
+  const parts = [original.subarray(0, reader.position)];
+  while (reader.position < original.length) {
+    reader.read();
+    const id: number = (reader.result as WasmParser.ISectionInformation).id;
+    const body = id === sections.code ? rewriteCode(reader) : rewriteSection(id, reader);
+    parts.push(Buffer.of(id), withLength(body));
+  }
+  return Buffer.concat(parts);
+}
+
+function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array {
+  reader.fetchSectionRawData();
+  reader.read();
+  const body = reader.result as Uint8Array;
+  reader.read();
+  // Both extended sections have so few entries that their count takes one byte.
+  const extend = (entries: number[][]): Buffer =>
+    Buffer.of((body[0] as number) + entries.length, ...body.subarray(1), ...entries.flat());
+  if (id === sections.memory)
+    return Buffer.of(1, 1, ...leb(memoryPages.initial), ...leb(memoryPages.max));
+  if (id === sections.export) {
+    return extend(
+      Object.entries(globals).map(([name, index]) => [...withLength(Buffer.from(name)), 3, index]),
+    );
+  }
+  if (id !== sections.global) return body;
+  const integer = [types.i32, 1, ...constant(0), op.end];
+  return extend([
+    integer,
+    integer,
+    integer,
+    [types.f32, 1, ...nanF32, op.end],
+    [types.f64, 1, ...nanF64, op.end],
+  ]);
+}
+
+function rewriteCode(reader: WasmParser.BinaryReader): Buffer {
+  const bodies: Buffer[] = [];
+  // The reader has no result at the end of a function or section.
+  while (reader.read() && reader.result !== null) {
+    bodies.push(withLength(rewriteFunction(reader, engineLayout.importCount + bodies.length)));
+  }
+  return Buffer.concat([Buffer.from(leb(bodies.length)), ...bodies]);
+}
+
+function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer {
+  const { locals } = reader.result as WasmParser.IFunctionInformation;
+  const output = leb(locals.length);
+  for (const { count, type } of locals) output.push(...leb(count), type.code & 0x7f);
+  output.push(...trapIfBelow(globals.fuel, 0), ...trapIfBelow(globals.depthLeft, 0));
+  let uncharged = 0;
+  for (
+    let start = reader.position;
+    reader.read() && reader.result !== null;
+    start = reader.position
+  ) {
+    const operator = reader.result as WasmParser.IOperatorInformation;
+    const code: number = operator.code;
+    uncharged++;
+    if (code >= op.loop && code <= op.return) {
+      output.push(...update(globals.fuel, op.subtract, constant(uncharged)));
+      uncharged = 0;
+    }
+    const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
+    // Redis passes numbers to commands with 17 digits. The engine would round them to 14.
+    if (
+      index === engineLayout.redisCallFunction &&
+      operator.funcIndex === engineLayout.toStringFunction
+    ) {
+      output.push(...setPrecision(17), ...bytes, ...setPrecision(14));
+    } else output.push(...bytes);
+  }
+  return Buffer.from(output);
+}
+
+function setPrecision(digits: 14 | 17): number[] {
+  const lastDigitAddress = engineLayout.numberFormatAddress + '%.1'.length;
+  return [
+    ...constant(lastDigitAddress),
+    ...constant(String(digits).charCodeAt(1)),
+    op.store8,
+    0,
+    0,
+  ];
+}
+
+function rewriteOperator(code: number, bytes: number[]): number[] {
+  const { depthLeft, fuel, scratchF32, scratchF64, scratchI32, stackPointer } = globals;
+  if (code === op.loop) return [...bytes, ...trapIfBelow(fuel, 0)];
+  if (code === op.call || code === op.callIndirect) {
+    return [
+      ...update(depthLeft, op.subtract, constant(1)),
+      ...bytes,
+      ...update(depthLeft, op.add, constant(1)),
+    ];
+  }
+  if (code === op.set && bytes[1] === stackPointer) {
+    return [...bytes, ...trapIfBelow(stackPointer, engineLayout.stackAddressMin)];
+  }
+  if (code === op.memoryCopy || code === op.memoryFill) {
+    const length = [op.get, scratchI32];
+    const charge = update(fuel, op.subtract, [...length, ...constant(2), op.shiftRight]);
+    return [op.set, scratchI32, ...charge, ...trapIfBelow(fuel, 0), ...length, ...bytes];
+  }
+  if (mayGiveNanF32(code)) return [...bytes, ...replaceNan(scratchF32, nanF32, op.equalF32)];
+  if (mayGiveNanF64(code)) return [...bytes, ...replaceNan(scratchF64, nanF64, op.equalF64)];
+  return bytes;
+}

@@ -1,0 +1,235 @@
+/**
+ * Runs Lua in WebAssembly. Every script starts from the same image of the whole memory, so that a
+ * used engine equals a fresh one. *Fuel* counts WebAssembly instructions, and *steps* are the
+ * server's unit of work.
+ */
+import { createHash } from 'node:crypto';
+import { IncompatibleError } from '@rsl/core';
+import { loadEngineBinary } from './engine-binary.ts';
+import { checkRange, decodeList, encodeArguments, ScriptAbort } from './engine-codec.ts';
+import { engineLayout, memoryPages, pageBytes } from './engine-layout.ts';
+import { prelude } from './prelude.ts';
+
+type WasmFunction = (...values: number[]) => number;
+type Exports = Record<'fuel' | 'depthLeft' | 'stackPointer' | 'longjmpValue', { value: number }> &
+  Record<
+    | '__wasm_call_ctors'
+    | 'set_compat'
+    | 'set_limits'
+    | 'init'
+    | 'alloc'
+    | 'eval_with_args'
+    | 'setThrew',
+    WasmFunction
+  > & {
+    memory: { buffer: ArrayBuffer; grow: WasmFunction };
+    __indirect_function_table: { get(index: number): WasmFunction };
+  };
+
+/** TypeScript declares this API only together with that of browsers. */
+declare const WebAssembly: {
+  Module: new (bytes: Uint8Array) => object;
+  Instance: new (module: object, imports: object) => { exports: Exports };
+  RuntimeError: new () => Error;
+};
+
+export interface ScriptHost {
+  /** Executes an encoded command, and returns its encoded reply. Throws only ScriptAbort. */
+  call(request: Buffer): Buffer;
+  setVersion(version: 2 | 3): void;
+}
+
+const fuelPerStep = 256;
+/** Far fewer frames than fit the native stack, whose capacity differs between replicas. */
+const callDepthMax = 1_200;
+/** The steps for work that happens outside WebAssembly. */
+const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256 };
+const copiedBytesPerStep = 32;
+/** Unwinds to the innermost protected call, which is how Lua raises an error. */
+const longjmp = new Error('longjmp');
+
+export const sha1Of = (bytes: Uint8Array): string => createHash('sha1').update(bytes).digest('hex');
+
+export class LuaEngine {
+  static #shared: LuaEngine | undefined;
+  readonly #module = new WebAssembly.Module(loadEngineBinary());
+  #wasm = this.#instantiate();
+  #memory = Buffer.from(this.#wasm.memory.buffer);
+  readonly #image: Buffer;
+  #host: ScriptHost | undefined;
+
+  /** Loads the engine on first use. It keeps nothing between scripts, so one is enough. */
+  static get shared(): LuaEngine {
+    try {
+      return (LuaEngine.#shared ??= new LuaEngine());
+    } catch (error) {
+      throw localFailure(error);
+    }
+  }
+
+  constructor() {
+    const wasm = this.#wasm;
+    this.#resetGlobals(1_000_000);
+    wasm.__wasm_call_ctors();
+    wasm.set_compat(0); // No `os`, `print` or `server`.
+    wasm.set_limits(2 ** 32 - 1, 0, 0); // Lua could catch the engine's own instruction limit.
+    wasm.init();
+    this.#evaluate(
+      "assert(loadstring(ARGV[1], '=redis'))() collectgarbage() return {}",
+      [prelude],
+      0,
+    );
+    this.#image = Buffer.from(this.#memory);
+  }
+
+  /** What the current or latest script has left. */
+  get stepsLeft(): number {
+    return Math.max(0, Math.floor(this.#wasm.fuel.value / fuelPerStep));
+  }
+
+  /** Charges the current script, and throws ScriptAbort if it cannot afford the steps. */
+  spend(steps: number): void {
+    const fuel = this.#wasm.fuel.value - Math.ceil(steps * fuelPerStep);
+    this.#wasm.fuel.value = Math.max(-1, fuel);
+    if (fuel < 0) throw new ScriptAbort('work');
+  }
+
+  /**
+   * prelude.ts describes `words` and the result. Throws IncompatibleError, which must stop the
+   * replica, after a failure that other replicas may not have.
+   */
+  run(
+    words: readonly string[],
+    keyCount: number,
+    steps: number,
+    host: ScriptHost,
+  ): string[] | ScriptAbort {
+    this.#host = host;
+    try {
+      // WebAssembly memory cannot shrink.
+      if (this.#memory.length > this.#image.length) {
+        this.#wasm = this.#instantiate();
+        this.#memory = Buffer.from(this.#wasm.memory.buffer);
+      }
+      this.#resetGlobals(steps);
+      this.spend(costs.start + words.length);
+      this.#memory.set(this.#image);
+      return this.#evaluate('return _G()', words, keyCount);
+    } catch (error) {
+      if (error instanceof ScriptAbort) return error;
+      if (error !== longjmp && !(error instanceof WebAssembly.RuntimeError))
+        throw localFailure(error);
+      const { depthLeft, fuel, stackPointer } = this.#wasm;
+      if (fuel.value < 0) return new ScriptAbort('work');
+      const isTooDeep = depthLeft.value < 0 || stackPointer.value < engineLayout.stackAddressMin;
+      return new ScriptAbort(isTooDeep ? 'stack' : 'fault');
+    } finally {
+      this.#host = undefined;
+    }
+  }
+
+  #resetGlobals(steps: number): void {
+    this.#wasm.fuel.value = steps * fuelPerStep;
+    this.#wasm.depthLeft.value = callDepthMax;
+    this.#wasm.stackPointer.value = engineLayout.stackAddress;
+    this.#wasm.longjmpValue.value = 0;
+  }
+
+  #evaluate(code: string, words: readonly string[], keyCount: number): string[] {
+    const encoded = encodeArguments(words);
+    const result = this.#wasm.alloc(8);
+    const codeAddress = this.#copyIn(Buffer.from(code));
+    this.#wasm.eval_with_args(
+      result,
+      codeAddress,
+      code.length,
+      this.#copyIn(encoded),
+      encoded.length,
+      keyCount,
+    );
+    const range = this.#view(result, 8);
+    return decodeList(this.#view(range.readUInt32LE(0), range.readUInt32LE(4)));
+  }
+
+  #view(address: number, length: number): Buffer {
+    this.spend(length / copiedBytesPerStep);
+    return this.#memory.subarray(checkRange(this.#memory, address, length), address + length);
+  }
+
+  #copyIn(bytes: Buffer): number {
+    const address = this.#wasm.alloc(bytes.length);
+    this.#view(address, bytes.length).set(bytes);
+    return address;
+  }
+
+  #setResult(result: number, bytes: Buffer): void {
+    const address = this.#copyIn(bytes);
+    const range = this.#view(result, 8);
+    range.writeUInt32LE(address, 0);
+    range.writeUInt32LE(bytes.length, 4);
+  }
+
+  #instantiate(): Exports {
+    const call = (result: number, address: number, length: number): void =>
+      this.#setResult(result, (this.#host as ScriptHost).call(this.#view(address, length >>> 0)));
+    const provided: Record<string | symbol, (...values: number[]) => unknown> = {
+      host_redis_call: call,
+      host_redis_pcall: call,
+      host_redis_props: (result) => void this.#view(result, 8).fill(0),
+      host_redis_setresp: (version) => this.#host?.setVersion(version === 3 ? 3 : 2),
+      host_redis_log: (flag, address, length) => {
+        if (this.#host !== undefined) return;
+        const table = Number(String(this.#view(address, length)).slice('table: '.length));
+        this.#memory[table + engineLayout.readOnlyOffset] = flag;
+      },
+      host_sha1hex: (result, address, length) => {
+        this.spend(costs.hash);
+        this.#setResult(result, Buffer.from(sha1Of(this.#view(address, length >>> 0))));
+      },
+      invoke_vii: (index, first, second) => this.#callProtected(index, first, second),
+      _emscripten_throw_longjmp: () => {
+        this.spend(costs.throw + 2 * (callDepthMax - this.#wasm.depthLeft.value));
+        throw longjmp;
+      },
+      emscripten_resize_heap: (bytes) => this.#grow(bytes >>> 0),
+    };
+    // The remaining imports are for files, the clock and exiting.
+    const env = new Proxy(provided, { get: (_, name) => provided[name] ?? refuseImport });
+    return new WebAssembly.Instance(this.#module, { env, wasi_snapshot_preview1: env }).exports;
+  }
+
+  #callProtected(index: number, first: number, second: number): void {
+    const { depthLeft, stackPointer, setThrew, __indirect_function_table: table } = this.#wasm;
+    const [depthBefore, stackBefore] = [depthLeft.value, stackPointer.value];
+    this.spend(costs.protectedCall);
+    try {
+      table.get(index)(first, second);
+    } catch (error) {
+      if (error !== longjmp) throw error;
+      depthLeft.value = depthBefore;
+      stackPointer.value = stackBefore;
+      setThrew(1, 0);
+    }
+  }
+
+  #grow(bytes: number): number {
+    const [pages, neededPages] = [this.#memory.length / pageBytes, Math.ceil(bytes / pageBytes)];
+    if (neededPages > memoryPages.max) throw new ScriptAbort('memory');
+    const addedPages = Math.min(memoryPages.max, Math.max(neededPages, 2 * pages)) - pages;
+    this.spend(costs.grow + addedPages * costs.page);
+    this.#wasm.memory.grow(addedPages);
+    this.#memory = Buffer.from(this.#wasm.memory.buffer);
+    return 1;
+  }
+}
+
+function refuseImport(): never {
+  throw new ScriptAbort('fault');
+}
+
+function localFailure(error: unknown): IncompatibleError {
+  return new IncompatibleError(
+    `this server cannot run a Lua script: ${String(error)}; check that it has free memory, and ` +
+      'restart it without --jitless, a reduced --stack-size or a limit on virtual memory',
+  );
+}

@@ -1,0 +1,110 @@
+/**
+ * Lua code that completes the `redis` table and defines how a script is run. It runs once, before
+ * the engine's memory is captured. Only then, `redis.log` sets the read-only flag of a table.
+ *
+ * Calling `_G` runs a script. The last two items of ARGV are its source, and a random seed (empty
+ * to compile only). The result is a flat list of pairs: a kind of reply, and a string or integer.
+ */
+export const prelude = `
+local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
+local setresp, commandpcall, meta = redis.setresp, redis.pcall, getmetatable(_G)
+local function protect(flag)
+  for _, t in ipairs({_G, meta, redis}) do redis.log(flag, tostring(t)) end
+end
+protect(0)
+
+local version, out, size = 2, {}, 0
+local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'
+redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.0.15', 0x07000f
+redis.REPL_NONE, redis.REPL_AOF, redis.REPL_SLAVE = 0, 1, 2
+redis.REPL_REPLICA, redis.REPL_ALL = 2, 3
+function redis.replicate_commands() return true end
+function redis.breakpoint() return false end
+function redis.debug() end
+function redis.set_repl(mode)
+  if mode ~= 3 then error({err = 'ERR all writes are replicated; use redis.REPL_ALL'}) end
+end
+function redis.setresp(value) setresp(value) version = tonumber(value) end
+function redis.pcall(...)
+  local ok, result = rawpcall(commandpcall, ...)
+  if ok then return result end
+  return {err = badArgument}
+end
+function redis.error_reply(text)
+  if type(text) ~= 'string' then return {err = 'ERR wrong number or type of arguments'} end
+  text = text:gsub('^%-', '')
+  return {err = text:find(' ') and text or 'ERR ' .. text}
+end
+function meta.__index(_, name)
+  error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+end
+
+local function field(t, name, kind)
+  local value = rawget(t, name)
+  return type(value) == kind and value
+end
+local function unwrap(ok, ...)
+  if ok then return ok, ... end
+  return ok, type((...)) == 'table' and field((...), 'err', 'string') or (...)
+end
+function pcall(...) return unwrap(rawpcall(...)) end
+
+local function emit(kind, value)
+  out[size + 1] = kind
+  out[size + 2] = value
+  size = size + 2
+end
+local function flatten(value, depth)
+  local kind = type(value)
+  if kind == 'string' then return emit('bulk', value) end
+  if kind == 'number' then
+    return emit('integerString', value >= -2^63 and value < 2^63 and value or -2^63)
+  end
+  if kind == 'boolean' and version == 3 then return emit('boolean', value and 1 or 0) end
+  if value == true then return emit('integerString', 1) end
+  if kind ~= 'table' then return emit('null', 0) end
+  if depth > 128 then return emit('error', 'ERR reached lua stack limit') end
+  if field(value, 'err', 'string') then return emit('error', value.err) end
+  if field(value, 'ok', 'string') then return emit('simple', value.ok) end
+  if field(value, 'double', 'number') then return emit('double', format('%.17g', value.double)) end
+  if field(value, 'big_number', 'string') then return emit('bigNumber', value.big_number) end
+  local text = field(value, 'verbatim_string', 'table')
+  if text and field(text, 'format', 'string') and field(text, 'string', 'string') then
+    return emit('verbatim', text.string)
+  end
+  local map, set = field(value, 'map', 'table'), field(value, 'set', 'table')
+  emit(map and 'map' or set and 'set' or 'array', 0)
+  local count = size
+  for key, item in ((map or set) and pairs or ipairs)(map or set or value) do
+    if map or set then flatten(key, depth + 1) end
+    if map or not set then flatten(item, depth + 1) end
+    out[count] = out[count] + 1
+  end
+end
+
+local line
+local function locate(problem)
+  for level = 3, 8 do
+    line = select(2, rawpcall(error, '', level)):match('^user_script:(%d+)')
+    if line then break end
+  end
+  if type(problem) == 'table' then return problem end
+  problem = tostring(problem)
+  return problem:find('__RLUA_E__:command-arg-type', 1, true) and {err = badArgument} or problem
+end
+local hasStarted = false
+function meta.__call()
+  if hasStarted then error('attempt to call a table value', 2) end
+  hasStarted = true
+  local seed = tonumber(table.remove(ARGV))
+  local script, problem = loadstring(table.remove(ARGV), '@user_script')
+  if not script then return {'syntaxError', problem} end
+  if not seed then return out end
+  math.randomseed(seed)
+  local ok, result = xpcall(script, locate)
+  if ok then flatten(result, 1) return out end
+  if type(result) ~= 'table' then return {'thrownText', result, 'line', line or 1} end
+  return {'thrownReply', field(result, 'err', 'string') or 'ERR unknown error', 'line', line or 1}
+end
+protect(1)
+`;

@@ -1,0 +1,149 @@
+/** EVAL and its variants, SCRIPT, and TIME. */
+import type { Args } from '../args.ts';
+import { sha1Of } from '../lua/lua-engine.ts';
+import type { ReplySink } from '../resp/reply-sink.ts';
+import { formatWrongArity, notAnInteger } from '../state/error-messages.ts';
+import { parseInteger } from '../state/integers.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import { scriptLimits } from '../state/scripts/script-state.ts';
+import { CommandError, type StateCommand } from './command.ts';
+import { checkScript, runScript } from './scripts/run-script.ts';
+import type { FindCommand } from './scripts/script-calls.ts';
+
+/** Even a read-only script is a `write`, because it changes the script cache and the work meter. */
+const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'scripting' } as const;
+const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
+const noScript = 'NOSCRIPT No matching script. Please use EVAL.';
+
+const evalVariants = [
+  { name: 'eval', id: 225, summary: 'Runs a Lua script.' },
+  { name: 'evalsha', id: 226, summary: 'Runs a cached Lua script.' },
+  { name: 'eval_ro', id: 227, summary: 'Runs a Lua script that may not write.' },
+  { name: 'evalsha_ro', id: 228, summary: 'Runs a cached Lua script that may not write.' },
+] as const;
+
+export const createScriptCommands = (findCommand: FindCommand): readonly StateCommand[] => [
+  ...evalVariants.map((variant) => createEval(variant, findCommand)),
+  {
+    ...defaults,
+    name: 'script',
+    id: 229,
+    arity: -2,
+    flags: [],
+    summary: 'Loads, looks up or removes cached scripts, on all replicas.',
+    difference: 'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
+    estimate({ scripts }, args, work) {
+      work.replyBytes += 4 * args.count;
+      if (args.count === 2 && args.is(0, 'LOAD')) work.isBusy ||= !scripts.canStart(hash(args, 1));
+    },
+    execute: manageScripts,
+  },
+  {
+    ...defaults,
+    kind: 'timed-read',
+    group: 'server',
+    name: 'time',
+    id: 230,
+    arity: 1,
+    flags: ['loading', 'stale', 'fast'],
+    summary: 'Returns the replicated time, as seconds and microseconds.',
+    difference: 'Has a resolution of 1 ms, and does not advance during a script or transaction.',
+    estimate(_keyspace, _args, work) {
+      work.itemSteps += 2;
+    },
+    execute(keyspace, _, reply) {
+      const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
+      reply.array(2);
+      reply.bulk(String(Math.floor(timeMs / 1_000)));
+      reply.bulk(String((timeMs % 1_000) * 1_000));
+    },
+  },
+];
+
+const hash = (args: Args, i: number): string =>
+  sha1Of(args.bytes.subarray(args.start(i), args.end(i)));
+
+function createEval(
+  variant: (typeof evalVariants)[number],
+  findCommand: FindCommand,
+): StateCommand {
+  const [isCached, isReadOnly] = [variant.name.includes('sha'), variant.name.endsWith('_ro')];
+  const shaOf = (args: Args): string => (isCached ? args.text(0).toLowerCase() : hash(args, 0));
+  return {
+    ...defaults,
+    ...variant,
+    arity: -3,
+    flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
+    role: isReadOnly ? 'read-only' : 'read-write',
+    difference: 'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
+    estimate({ scripts }, args, work) {
+      work.isBusy ||= !scripts.canStart(shaOf(args));
+    },
+    execute(keyspace, args, reply) {
+      const sha = shaOf(args);
+      if (sha.length !== 40) throw new CommandError(noScript);
+      const keyCount = requireKeyCount(args);
+      const source = isCached ? keyspace.scripts.find(sha)?.source : args.text(0);
+      if (source === undefined) throw new CommandError(noScript);
+      const words = args.texts(2);
+      runScript(keyspace, { sha, source, words, keyCount, isReadOnly, findCommand }, reply);
+    },
+  };
+}
+
+function requireKeyCount(args: Args): number {
+  const count = parseInteger(args.text(1));
+  if (count === undefined) throw new CommandError(notAnInteger);
+  if (count < 0) throw new CommandError("ERR Number of keys can't be negative");
+  if (count <= args.count - 2) return Number(count);
+  throw new CommandError("ERR Number of keys can't be greater than number of args");
+}
+
+const usages = ['EXISTS sha1 [sha1 ...]', 'FLUSH [ASYNC|SYNC]', 'KILL', 'LOAD script', 'HELP'];
+
+function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+  const { scripts } = keyspace;
+  const name = args.text(0).toLowerCase();
+  const requireArity = (isValid: boolean): void => {
+    if (!isValid) throw new CommandError(formatWrongArity(`script|${name}`));
+  };
+  switch (name) {
+    case 'load':
+      requireArity(args.count === 2);
+      return reply.bulk(loadScript(keyspace, args));
+    case 'exists':
+      requireArity(args.count > 1);
+      reply.array(args.count - 1);
+      for (const sha of args.texts(1)) reply.integer(scripts.find(sha.toLowerCase()) ? 1 : 0);
+      return;
+    case 'flush':
+      if (args.count !== (args.is(1, 'SYNC') || args.is(1, 'ASYNC') ? 2 : 1)) {
+        throw new CommandError('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
+      }
+      scripts.flush();
+      return reply.simple('OK');
+    case 'kill':
+      requireArity(args.count === 1);
+      throw new CommandError('NOTBUSY No scripts in execution right now.');
+    case 'help':
+      requireArity(args.count === 1);
+      reply.array(usages.length);
+      for (const usage of usages) reply.simple(usage);
+      return;
+    default:
+      throw new CommandError(
+        `ERR unknown subcommand '${args.text(0).slice(0, 128)}'. Try SCRIPT HELP.`,
+      );
+  }
+}
+
+function loadScript(keyspace: Keyspace, args: Args): string {
+  const [sha, source] = [hash(args, 1), args.text(1)];
+  checkScript(keyspace, source);
+  if (keyspace.scripts.load(sha, source)) return sha;
+  const { cachedBytesMax, cachedCountMax } = scriptLimits;
+  throw new CommandError(
+    `ERR the script cache is limited to ${cachedCountMax} scripts and ${cachedBytesMax} bytes; ` +
+      'use EVAL, or run SCRIPT FLUSH',
+  );
+}

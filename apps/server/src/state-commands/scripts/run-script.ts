@@ -1,0 +1,146 @@
+/** Compiles and runs a script, charges its work, and turns its outcome into a reply. */
+import { ScriptAbort } from '../../lua/engine-codec.ts';
+import { memoryPages, pageBytes } from '../../lua/engine-layout.ts';
+import { LuaEngine } from '../../lua/lua-engine.ts';
+import type { ReplySink } from '../../resp/reply-sink.ts';
+import { outOfMemory } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { scriptLimits } from '../../state/scripts/script-state.ts';
+import { CommandError } from '../command.ts';
+import { type FindCommand, ScriptCalls } from './script-calls.ts';
+
+interface ScriptRequest {
+  readonly sha: string;
+  readonly source: string;
+  /** The keys, followed by the other arguments. */
+  readonly words: readonly string[];
+  readonly keyCount: number;
+  readonly isReadOnly: boolean;
+  readonly findCommand: FindCommand;
+}
+
+const abortReasons = {
+  work: `it needs more than ${scriptLimits.stepsMax} steps of work; do less in one script or transaction`,
+  memory: `it needs more than ${memoryPages.max * pageBytes} bytes of memory; use smaller values`,
+  stack: 'its calls, patterns or data are nested too deeply; use less nesting',
+  fault: 'it caused a fault in the Lua engine; check its arguments to library functions',
+};
+const knownFlags = new Set([
+  'no-writes',
+  'allow-oom',
+  'allow-stale',
+  'no-cluster',
+  'allow-cross-slot-keys',
+]);
+const shebangLengthMax = 256;
+
+/** Throws CommandError if the script does not compile. */
+export function checkScript(keyspace: Keyspace, source: string): void {
+  const calls = new ScriptCalls(keyspace, () => undefined, []);
+  const result = runCharged(keyspace, [parseSource(source).body, ''], 0, calls);
+  if (result instanceof ScriptAbort) throw abortError(result);
+}
+
+export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: ReplySink): void {
+  const { findCommand, isReadOnly, keyCount, sha, source, words } = request;
+  const { memoryLimits, random, scripts, usedBytes } = keyspace;
+  const { body, flags } = parseSource(source);
+  if (flags !== undefined && !flags.includes('no-writes')) {
+    if (isReadOnly)
+      throw new CommandError('ERR Can not execute a script with write flag using *_ro command.');
+    if (usedBytes > memoryLimits.bytesMax && !flags.includes('allow-oom'))
+      throw new CommandError(outOfMemory);
+  }
+  const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
+  const stepsBefore = scripts.stepsLeft;
+  const result = runCharged(
+    keyspace,
+    [...words, body, String(random.below(2 ** 31))],
+    keyCount,
+    calls,
+  );
+  scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
+  if (calls.exception !== undefined) throw calls.exception;
+  if (result instanceof ScriptAbort) throw abortError(result);
+  const [kind, text = '', , line] = result;
+  if (kind === 'thrownText' || kind === 'thrownReply') {
+    const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';
+    return reply.error(`${code}${toLine(text)} script: ${sha}, on @user_script:${line}.`);
+  }
+  for (let i = 0; i < result.length; i += 2)
+    writeValue(reply, result[i] ?? '', result[i + 1] ?? '');
+}
+
+function runCharged(
+  { scripts }: Keyspace,
+  words: readonly string[],
+  keyCount: number,
+  calls: ScriptCalls,
+): string[] | ScriptAbort {
+  if (scripts.stepsLeft === 0) throw abortError({ reason: 'work' });
+  const engine = LuaEngine.shared;
+  const result = engine.run(words, keyCount, scripts.stepsLeft, calls);
+  // The exact fuel at a hardware trap may depend on the compiler, so a fault costs all of it.
+  const isFault = result instanceof ScriptAbort && result.reason === 'fault';
+  scripts.charge(scripts.stepsLeft - (isFault ? 0 : engine.stepsLeft));
+  if (result instanceof ScriptAbort || result[0] !== 'syntaxError') return result;
+  throw new CommandError(`ERR Error compiling script (new function): ${result[1]}`);
+}
+
+const abortError = ({ reason }: Pick<ScriptAbort, 'reason'>): CommandError =>
+  new CommandError(`ERR script stopped, and any writes so far remain: ${abortReasons[reason]}`);
+
+/** `flags` is present if the script starts with a line such as `#!lua flags=no-writes`. */
+function parseSource(source: string): { body: string; flags?: string[] } {
+  const { sourceBytesMax } = scriptLimits;
+  if (source.length > sourceBytesMax) {
+    throw new CommandError(
+      `ERR the script has ${source.length} bytes, more than ${sourceBytesMax}; pass data in ARGV`,
+    );
+  }
+  if (!source.startsWith('#!')) return { body: source };
+  const end = source.indexOf('\n');
+  if (end < 0 || end > shebangLengthMax) throw new CommandError('ERR Invalid script shebang');
+  const [engine, ...options] = source.slice(0, end).trim().split(/\s+/);
+  if (engine !== '#!lua')
+    throw new CommandError(`ERR Unexpected engine in script shebang: ${engine}`);
+  const flags = options.flatMap((option) => {
+    if (!option.startsWith('flags='))
+      throw new CommandError(`ERR Unknown lua shebang option: ${option}`);
+    return option === 'flags=' ? [] : option.slice('flags='.length).split(',');
+  });
+  const unknown = flags.find((flag) => !knownFlags.has(flag));
+  if (unknown !== undefined)
+    throw new CommandError(`ERR Unexpected flag in script shebang: ${unknown}`);
+  return { body: source.slice(end), flags };
+}
+
+/** A line break would end the reply early. A loop is much faster than a pattern if there are many. */
+function toLine(text: string): string {
+  const bytes = Buffer.from(text.split('\0', 1)[0] ?? '', 'latin1');
+  for (let i = 0; i < bytes.length; i++)
+    if (bytes[i] === 0x0a || bytes[i] === 0x0d) bytes[i] = 0x20;
+  return bytes.toString('latin1');
+}
+
+function writeValue(reply: ReplySink, kind: string, text: string): void {
+  switch (kind) {
+    case 'bulk':
+    case 'verbatim':
+    case 'integerString':
+    case 'double':
+      return reply[kind](text);
+    case 'simple':
+    case 'error':
+    case 'bigNumber':
+      return reply[kind](toLine(text));
+    case 'array':
+    case 'map':
+    case 'set':
+      return reply[kind](Number(text) >>> 0);
+    case 'boolean':
+      return reply.boolean(text === '1');
+    default:
+      return reply.null();
+  }
+}

@@ -1,0 +1,104 @@
+/** Executes the commands that one script calls, within its limits on work, memory and writing. */
+import { Args } from '../../args.ts';
+import { decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
+import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
+import { outOfMemory } from '../../state/error-messages.ts';
+import type { Keyspace } from '../../state/keyspace.ts';
+import { Work } from '../../state/work.ts';
+import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from '../command.ts';
+
+/** Looks up a command that clients may send, by its lower-case name. */
+export type FindCommand = (name: string) => StateCommand | undefined;
+
+/** Estimates leave out the work for arguments, which a script can produce at almost no cost. */
+const costs = { call: 30, argument: 6, error: 60 } as const;
+
+/** Reused, because a script cannot start another. */
+const args = new Args();
+const work = new Work();
+
+export class ScriptCalls implements ScriptHost {
+  /** The latest error reply of a command. */
+  lastError: string | undefined;
+  /** Set if a bug in a command has stopped the script. */
+  exception: unknown;
+  readonly #reply = new LuaReplyWriter();
+  readonly #keyspace: Keyspace;
+  readonly #findCommand: FindCommand;
+  readonly #flags: readonly string[];
+  #hasWritten = false;
+
+  constructor(keyspace: Keyspace, findCommand: FindCommand, flags: readonly string[]) {
+    this.#keyspace = keyspace;
+    this.#findCommand = findCommand;
+    this.#flags = flags;
+  }
+
+  setVersion(version: 2 | 3): void {
+    this.#reply.version = version;
+  }
+
+  call(request: Buffer): Buffer {
+    const reply = this.#reply;
+    const name = decodeCommand(request, args);
+    LuaEngine.shared.spend(costs.call + args.count * costs.argument);
+    reply.truncate(0);
+    try {
+      const command = this.#requireCommand(name);
+      this.#admit(command);
+      this.#hasWritten ||= command.flags.includes('write');
+      command.execute(this.#keyspace, args, reply);
+    } catch (error) {
+      if (error instanceof ScriptAbort) throw error;
+      if (!(error instanceof CommandError)) {
+        this.exception = error;
+        throw new ScriptAbort('fault');
+      }
+      LuaEngine.shared.spend(costs.error);
+      this.lastError = error.message;
+      reply.truncate(0);
+      reply.error(error.message);
+    }
+    return reply.bytes;
+  }
+
+  #requireCommand(name: string | undefined): StateCommand {
+    if (name === undefined)
+      throw new CommandError('ERR Please specify at least one argument for this redis lib call');
+    const command = this.#findCommand(name.toLowerCase());
+    // An older replica must give the same reply for a command that it does not have.
+    if (command === undefined || command.version > this.#keyspace.groupVersion) {
+      throw new CommandError('ERR Unknown Redis command called from script');
+    }
+    if (!matchesArity(command, args.count + 1)) {
+      throw new CommandError('ERR Wrong number of args calling Redis command from script');
+    }
+    // The log does not record the caller's role, so no script may do what needs an administrator.
+    if (
+      command.flags.includes('noscript') ||
+      command.group === 'scripting' ||
+      command.role === 'admin'
+    ) {
+      throw new CommandError('ERR This Redis command is not allowed from script');
+    }
+    if (command.kind === 'write' && this.#flags.includes('no-writes')) {
+      throw new CommandError('ERR Write commands are not allowed from read-only scripts.');
+    }
+    return command;
+  }
+
+  #admit(command: StateCommand): void {
+    const engine = LuaEngine.shared;
+    work.reset(engine.stepsLeft);
+    if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
+    if (command.estimate !== 'arguments') command.estimate(this.#keyspace, args, work);
+    engine.spend(work.steps);
+    if (work.growthBytes === 0) return;
+    const { memoryLimits, usedBytes } = this.#keyspace;
+    // A script that has begun to write may pass the limit, so that it does not end half done.
+    const mayOvershoot = this.#hasWritten || this.#flags.includes('allow-oom');
+    const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
+    if (isFull || usedBytes + work.growthBytes > memoryLimits.overshootBytesMax)
+      throw new CommandError(outOfMemory);
+  }
+}

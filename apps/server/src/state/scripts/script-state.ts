@@ -1,0 +1,151 @@
+/**
+ * The replicated state of scripting: the script cache, and the recent work of scripts in steps. A
+ * script's work is unknown until it ends, so it is admitted on credit and charged afterwards.
+ */
+import { type Cursor, MalformedError } from '../../encoding.ts';
+import { workLimits, WorkMeter } from '../work.ts';
+
+/** A change to these numbers needs a new application version. */
+export const scriptLimits = {
+  /** For one script, or for all scripts of a transaction. */
+  stepsMax: 400_000,
+  /** Runs up to this size have a budget of their own, like cheap commands. */
+  smallStepsMax: 10_000,
+  smallBurstStepsMax: 1_000_000,
+  sourceBytesMax: 1024 * 1024,
+  /** These two apply separately to the scripts from SCRIPT LOAD and to those from EVAL. */
+  cachedCountMax: 4_096,
+  cachedBytesMax: 4 * 1024 * 1024,
+} as const;
+
+/**
+ * The metered steps up to which a script may start, by its previous run. The levels are more than
+ * `stepsMax` apart, so that scripts of one level cannot shut out those of the next.
+ */
+const admissionLevels = { costly: 300_000, unknown: 750_000, small: 1_200_000 } as const;
+const recordKinds = { meter: 16, script: 17 } as const;
+
+export interface CachedScript {
+  readonly source: string;
+  /** The steps of the latest run, or 0 before the first. */
+  lastSteps: number;
+}
+
+class ScriptCache {
+  /** By SHA-1, oldest first. */
+  readonly scripts = new Map<string, CachedScript>();
+  #bytes = 0;
+
+  hasRoomFor({ source }: CachedScript): boolean {
+    const { cachedBytesMax, cachedCountMax } = scriptLimits;
+    return this.scripts.size < cachedCountMax && this.#bytes + source.length <= cachedBytesMax;
+  }
+
+  add(sha: string, script: CachedScript): void {
+    this.scripts.set(sha, script);
+    this.#bytes += script.source.length;
+  }
+
+  remove(sha: string): void {
+    this.#bytes -= this.scripts.get(sha)?.source.length ?? 0;
+    this.scripts.delete(sha);
+  }
+}
+
+export class ScriptState {
+  /** What the current command or transaction may still spend on scripts. */
+  stepsLeft = 0;
+  readonly #meter = new WorkMeter();
+  #loaded = new ScriptCache();
+  #evaluated = new ScriptCache();
+
+  find(sha: string): CachedScript | undefined {
+    return this.#loaded.scripts.get(sha) ?? this.#evaluated.scripts.get(sha);
+  }
+
+  /** Keeps the script until `flush`. Returns false if there is no room. */
+  load(sha: string, source: string): boolean {
+    if (this.#loaded.scripts.has(sha)) return true;
+    const script = this.find(sha) ?? { source, lastSteps: 0 };
+    if (!this.#loaded.hasRoomFor(script)) return false;
+    this.#evaluated.remove(sha);
+    this.#loaded.add(sha, script);
+    return true;
+  }
+
+  /** Caches a script that has run, and evicts the least recently run ones to make room. */
+  recordRun(sha: string, script: CachedScript): void {
+    const loaded = this.#loaded.scripts.get(sha);
+    if (loaded !== undefined) {
+      loaded.lastSteps = script.lastSteps;
+      return;
+    }
+    const cache = this.#evaluated;
+    cache.remove(sha);
+    for (const oldest of cache.scripts.keys()) {
+      if (cache.hasRoomFor(script)) break;
+      cache.remove(oldest);
+    }
+    cache.add(sha, script);
+  }
+
+  flush(): void {
+    this.#loaded = new ScriptCache();
+    this.#evaluated = new ScriptCache();
+  }
+
+  canStart(sha: string): boolean {
+    const lastSteps = this.find(sha)?.lastSteps ?? 0;
+    const size = lastSteps <= scriptLimits.smallStepsMax ? 'small' : 'costly';
+    return this.#meter.steps <= admissionLevels[lastSteps === 0 ? 'unknown' : size];
+  }
+
+  renewAllowance(): void {
+    this.stepsLeft = scriptLimits.stepsMax;
+  }
+
+  charge(steps: number): void {
+    const { smallBurstStepsMax, smallStepsMax } = scriptLimits;
+    const meter = this.#meter;
+    this.stepsLeft -= steps;
+    if (steps > smallStepsMax || meter.cheapSteps + steps > smallBurstStepsMax)
+      meter.steps += steps;
+    else meter.cheapSteps += steps;
+  }
+
+  beginSlot(elapsedMs: number): void {
+    const { cheapStepsPerMs, stepsPerMs, stepsPerSlot } = workLimits;
+    this.#meter.drain(
+      stepsPerSlot + elapsedMs * stepsPerMs,
+      stepsPerSlot + elapsedMs * cheapStepsPerMs,
+    );
+  }
+
+  /** Copies the state as snapshot records, each of which is a list of fields. */
+  toRecords(): (number | string)[][] {
+    const { cheapSteps, steps } = this.#meter;
+    const records: (number | string)[][] = [];
+    if (steps + cheapSteps > 0) records.push([recordKinds.meter, steps, cheapSteps]);
+    for (const [index, { scripts }] of [this.#loaded, this.#evaluated].entries()) {
+      for (const [sha, { lastSteps, source }] of scripts)
+        records.push([recordKinds.script, index, sha, source, lastSteps]);
+    }
+    return records;
+  }
+
+  /** Reads the rest of a snapshot record. Returns false if `kind` does not belong to scripting. */
+  readRecord(kind: number, cursor: Cursor): boolean {
+    if (kind === recordKinds.meter) {
+      this.#meter.steps = cursor.readVarint();
+      this.#meter.cheapSteps = cursor.readVarint();
+    } else if (kind === recordKinds.script) {
+      const cache = [this.#loaded, this.#evaluated][cursor.readVarint()];
+      if (cache === undefined) throw new MalformedError('unknown kind of script in snapshot');
+      cache.add(cursor.readString(), {
+        source: cursor.readString(),
+        lastSteps: cursor.readVarint(),
+      });
+    } else return false;
+    return true;
+  }
+}

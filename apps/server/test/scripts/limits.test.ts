@@ -1,0 +1,124 @@
+/** Checks that scripts are bounded, deterministic and part of the replicated state. */
+import { IncompatibleError } from '@rsl/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { LuaEngine, sha1Of } from '../../src/lua/lua-engine.ts';
+import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
+import { ScriptCalls } from '../../src/state-commands/scripts/script-calls.ts';
+import { bundleOf, Database } from '../database.ts';
+
+const loop = 'while(1)do(type)(1)end';
+const evaluate = (database: Database, source: string): string =>
+  JSON.stringify(database.run('EVAL', source, 0));
+const snapshotOf = ({ machine }: Database): string => sha1Of(Buffer.concat([...machine.save(1)]));
+
+test.each([
+  ['steps of work', 'while true do end'],
+  ['steps of work', `while true do pcall(function() ${loop} end) end`],
+  ['steps of work', 'while true do pcall(error) end'],
+  ['steps of work', `xpcall(error, function() ${loop} end)`],
+  ['steps of work', `coroutine.resume(coroutine.create(function() ${loop} end))`],
+  ['steps of work', "return ('a'):rep(99):find(('a*'):rep(20) .. 'b')"],
+  ['steps of work', "return (''):rep(2^31 - 1)"],
+  ['steps of work', 'while true do collectgarbage() end'],
+  ['steps of work', "for i = 1, 1e9 do redis.pcall('zadd', 'z', i, i) end"],
+  ['steps of work', "while true do redis.pcall('none') end"],
+  ['steps of work', 'local t = {} t[1] = t t[2] = t return t'],
+  ['bytes of memory', "pcall(function() local s = 'x' while true do s = s..s..s..s..s..s..s..s end end)"],
+  ['stack overflow', 'local function f() return 1 + f() end f()'],
+  ['too deeply', 'local function f() pcall(f) end f()'],
+  ['too deeply', "local function f() ('a'):gsub('a', f) end f()"],
+  ['too deeply', "return ('a'):rep(9000):find(('a?'):rep(9000))"],
+  ['too deeply', "cjson.decode_max_depth(1e6) cjson.decode(('['):rep(9000))"],
+  ['unexpected symbol', 'assert(loadstring(string.dump(function() end)))'],
+  ['readonly table', 'redis.log(0, tostring(_G)) x = 1'],
+  ['Unknown Redis command', "redis.call('rsl.keyspace-events', 1)"],
+])('fails with "%s": %s', (message, source) => {
+  const database = new Database();
+  expect(evaluate(database, source)).toContain(message);
+  expect(database.run('EVAL', 'return 7', 0)).toBe(7);
+});
+
+test('a used engine gives the same result for the same work as a fresh one', () => {
+  const engine = new LuaEngine();
+  const host = new ScriptCalls(new Database().machine.keyspace, () => undefined, []);
+  const run = (source: string): unknown[] => [
+    engine.run([source, '1'], 0, 50_000, host),
+    engine.stepsLeft,
+  ];
+  const probe = `local t, order = {}, ''
+    for i = 1, 9 do t[{}] = i end
+    for _, i in pairs(t) do order = order .. i end
+    return table.concat({order, tostring(t), math.random(1e6), gcinfo(), cjson.encode(1/3), 0/0}, ' ')`;
+  const fresh = run(probe);
+  // A change to these values makes replicas of different releases diverge.
+  expect(fresh).toMatchInlineSnapshot(`
+    [
+      [
+        "bulk",
+        "712895364 table: 0x23548 1 38 0.33333333333333 -nan",
+      ],
+      48897,
+    ]
+  `);
+  for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {
+    run(source);
+    expect(run(probe)).toEqual(fresh);
+  }
+});
+
+test('endless scripts are refused before they start, and leave room for other work', () => {
+  const database = new Database();
+  const small = "EVAL return(redis.call('incr','n')) 0";
+  const repeated = database.runBundle(...Array<string>(50).fill(`EVAL ${loop} 0`), small);
+  expect(JSON.stringify(repeated).match(/RSL_OVERLOADED/g)).toHaveLength(49);
+  expect(repeated.at(-1)).toBe(1);
+  const distinct = Array.from({ length: 50 }, (_, i) => `EVAL ${loop}--${i} 0`);
+  const replies = database.runBundle(...distinct, ['INCR n', `EVAL ${loop} 0`], small, 'INCR n');
+  expect(JSON.stringify(replies.at(-3))).toMatch(/EXECABORT.*RSL_OVERLOADED/);
+  expect(replies.slice(-2)).toEqual([2, 3]);
+  database.advanceTime(1_000);
+  expect(evaluate(database, loop)).toContain('steps of work');
+});
+
+test('a snapshot keeps the cache and the meter, and only scripts from EVAL are evicted', async () => {
+  const database = new Database();
+  const sourceOf = (i: number): string => `return ${i} --${'x'.repeat(900_000)}`;
+  database.run('SCRIPT', 'LOAD', sourceOf(0));
+  for (let i = 1; i <= 5; i++) {
+    database.advanceTime(1_000);
+    expect(database.run('EVAL', sourceOf(i), 0)).toBe(i);
+  }
+  const copy = await database.copy();
+  expect(snapshotOf(copy)).toBe(snapshotOf(database));
+  const shas = [0, 1, 2].map((i) => sha1Of(Buffer.from(sourceOf(i))));
+  expect(copy.run('SCRIPT', 'EXISTS', ...shas)).toEqual([1, 0, 1]);
+});
+
+test('a script can delete but not add keys when memory is full', () => {
+  const database = new Database();
+  database.run('SET', 'a', 1);
+  database.replica.executeNow(encodeMemoryLimit(1, 1, [1]));
+  expect(evaluate(database, "redis.call('set', 'b', 1)")).toContain('OOM');
+  expect(evaluate(database, "return redis.call('del', 'a', 'b')")).toBe('1');
+});
+
+test('the role read-only may run only read-only scripts', () => {
+  const { machine } = new Database();
+  expect(machine.commandRole(bundleOf('EVAL_RO return 0'))).toBe('read-only');
+  expect(machine.commandRole(bundleOf('EVAL return 0'))).toBe('read-write');
+});
+
+test('TIME follows replicated time', () => {
+  const database = new Database();
+  const source = "local t = redis.call('time') return t[1] * 1000 + t[2] / 1000";
+  database.advanceTime(1_234);
+  expect(database.run('EVAL', source, 0)).toBe(database.machine.keyspace.timeMs);
+});
+
+test('a local failure of the engine stops the replica instead of becoming a reply', () => {
+  const spy = vi.spyOn(LuaEngine.shared, 'spend').mockImplementation(() => {
+    throw new RangeError('out of memory');
+  });
+  onTestFinished(() => spy.mockRestore());
+  expect(() => new Database().run('EVAL', 'return 1', 0)).toThrow(IncompatibleError);
+});
