@@ -146,6 +146,12 @@ export class Keyspace {
     this.markChanged(entry);
   }
 
+  /** Like `adopt`, but reports a replaced key as new, because Redis deletes that key first. */
+  adoptAsNew(key: string, source: Entry, expireAtMs: number): void {
+    if (this.find(key) !== undefined) this.pubsub.notify('new', 'new', key);
+    this.adopt(key, source, expireAtMs);
+  }
+
   /** Call it after changing an entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;

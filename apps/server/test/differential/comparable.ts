@@ -30,6 +30,8 @@ export function isComparable(words: Words): boolean {
   const isShort = (word = ''): boolean => /^[1-9]\d{0,5}$/.test(word);
   if (/^p?(expire|setex|restore)$/.test(name) && isShort(words[2])) return false;
   if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
+  // Both servers refuse a timeout that overflows a double, but with different errors.
+  if (isBlocking(name) && words.includes('1e400')) return false;
   // A range of members is defined only if all scores are equal.
   if (isLexRange(words)) return !words.some((word) => word.startsWith('zset'));
   // A cursor other than 0 has a meaning only to the server that returned it.

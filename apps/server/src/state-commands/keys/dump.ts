@@ -84,7 +84,7 @@ export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const expireAtMs = time === 0 ? 0 : computeExpireAtMs(keyspace, time, format, 'restore');
   if (expireAtMs !== 0 && expireAtMs <= keyspace.timeMs) deleteKey(keyspace, key);
   else {
-    keyspace.adopt(key, source, expireAtMs);
+    keyspace.adoptAsNew(key, source, expireAtMs);
     keyspace.notify('generic', 'restore', key);
   }
   reply.simple('OK');

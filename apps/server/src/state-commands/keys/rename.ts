@@ -23,7 +23,7 @@ export function rename(keyspace: Keyspace, args: Args, ifTaken: 'replace' | 'ski
   // Later writes to the new key must not reach a value that an open save has yet to read.
   const source = keyspace.makeWritable(existing);
   keyspace.remove(source);
-  keyspace.adopt(to, source, source.expireAtMs);
+  keyspace.adoptAsNew(to, source, source.expireAtMs);
   keyspace.notify('generic', 'rename_from', from);
   keyspace.notify('generic', 'rename_to', to);
   return true;
@@ -51,7 +51,7 @@ export function copy(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const isTaken = keyspace.find(to) !== undefined;
   if (source === undefined || (isTaken && !replaces)) return reply.integer(0);
   if (!isTaken) checkKeyLimit(keyspace, 1);
-  keyspace.adopt(to, createEntry(typeOf(source), stringsOf(source)), source.expireAtMs);
+  keyspace.adoptAsNew(to, createEntry(typeOf(source), stringsOf(source)), source.expireAtMs);
   keyspace.notify('generic', 'copy_to', to);
   reply.integer(1);
 }
