@@ -28,6 +28,7 @@ import { formatWrongArity } from '../state/error-messages.ts';
 import {
   type BlockingRequest,
   CommandError,
+  findSubcommandError,
   matchesArity,
   type StateCommand,
 } from '../state-commands/command.ts';
@@ -477,6 +478,8 @@ export class Connection implements ClientContext {
 
   #addToTransaction(command: StateCommand, queued: BundleWriter): void {
     const { args } = this.#parser;
+    const error = findSubcommandError(command, args);
+    if (error !== undefined) return this.#rejectCommand(command, error);
     const { commandBytesMax } = this.server.limits;
     if (queued.length + commandLength(args) + 8 > commandBytesMax) {
       this.#isTransactionAborted = true;

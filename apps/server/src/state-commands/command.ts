@@ -2,6 +2,7 @@
 import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import type { Work } from '../state/work.ts';
 
@@ -13,6 +14,8 @@ export interface CommandSpec {
   readonly name: string;
   /** The number of arguments, including the name. −n means at least n. */
   readonly arity: number;
+  /** By lower-case name. Lets a wrong subcommand abort a transaction before it executes. */
+  readonly subcommandArities?: Readonly<Record<string, number>>;
   readonly keys: KeyPositions;
   /**
    * As reported by COMMAND INFO. A command that can grow the keyspace needs `denyoom`, which makes
@@ -77,8 +80,22 @@ const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
 /** `count` includes the command name. */
-export function matchesArity({ arity }: CommandSpec, count: number): boolean {
+export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: number): boolean {
   return arity < 0 ? count >= -arity : count === arity;
+}
+
+/** Returns the error for an unknown subcommand, or for a wrong number of arguments to it. */
+export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
+  const { name, subcommandArities } = command;
+  if (subcommandArities === undefined) return undefined;
+  const given = args.text(0).slice(0, 128);
+  const subcommand = given.toLowerCase();
+  const arity = subcommandArities[subcommand];
+  if (typeof arity !== 'number') {
+    return `ERR unknown subcommand '${given}'. Try ${name.toUpperCase()} HELP.`;
+  }
+  if (matchesArity({ arity }, args.count + 1)) return undefined;
+  return formatWrongArity(`${name}|${subcommand}`);
 }
 
 /** Thrown to reject a command before it has any effect. The message is sent as the error reply. */

@@ -261,6 +261,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     ...read,
     name: 'object',
+    subcommandArities: { encoding: 3, freq: 3, idletime: 3, refcount: 3, help: 2 },
     id: 109,
     version: 1,
     arity: -2,
@@ -276,6 +277,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     ...read,
     name: 'memory',
+    subcommandArities: { usage: -3, help: 2 },
     id: 110,
     version: 1,
     arity: -2,

@@ -12,6 +12,7 @@ import {
   isLexRange,
   isRandom,
   isScan,
+  mayCreateExpiredKey,
 } from './comparable.ts';
 import { allKeys } from './fixtures.ts';
 import { tokensOf, useReference } from './reference.ts';
@@ -69,7 +70,7 @@ function fitsInSequence(words: Words): boolean {
   const [name = ''] = words;
   if (isRandom(name) || isScan(name) || isBlocking(name) || isLexRange(words)) return false;
   if (/^p?expire$/.test(name) && words.length > 3) return false;
-  return !name.startsWith('sort') && isComparable(words);
+  return !name.startsWith('sort') && !mayCreateExpiredKey(words) && isComparable(words);
 }
 
 test.for([2, 3])('sequences and transactions behave as in Redis in RESP%i', async (version) => {

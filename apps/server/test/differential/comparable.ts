@@ -1,5 +1,6 @@
 /** Defines which commands can be compared, and removes what Redis leaves unspecified. */
 import { allCommands } from '../../src/server-commands/command-table.ts';
+import { allKeys } from './fixtures.ts';
 import { formatFrame, type Frame, itemsOf, scalarsOf, type Words } from './typed-client.ts';
 
 /** The subcommands that are generated. */
@@ -23,6 +24,10 @@ export const hasToken = (words: Words, token: string): boolean =>
 export const isLexRange = (words: Words): boolean =>
   /lex/.test(words[0] ?? '') || hasToken(words, 'BYLEX');
 
+/** Redis removes a key that SET creates as expired at any time up to the next access. */
+export const mayCreateExpiredKey = (words: Words): boolean =>
+  words[0] === 'set' && (hasToken(words, 'EXAT') || hasToken(words, 'PXAT'));
+
 /** Returns false if two correct servers could disagree on the outcome of the command. */
 export function isComparable(words: Words): boolean {
   const [name = '', key = ''] = words;
@@ -30,6 +35,7 @@ export function isComparable(words: Words): boolean {
   const isShort = (word = ''): boolean => /^[1-9]\d{0,5}$/.test(word);
   if (/^p?(expire|setex|restore)$/.test(name) && isShort(words[2])) return false;
   if (words.some((word, i) => /^[ep]x$/i.test(word) && isShort(words[i + 1]))) return false;
+  if (mayCreateExpiredKey(words) && !allKeys.includes(key)) return false;
   // Both servers refuse a timeout that overflows a double, but with different errors.
   if (isBlocking(name) && words.includes('1e400')) return false;
   // A range of members is defined only if all scores are equal.
@@ -58,9 +64,16 @@ export const shapeOf = (frame: Frame): Frame =>
     ? frame.replace(/^([$,:=]).*/s, '$1')
     : { type: frame.type, items: frame.items.map(shapeOf) };
 
+/** Whether Redis keeps the sign of a zero score depends on its encoding of the sorted set. */
+const withoutNegativeZero = (frame: Frame): Frame =>
+  typeof frame === 'string'
+    ? frame.replace(/(?<=^[$,])-0$/, '0')
+    : { type: frame.type, items: frame.items.map(withoutNegativeZero) };
+
 /** Sorts an unordered reply, and keeps only the types of one that depends on the server. */
 export function normalize(name: string, frame: Frame): Frame {
   if (/^(time|dump|object|memory)$/.test(name)) return shapeOf(frame);
+  if (/^b?z/.test(name)) frame = withoutNegativeZero(frame);
   if (typeof frame === 'string') return frame;
   if (!unordered.test(name) && !unorderedPairs.test(name)) return frame;
   const items = chunk(frame.items.map(formatFrame), unordered.test(name) ? 1 : 2).sort();

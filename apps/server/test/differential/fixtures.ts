@@ -111,5 +111,10 @@ export const values: Readonly<Record<string, Words>> = {
 
 export const badValues: Words = [
   ...split('x NOPE 0 -1 1.5 +1 01 -0 nan inf 1e400 0x10 ( [a 9223372036854775808'),
-  ...['', ' 1', '1 ', int64Max, int64Max, int64Min],
+  '',
+  ' 1',
+  '1 ',
+  int64Max,
+  int64Max,
+  int64Min,
 ];
