@@ -8,7 +8,8 @@ export const embedLua: NonNullable<Options['esbuildPlugins']>[number] = {
     build.onLoad({ filter: /lua[\\/]engine-binary\.ts$/ }, () => {
       const notices = ['LICENSE', 'THIRD_PARTY_NOTICES.md'].map(readEngineFile).join('\n');
       const base64 = Buffer.from(loadEngineBinary()).toString('base64');
-      const body = `/*! ${notices.replaceAll('*/', '* /')} */\nreturn Buffer.from('${base64}', 'base64');`;
+      const comment = `/*! ${notices.replaceAll('*/', '* /')} */`;
+      const body = `${comment}\nreturn Buffer.from('${base64}', 'base64');`;
       return { contents: `export function loadEngineBinary() {\n${body}\n}` };
     });
   },

@@ -15,6 +15,7 @@ const sections = {
   'Building a service': `guide/machines guide/locks guide/queues guide/large-state guide/testing
     guide/redis-clients
     guide/redis-blocking
+    guide/redis-scripts
     guide/redis-pubsub
     guide/simulation guide/tls`,
   'Running in production': `guide/deployment guide/security security guide/monitoring

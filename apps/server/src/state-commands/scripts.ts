@@ -2,11 +2,11 @@
 import type { Args } from '../args.ts';
 import { sha1Of } from '../lua/lua-engine.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
-import { formatWrongArity, notAnInteger } from '../state/error-messages.ts';
+import { notAnInteger } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { scriptLimits } from '../state/scripts/script-state.ts';
-import { CommandError, type StateCommand } from './command.ts';
+import { CommandError, findSubcommandError, type StateCommand } from './command.ts';
 import { checkScript, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
@@ -22,15 +22,20 @@ const evalVariants = [
   { name: 'evalsha_ro', id: 228, summary: 'Runs a cached Lua script that may not write.' },
 ] as const;
 
+const scriptSpec = {
+  ...defaults,
+  name: 'script',
+  arity: -2,
+  flags: [],
+  subcommandArities: { exists: -3, flush: -2, help: 2, kill: 2, load: 3 },
+  summary: 'Loads, looks up or removes cached scripts, on all replicas.',
+} as const;
+
 export const createScriptCommands = (findCommand: FindCommand): readonly StateCommand[] => [
   ...evalVariants.map((variant) => createEval(variant, findCommand)),
   {
-    ...defaults,
-    name: 'script',
+    ...scriptSpec,
     id: 229,
-    arity: -2,
-    flags: [],
-    summary: 'Loads, looks up or removes cached scripts, on all replicas.',
     difference: 'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
     estimate({ scripts }, args, work) {
       work.replyBytes += 4 * args.count;
@@ -104,15 +109,12 @@ const usages = ['EXISTS sha1 [sha1 ...]', 'FLUSH [ASYNC|SYNC]', 'KILL', 'LOAD sc
 function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const { scripts } = keyspace;
   const name = args.text(0).toLowerCase();
-  const requireArity = (isValid: boolean): void => {
-    if (!isValid) throw new CommandError(formatWrongArity(`script|${name}`));
-  };
+  const problem = findSubcommandError(scriptSpec, args);
+  if (problem !== undefined) throw new CommandError(problem);
   switch (name) {
     case 'load':
-      requireArity(args.count === 2);
       return reply.bulk(loadScript(keyspace, args));
     case 'exists':
-      requireArity(args.count > 1);
       reply.array(args.count - 1);
       for (const sha of args.texts(1)) reply.integer(scripts.find(sha.toLowerCase()) ? 1 : 0);
       return;
@@ -123,17 +125,11 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
       scripts.flush();
       return reply.simple('OK');
     case 'kill':
-      requireArity(args.count === 1);
       throw new CommandError('NOTBUSY No scripts in execution right now.');
-    case 'help':
-      requireArity(args.count === 1);
+    default:
       reply.array(usages.length);
       for (const usage of usages) reply.simple(usage);
       return;
-    default:
-      throw new CommandError(
-        `ERR unknown subcommand '${args.text(0).slice(0, 128)}'. Try SCRIPT HELP.`,
-      );
   }
 }
 

@@ -23,7 +23,10 @@ test.each([
   ['steps of work', "for i = 1, 1e9 do redis.pcall('zadd', 'z', i, i) end"],
   ['steps of work', "while true do redis.pcall('none') end"],
   ['steps of work', 'local t = {} t[1] = t t[2] = t return t'],
-  ['bytes of memory', "pcall(function() local s = 'x' while true do s = s..s..s..s..s..s..s..s end end)"],
+  [
+    'bytes of memory',
+    "pcall(function() local s = 'x' while true do s = s..s..s..s..s..s..s..s end end)",
+  ],
   ['stack overflow', 'local function f() return 1 + f() end f()'],
   ['too deeply', 'local function f() pcall(f) end f()'],
   ['too deeply', "local function f() ('a'):gsub('a', f) end f()"],
@@ -48,7 +51,8 @@ test('a used engine gives the same result for the same work as a fresh one', () 
   const probe = `local t, order = {}, ''
     for i = 1, 9 do t[{}] = i end
     for _, i in pairs(t) do order = order .. i end
-    return table.concat({order, tostring(t), math.random(1e6), gcinfo(), cjson.encode(1/3), 0/0}, ' ')`;
+    return table.concat({order, tostring(t), math.random(1e6), gcinfo(),
+      cjson.encode(1/3), 0/0}, ' ')`;
   const fresh = run(probe);
   // A change to these values makes replicas of different releases diverge.
   expect(fresh).toMatchInlineSnapshot(`
@@ -80,7 +84,7 @@ test('endless scripts are refused before they start, and leave room for other wo
   expect(evaluate(database, loop)).toContain('steps of work');
 });
 
-test('a snapshot keeps the cache and the meter, and only scripts from EVAL are evicted', async () => {
+test('a snapshot keeps the cache and the meter, and EVAL evicts no loaded script', async () => {
   const database = new Database();
   const sourceOf = (i: number): string => `return ${i} --${'x'.repeat(900_000)}`;
   database.run('SCRIPT', 'LOAD', sourceOf(0));

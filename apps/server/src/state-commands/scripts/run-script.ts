@@ -20,7 +20,7 @@ interface ScriptRequest {
 }
 
 const abortReasons = {
-  work: `it needs more than ${scriptLimits.stepsMax} steps of work; do less in one script or transaction`,
+  work: `it needs more than ${scriptLimits.stepsMax} steps of work; do less at a time`,
   memory: `it needs more than ${memoryPages.max * pageBytes} bytes of memory; use smaller values`,
   stack: 'its calls, patterns or data are nested too deeply; use less nesting',
   fault: 'it caused a fault in the Lua engine; check its arguments to library functions',
@@ -115,7 +115,7 @@ function parseSource(source: string): { body: string; flags?: string[] } {
   return { body: source.slice(end), flags };
 }
 
-/** A line break would end the reply early. A loop is much faster than a pattern if there are many. */
+/** A line break would end the reply early. With many, a loop is faster than a pattern. */
 function toLine(text: string): string {
   const bytes = Buffer.from(text.split('\0', 1)[0] ?? '', 'latin1');
   for (let i = 0; i < bytes.length; i++)
