@@ -64,6 +64,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/transport-rdma',
     '@rsl/transport-tcp',
     'cli-progress',
+    'cluster-key-slot',
     'commander',
     'functional-red-black-tree',
     'pino',
