@@ -14,7 +14,7 @@ import { assertEventually } from './final-checks.ts';
 const replyTimeoutMs = 4_000;
 const lockMs = 1_000;
 const pauseMs = 20;
-const hostilePauseMs = 5_000;
+const hostilePauseMs = 3_000;
 
 /** The token check makes the write safe if the lock has expired since the counter was read. */
 const writeIfLocked = `
@@ -49,8 +49,10 @@ export class CoordinationLoad {
       this.#repeat(endpoint, pauseMs, (redis) => this.#increment(redis)),
       this.#repeat(endpoint, pauseMs, (redis) => this.#enqueue(redis)),
       this.#repeat(endpoint, 0, (redis) => this.#move(redis)),
-      this.#repeat(endpoint, hostilePauseMs, (redis) => this.#runHostileScript(redis)),
     ]);
+    // One client is enough, because every replica runs each script until its budget is used up.
+    const first = endpoints[0] as Endpoint;
+    this.#workers.push(this.#repeat(first, hostilePauseMs, (redis) => this.#runHostile(redis)));
   }
 
   get #counts(): CoordinationCounts {
@@ -146,14 +148,13 @@ export class CoordinationLoad {
     if (item !== null) this.#moved.push(item);
   }
 
-  async #runHostileScript(redis: Redis): Promise<void> {
-    const turn = this.#hostile;
-    const script = hostileScripts[turn % hostileScripts.length] as string;
+  async #runHostile(redis: Redis): Promise<void> {
+    const script = hostileScripts[this.#hostile % hostileScripts.length] as string;
     try {
       await redis.eval(script, 0);
       this.#unexpectedReplies.push(`the script "${script}" did not fail`);
     } catch (error) {
-      if (isCommandError(error) && turn === this.#hostile) this.#hostile += 1;
+      if (isCommandError(error)) this.#hostile += 1;
     }
   }
 }
