@@ -13,7 +13,10 @@ const hasFlagById = (flag: string): readonly boolean[] =>
   stateCommandById.map((command) => command?.flags.includes(flag) === true);
 
 const canGrowById = hasFlagById('denyoom');
-export const isFastById = hasFlagById('fast');
+/** Redis calls ZMSCORE fast, but printing a score takes much longer than reading an argument. */
+export const isFastById = hasFlagById('fast').map(
+  (isFast, id) => isFast && stateCommandById[id]?.name !== 'zmscore',
+);
 
 const scratchArgs = new Args();
 

@@ -2,7 +2,7 @@
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { HashValue } from '../state/collections/item-table.ts';
+import { HashValue, smallItemsMax } from '../state/collections/item-table.ts';
 import { formatWrongArity, wouldOverflow } from '../state/error-messages.ts';
 import { addInt64, parseInteger } from '../state/integers.ts';
 import { framingBytes, type Work } from '../state/work.ts';
@@ -13,6 +13,8 @@ import { planRandom } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
+
+const movesPerStep = 3;
 
 const read = { kind: 'read', keys: [1, 1, 1], group: 'hash' } as const;
 const write = { ...read, kind: 'write' } as const;
@@ -48,7 +50,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Deletes one or more fields of a hash, and the key if no fields remain.',
-    estimate: 'arguments',
+    estimate: estimateDeletion,
     execute: (keyspace, args, reply) =>
       reply.integer(removeItems(keyspace, args.text(0), HashValue, args.texts(1), 'hdel')),
   },
@@ -225,6 +227,15 @@ function estimateFields(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   if (!(fields instanceof HashValue)) return;
   for (let i = 1; i < args.count; i++) work.addString(fields.get(args.text(i)));
+}
+
+/** A small hash keeps its order, so deleting a field moves all later fields. */
+function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
+  const fields = keyspace.find(args.text(0))?.value;
+  if (!(fields instanceof HashValue)) return;
+  const smallSize = Math.min(fields.size, smallItemsMax);
+  const sizeAfter = Math.max(0, fields.size - (args.count - 1));
+  work.itemSteps += Math.floor((Math.max(0, smallSize - sizeAfter) * smallSize) / movesPerStep);
 }
 
 /** Returns the number of new fields. */

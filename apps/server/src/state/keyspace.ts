@@ -233,6 +233,8 @@ export class Keyspace {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.#expire(first);
+      // Removing a long key hashes it, so each KiB counts as another key.
+      removed += Math.floor(first.key.length / 1_024);
     }
   }
 

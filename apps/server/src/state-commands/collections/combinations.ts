@@ -12,7 +12,7 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { admitVisit, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface Form {
@@ -23,6 +23,8 @@ interface Form {
 }
 
 const noMembers = new SetValue();
+/** A hexadecimal weight is parsed with bigints. */
+const stepsPerArgument = 16;
 const hashedBytesPerStep = 32;
 
 const nameOf = ({ operation, output, type }: Form): string =>
@@ -121,7 +123,10 @@ export function planCombination(
     // An intersection visits only its smallest operand. Sums round as in Redis in this order.
     if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
     return {
-      estimate: (work) => estimate(work, combination, form),
+      estimate(work) {
+        if (type === 'zset') admitVisit(work, args.count * stepsPerArgument);
+        estimate(work, combination, form);
+      },
       execute(reply) {
         const items = combine(combination);
         if (output === 'card') reply.integer(items.length);

@@ -106,7 +106,7 @@ export abstract class ItemTable<Value> {
   #move(from: number, to: number): void {
     const cells = this.#writableCells(to);
     for (let i = 0; i < cellsPerItem; i++) cells[offsetOf(to) + i] = this.#cell(from, i);
-    this.#names().move(this.#cell(to, 2) as string, to);
+    this.#names().replace(this.#cell(to, 2) as string, to);
   }
 
   #writableCells(position: number): unknown[] {

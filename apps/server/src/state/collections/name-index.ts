@@ -1,8 +1,7 @@
-/** Finds the position of a field or member in its collection, without long resize pauses. */
+/** Finds a key, a field or a member by name, and avoids the cases in which a Map is slow. */
 import { createHash } from 'node:crypto';
 import { SnapshotMap } from '@rsl/core';
 
-const primarySizeMax = 2 ** 19;
 /** V8 hashes a longer string by its length alone, so that all strings of one length collide. */
 const hashedLengthMax = 16_383;
 
@@ -12,30 +11,71 @@ export const indexKeyOf = (name: string): string =>
     ? name
     : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
 
-/** Its keys are the results of `indexKeyOf`. */
-export class NameIndex {
-  readonly #primary = new Map<string, number>();
-  /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
-  #overflow: SnapshotMap<string, number> | undefined;
+/** A smaller Map is rebuilt often enough that it needs no tombstones. */
+const tombstonesFromSize = 1_024;
+const tombstoneBytes = 200;
+/** Keeps the tombstones at about 2% of the memory that `memoryModel` counts for the items. */
+const tombstoneBytesPerItem = 4;
 
-  get(key: string): number | undefined {
+/**
+ * Its keys are the results of `indexKeyOf`.
+ *
+ * V8 leaves a deleted key in its hash chain until the Map is rebuilt, so adding and deleting one
+ * key repeatedly takes quadratic time in a large Map. A deleted key therefore stays for a while as
+ * a tombstone, which has the value undefined and is reused if the key returns.
+ */
+export class NameIndex<Value = number> {
+  readonly #primary = new Map<string, Value | undefined>();
+  readonly #primarySizeMax: number;
+  /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
+  #overflow: SnapshotMap<string, Value> | undefined;
+  /** Maps a key that has returned to the copy of it that the caller now holds. */
+  #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
+
+  constructor(primarySizeMax = 2 ** 19) {
+    this.#primarySizeMax = primarySizeMax;
+  }
+
+  get(key: string): Value | undefined {
     return this.#primary.get(key) ?? this.#overflow?.get(key);
   }
 
   /** The key must not be present. */
-  add(key: string, position: number): void {
-    if (this.#primary.size < primarySizeMax) this.#primary.set(key, position);
-    else (this.#overflow ??= new SnapshotMap()).set(key, position);
+  add(key: string, value: Value): void {
+    const { size } = this.#primary;
+    if (size >= this.#primarySizeMax) (this.#overflow ??= new SnapshotMap()).set(key, value);
+    else if (this.#primary.set(key, value).size === size) this.#tombstones?.keys.set(key, key);
   }
 
   /** The key must be present. */
-  move(key: string, position: number): void {
-    if (this.#overflow?.has(key) === true) this.#overflow.set(key, position);
-    else this.#primary.set(key, position);
+  replace(key: string, value: Value): void {
+    if (this.#overflow?.has(key) === true) this.#overflow.set(key, value);
+    else this.#primary.set(key, value);
   }
 
+  /** The key must be present. */
   delete(key: string): void {
-    if (!this.#primary.delete(key)) this.#overflow?.delete(key);
-    if (this.#overflow?.size === 0) this.#overflow = undefined;
+    if (this.#overflow?.has(key) === true) this.#overflow.delete(key);
+    else if (this.#primary.size < tombstonesFromSize) this.#primary.delete(key);
+    else this.#addTombstone(key);
+    // A full index keeps an empty overflow, which the next key would only create again.
+    const isFull = this.#primary.size >= this.#primarySizeMax;
+    if (!isFull && this.#overflow?.size === 0) this.#overflow = undefined;
+  }
+
+  #addTombstone(key: string): void {
+    const primary = this.#primary;
+    const tombstones = (this.#tombstones ??= { keys: new Map<string, string>(), bytes: 0 });
+    primary.set(key, undefined);
+    tombstones.keys.set(key, key);
+    tombstones.bytes += tombstoneBytes + 2 * key.length;
+    if (tombstones.bytes <= primary.size * tombstoneBytesPerItem) return;
+    for (const latest of tombstones.keys.values()) {
+      const value = primary.get(latest);
+      // A reused tombstone is deleted too, because it holds a second copy of the key.
+      primary.delete(latest);
+      if (value !== undefined) primary.set(latest, value);
+    }
+    this.#tombstones = undefined;
   }
 }
