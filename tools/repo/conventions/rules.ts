@@ -69,6 +69,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'pino',
     'pretty-bytes',
     'prom-client',
+    'wasmparser', // Only for engine-binary.ts, which the build replaces with its result.
     'yaml',
   ],
 };

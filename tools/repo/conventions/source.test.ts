@@ -104,7 +104,9 @@ function packageNameOf(name: string): string {
 }
 
 test('relative imports name an existing file in the same package, with its extension', () => {
-  const wrong = inPackages.flatMap((path) =>
+  // Build configurations share presets and plugins.
+  const modules = inPackages.filter((path) => !path.endsWith('/tsup.config.ts'));
+  const wrong = modules.flatMap((path) =>
     source.importsOf(path).flatMap((name) => {
       const target = source.resolveImport(path, name);
       if (target === undefined) return [];

@@ -5,13 +5,16 @@
  * Calling `_G` runs a script. The last two items of ARGV are its source, and a random seed (empty
  * to compile only). The result is a flat list of pairs: a kind of reply, and a string or integer.
  */
+import { wideIntegers } from './wide-integers.ts';
+
 export const prelude = `
 local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
 local setresp, commandpcall, meta = redis.setresp, redis.pcall, getmetatable(_G)
 local function protect(flag)
-  for _, t in ipairs({_G, meta, redis}) do redis.log(flag, tostring(t)) end
+  for _, t in ipairs({_G, meta, redis, string, struct}) do redis.log(flag, tostring(t)) end
 end
 protect(0)
+do ${wideIntegers} end
 
 local version, out, size = 2, {}, 0
 local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'

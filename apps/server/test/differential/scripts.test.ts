@@ -48,7 +48,7 @@ return {bit.tohex(bit.bxor(5, -1)), struct.pack('>Hd', 1, 0.5), struct.unpack('<
 return string.format('%d %5.2f %x', 1700000000000, 1/3, 2^40)
 return string.format('%%d %015d %-6d| %+i %.3d %d %X', -2^40, 5, 2^33, 7.9, '12', -1)
 return {tonumber('ffffffffff', 16), tonumber('0x1ffffffff'), tonumber('1700000000000')}
-return {struct.pack('>I8', 2^40), struct.unpack('>i8', '\0\0\1\0\0\0\0\0')}`;
+return ('%#x %o %u %20d %s'):format(2^40, 2^40, -2, 2^53, '%d')`;
 const shebangs = ['lua', 'lua flags=no-writes', 'lua flags=x', 'lua x', 'js'];
 const scripts = [
   ...oneLineScripts.split('\n'),

@@ -23,10 +23,9 @@ test.each([
   ['steps of work', "for i = 1, 1e9 do redis.pcall('zadd', 'z', i, i) end"],
   ['steps of work', "while true do redis.pcall('none') end"],
   ['steps of work', 'local t = {} t[1] = t t[2] = t return t'],
-  [
-    'bytes of memory',
-    "pcall(function() local s = 'x' while true do s = s..s..s..s..s..s..s..s end end)",
-  ],
+  ['bytes of memory', `local s = ('x'):rep(4e5) pcall(function() s = s${'..s'.repeat(99)} end)`],
+  ['script stopped', "pcall(function() local s = 'x' while true do s = s .. s end end)"],
+  ['up to 4 bytes', "struct.pack('>I8', 2^40)"],
   ['stack overflow', 'local function f() return 1 + f() end f()'],
   ['too deeply', 'local function f() pcall(f) end f()'],
   ['too deeply', "local function f() ('a'):gsub('a', f) end f()"],
@@ -59,9 +58,9 @@ test('a used engine gives the same result for the same work as a fresh one', () 
     [
       [
         "bulk",
-        "712895364 table: 0x23548 1 38 0.33333333333333 -nan",
+        "193562487 table: 0x21b00 1 46 0.33333333333333 -nan",
       ],
-      48897,
+      48905,
     ]
   `);
   for (const source of ['cjson.encode_number_precision(2)', loop, "('x'):rep(1e6)", 'error()']) {

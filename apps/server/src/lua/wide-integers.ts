@@ -1,0 +1,67 @@
+/**
+ * Lua code that corrects the functions which use C's `long`. That type has 32 bits in WebAssembly,
+ * so they would silently clamp larger numbers, such as a time in milliseconds.
+ */
+export const wideIntegers = `
+local format, parse, floor = string.format, tonumber, math.floor
+
+local function formatInteger(value, flags, width, precision, kind)
+  local magnitude, prefix, digits = floor(math.abs(value)), '', ''
+  if kind == 'd' or kind == 'i' then
+    prefix = value < 0 and '-' or flags:match('%+') or flags:match(' ') or ''
+    digits = format('%.0f', magnitude)
+  else
+    value = value < 0 and -magnitude or magnitude
+    local base = kind == 'o' and 8 or kind == 'u' and 10 or 16
+    local high, low = floor(value / 2^32) % 2^32, value % 2^32
+    while high + low > 0 do
+      low = high % base * 2^32 + low
+      digits = format('%' .. kind, low % base) .. digits
+      high, low = floor(high / base), floor(low / base)
+    end
+    if flags:find('#') then prefix = base == 16 and '0' .. kind or base == 8 and '0' or '' end
+  end
+  digits = ('0'):rep((parse(precision:sub(2)) or 0) - #digits) .. digits
+  local gap = (parse(width) or 0) - #prefix - #digits
+  if flags:find('%-') then return prefix .. digits .. (' '):rep(gap) end
+  if flags:find('0') and precision == '' then return prefix .. ('0'):rep(gap) .. digits end
+  return (' '):rep(gap) .. prefix .. digits
+end
+
+function string.format(template, ...)
+  local values, index = {...}, 0
+  local function widen(flags, width, precision, kind)
+    if kind == '%' then return end
+    index = index + 1
+    local value = kind:find('[diouxX]') and parse(values[index])
+    if not value or (value > -1 and value < 2^31) then return end
+    values[index] = formatInteger(value, flags, width, precision, kind)
+    return '%s'
+  end
+  template = string.gsub(template, '%%([-+ #0]*)(%d?%d?)(%.?%d?%d?)(.)', widen)
+  return format(template, unpack(values, 1, select('#', ...)))
+end
+
+function tonumber(text, base)
+  local value = parse(text, base)
+  if not base or not value or value < 2^31 or parse(base) == 10 then return value end
+  local high, low = 0, 0
+  for digit in string.gmatch(text, '%w') do
+    low = low * base + (parse(digit, base) or 0)
+    high, low = high * base + floor(low / 2^32), low % 2^32
+  end
+  value = math.min(high * 2^32 + low, 2^64)
+  return string.find(text, '%-') and 2^64 - value or value
+end
+
+for _, name in ipairs({'pack', 'unpack', 'size'}) do
+  local original = struct[name]
+  struct[name] = function(layout, ...)
+    if string.find(layout, '[lLT]') or string.find(layout, '[iI]0*[5-9]')
+      or string.find(layout, '[iI]0*[1-9]%d') then
+      error('struct supports integers of up to 4 bytes; use two of them, or the format d', 2)
+    end
+    return original(layout, ...)
+  end
+end
+`;
