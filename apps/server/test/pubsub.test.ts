@@ -186,12 +186,44 @@ test('a large subscription survives a failed proposal, and a larger one is refus
   expect(await client.call('PUBSUB', 'CHANNELS')).toHaveLength(101);
 });
 
-test('a costly pattern refuses PUBLISH, but never a write with a notification', async () => {
+test('a costly pattern never refuses a write with a notification', async () => {
   const { subscriber, client } = await start();
   const long = 'a'.repeat(100_000);
   await subscriber.call('PSUBSCRIBE', `*${'a'.repeat(8_000)}b`);
-  expect(textOf(await client.call('PUBLISH', long, 1))).toMatch(/^ERR too much work/);
   await client.call('CONFIG', 'SET', 'notify-keyspace-events', 'Kn');
   expect(await client.call('SET', long, 1)).toBe('OK');
   expect(await subscriber.reply()).toBeUndefined();
+});
+
+test('costly patterns never refuse PUBLISH, whose count becomes an upper bound', async () => {
+  const original = new Database();
+  register(original, `1 x 1 OPEN p*${'b'.repeat(8_000)} 2`);
+  const burst = bundleOf(...Array<string>(20).fill(`PUBLISH ${'a'.repeat(300)} 1`));
+  original.replica.executeNow(burst);
+  for (const database of [original, await original.copy()]) {
+    expect(String(database.replica.executeNow(burst))).toBe(`:0\r\n${':2\r\n'.repeat(19)}`);
+    expect(database.run('PUBLISH', 'a'.repeat(100_000), 1)).toBe(2);
+  }
+});
+
+test('only the subscriber whose patterns delay all messages is disconnected', async () => {
+  const { server, subscriber, client } = await start();
+  await subscriber.call('PSUBSCRIBE', 'a*');
+  await client.call('PSUBSCRIBE', `*${'b'.repeat(8_000)}`);
+  server.replica.executeNow(bundleOf(...Array<string>(200).fill(`PUBLISH ${'a'.repeat(900)} 1`)));
+  expect(server.machine.refusals.busy).toBe(0);
+  expect((await subscriber.replies(200)).filter(Boolean)).toHaveLength(200);
+  expect(await client.reply()).toBeUndefined();
+});
+
+test('a blocked client receives messages, while its SUBSCRIBE and RESET wait', async () => {
+  const { server, client } = await start();
+  await client.call('HELLO', 3);
+  await client.call('SUBSCRIBE', 'b');
+  client.send('PING\nBLPOP l 0\nSUBSCRIBE c\nRESET\nPING\n');
+  await client.reply();
+  server.replica.executeNow(bundleOf('PUBLISH c 1', 'PUBLISH b 2'));
+  expect(textOf(await client.reply())).toBe('message,b,2');
+  server.replica.executeNow(bundleOf('RPUSH l x'));
+  expect((await client.replies(4)).map(textOf).join(' ')).toBe('l,x subscribe,c,2 RESET PONG');
 });

@@ -41,6 +41,8 @@ type Task = Generator<number, void, undefined>;
 const stepsPerTurn = 200_000;
 const stepsPerPush = 4;
 const stepsPerConfirmation = 20_000;
+/** Several seconds of matching patterns against the queued messages. */
+const backlogStepsMax = 50_000_000;
 const bytesOf = ({ channel, payload }: Message): number => channel.length + payload.length + 128;
 
 export class Broker implements PubSubListener {
@@ -55,6 +57,8 @@ export class Broker implements PubSubListener {
   readonly #subscribers = new Set<Subscriber>();
   #queue: (Message | (() => void))[] = [];
   #queuedBytes = 0;
+  #queuedMessages = 0;
+  #queuedChannelBytes = 0;
   #task: Task | undefined;
   /** The channels of the messages that did not fit in the queue. */
   readonly #overflowed = new Set<Topic>();
@@ -82,7 +86,7 @@ export class Broker implements PubSubListener {
     if (topic === undefined && !mayMatch) return;
     if (this.#queuedBytes < this.#limits.messageQueueBytesMax) {
       const message = { kind, channel, payload };
-      this.#queuedBytes += bytesOf(message);
+      this.#countQueued(message, 1);
       return this.#enqueue(message);
     }
     if (topic !== undefined) this.#overflowed.add(topic);
@@ -207,6 +211,31 @@ export class Broker implements PubSubListener {
     this.#registrar = this.#createRegistrar();
   }
 
+  #countQueued(message: Message, sign: 1 | -1): void {
+    this.#queuedBytes += sign * bytesOf(message);
+    if (message.kind === topicKinds.shard) return;
+    this.#queuedMessages += sign;
+    this.#queuedChannelBytes += sign * message.channel.length;
+  }
+
+  /** All subscribers share the queue, so the patterns of one must not delay it for long. */
+  #dropCostliestIfBehind(): void {
+    const stepsOf = ({ id }: Topic): number =>
+      globSteps(id.slice(1), this.#queuedMessages, this.#queuedChannelBytes);
+    let backlogSteps = 0;
+    for (const pattern of this.#patterns) backlogSteps += stepsOf(pattern);
+    if (backlogSteps <= backlogStepsMax) return;
+    const costs = new Map<Subscriber, number>();
+    for (const pattern of this.#patterns) {
+      const steps = stepsOf(pattern);
+      for (const each of new Set([...pattern.requested, ...pattern.confirmed])) {
+        costs.set(each, (costs.get(each) ?? 0) + steps);
+      }
+    }
+    const [costliest] = [...costs].reduce((a, b) => (b[1] > a[1] ? b : a));
+    drop([costliest], 'its patterns are too costly to match at this rate of messages');
+  }
+
   #enqueue(item: Message | (() => void)): void {
     this.#queue.push(item);
     if (this.#task !== undefined) return;
@@ -221,6 +250,7 @@ export class Broker implements PubSubListener {
     }
     this.#overflowed.clear();
     this.#havePatternsOverflowed = false;
+    this.#dropCostliestIfBehind();
     for (let steps = 0; steps < stepsPerTurn; ) {
       const next = task.next();
       if (next.done === true) return;
@@ -239,7 +269,7 @@ export class Broker implements PubSubListener {
           yield stepsPerConfirmation;
         } else {
           yield* this.#deliver(item);
-          this.#queuedBytes -= bytesOf(item);
+          this.#countQueued(item, -1);
         }
       }
     }
@@ -254,7 +284,6 @@ export class Broker implements PubSubListener {
     for (const pattern of this.#patterns) {
       const glob = pattern.id.slice(1);
       const steps = globSteps(glob, 1, channel.length);
-      // PUBLISH would have been refused, but a keyspace notification cannot be.
       if (steps > workLimits.stepsMax) drop(pattern.confirmed, 'a pattern is too costly to match');
       else if (matchesGlob(glob, channel)) {
         yield* fanOut(pattern, ['pmessage', glob, channel, payload]);

@@ -26,10 +26,10 @@ export const pubsubCommands: readonly StateCommand[] = [
     arity: 3,
     flags,
     summary: 'Sends a message to the subscribers on all replicas, and returns their number.',
-    difference: 'The subscribers of a server that has failed are counted for up to 15 s.',
-    estimate({ pubsub }, args, work) {
-      work.itemSteps += pubsub.counts.matchSteps(args.length(0));
-    },
+    difference:
+      'The subscribers of a server that has failed are counted for up to 15 s. ' +
+      'If matching is too costly, all pattern subscriptions are counted.',
+    estimate: 'arguments',
     execute: publish(topicKinds.channel),
   },
   {

@@ -44,7 +44,6 @@ export interface KeyObserver {
 }
 
 export class Keyspace {
-  onEvent: ((eventClass: EventClass, event: string, key: string) => void) | undefined;
   readonly pubsub = new PubSubState();
   readonly scripts = new ScriptState();
   readonly random = new ReplicatedRandom();
@@ -163,7 +162,6 @@ export class Keyspace {
 
   /** Commands call this after a change, with the events that Redis emits and in the same order. */
   notify(eventClass: EventClass, event: string, key: string): void {
-    this.onEvent?.(eventClass, event, key);
     this.pubsub.notify(eventClass, event, key);
   }
 
@@ -228,7 +226,7 @@ export class Keyspace {
       stepsPerSlot + elapsedMs * cheapStepsPerMs,
     );
     this.scripts.beginSlot(elapsedMs);
-    this.pubsub.counts.dropExpired(this.timeMs);
+    this.pubsub.counts.beginSlot(this.timeMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;

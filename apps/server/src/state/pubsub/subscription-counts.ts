@@ -19,6 +19,10 @@ export const subscriptionLimits = {
   /** For the distinct topics of one server, as `weightOf` counts them. */
   weightMax: 16 * 1024 * 1024,
   registrationsMax: 256,
+  /** Matching has its own budget, so that subscribers cannot get any command refused. */
+  matchStepsPerSlot: 200_000,
+  /** Matching one message needs no budget if it takes at most this many steps. */
+  freeMatchStepsMax: 16,
   /** A registration is dropped after this much replicated time without an update. */
   lifetimeMs: 15_000,
 } as const;
@@ -49,6 +53,9 @@ export class SubscriptionCounts {
   };
   /** The steps to match all patterns: a fixed part, and a part for 16 bytes of a channel name. */
   readonly #matchSteps = { fixed: 0, per16Bytes: 0 };
+  /** Each slot resets it, so snapshots need not store it. */
+  #matchStepsLeft = 0;
+  #patternSubscriptions = 0;
 
   /** Subscribers by name. The order differs between replicas, so it must not affect a reply. */
   totals(kind: TopicKind): ReadonlyMap<string, number> {
@@ -63,14 +70,16 @@ export class SubscriptionCounts {
     return first;
   }
 
-  /** Bounds the work of `countReceivers` for a channel name of this length. */
-  matchSteps(channelBytes: number): number {
-    return this.#matchSteps.fixed + Math.ceil((this.#matchSteps.per16Bytes * channelBytes) / 16);
-  }
-
+  /** Only writes may call it. Beyond the slot's budget, it assumes that all patterns match. */
   countReceivers(kind: TopicKind, channel: string): number {
     let receivers = this.#totals[kind].get(channel) ?? 0;
     if (kind === topicKinds.shard) return receivers;
+    const { fixed, per16Bytes } = this.#matchSteps;
+    const steps = fixed + Math.ceil((per16Bytes * channel.length) / 16);
+    if (steps > subscriptionLimits.freeMatchStepsMax) {
+      if (steps > this.#matchStepsLeft) return receivers + this.#patternSubscriptions;
+      this.#matchStepsLeft -= steps;
+    }
     for (const [pattern, count] of this.#totals[topicKinds.pattern]) {
       if (matchesGlob(pattern, channel)) receivers += count;
     }
@@ -93,11 +102,14 @@ export class SubscriptionCounts {
     const added = store(totals, name, (totals.get(name) ?? 0) + count - previous);
     this.nameBytes[kind] += added * name.length;
     if (kind !== topicKinds.pattern) return;
+    this.#patternSubscriptions += count - previous;
     this.#matchSteps.fixed += added * globSteps(name, 1, 0);
     this.#matchSteps.per16Bytes += added * globSteps(name, 0, 16);
   }
 
-  dropExpired(timeMs: number): void {
+  /** Renews the budget for matching, and drops the registrations that have expired. */
+  beginSlot(timeMs: number): void {
+    this.#matchStepsLeft = subscriptionLimits.matchStepsPerSlot;
     if (this.registrations.size === 0) return;
     for (const [member, { expireAtMs }] of this.registrations) {
       if (expireAtMs <= timeMs) this.#drop(member);
