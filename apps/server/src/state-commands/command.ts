@@ -2,7 +2,9 @@
 import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
+import { memoryModel, withSlack } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
@@ -13,6 +15,8 @@ export interface CommandSpec {
   readonly name: string;
   /** The number of arguments, including the name. −n means at least n. */
   readonly arity: number;
+  /** By lower-case name. Lets a wrong subcommand abort a transaction before it executes. */
+  readonly subcommandArities?: Readonly<Record<string, number>>;
   readonly keys: KeyPositions;
   /**
    * As reported by COMMAND INFO. A command that can grow the keyspace needs `denyoom`, which makes
@@ -38,8 +42,8 @@ export interface StateCommand extends CommandSpec {
   readonly id: number;
   /** The application version that introduced the command. A group at a lower version refuses it. */
   readonly version: number;
-  /** Set if the command needs a higher role than others of its kind. */
-  readonly role?: 'admin';
+  /** Set if the command needs a different role than others of its kind. */
+  readonly role?: Role;
   /**
    * Adds to `work` what `execute` would cost in the current state: the items that it visits, the
    * stored strings that it returns, and any growth that its arguments do not contain. Must be
@@ -77,8 +81,32 @@ const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
 /** `count` includes the command name. */
-export function matchesArity({ arity }: CommandSpec, count: number): boolean {
+export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: number): boolean {
   return arity < 0 ? count >= -arity : count === arity;
+}
+
+/** Assumes that every key is new, and that every other argument is stored. */
+export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
+  const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
+  const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
+  // 20 more bytes cover a counter, which can be longer than its arguments.
+  const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
+  if (group === 'string') return keyCount * keyBytes + textBytes;
+  return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
+}
+
+/** Returns the error for an unknown subcommand, or for a wrong number of arguments to it. */
+export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
+  const { name, subcommandArities } = command;
+  if (subcommandArities === undefined) return undefined;
+  const given = args.text(0).slice(0, 128);
+  const subcommand = given.toLowerCase();
+  const arity = subcommandArities[subcommand];
+  if (typeof arity !== 'number') {
+    return `ERR unknown subcommand '${given}'. Try ${name.toUpperCase()} HELP.`;
+  }
+  if (matchesArity({ arity }, args.count + 1)) return undefined;
+  return formatWrongArity(`${name}|${subcommand}`);
 }
 
 /** Thrown to reject a command before it has any effect. The message is sent as the error reply. */
