@@ -46,7 +46,10 @@ test('without a password, a client can only authenticate or leave', async () => 
   const others = allCommands.all.filter(({ name }) => !/^(auth|hello|quit|reset)$/.test(name));
   for (const { arity, name } of others) {
     const args = Array.from({ length: Math.abs(arity) - 1 }, () => '1');
-    expect(await client.call(name, ...args), name).toEqual(noAuth);
+    // One connection may send only a few commands before it authenticates.
+    const guest = await connect();
+    expect(await guest.call(name, ...args), name).toEqual(noAuth);
+    guest.close();
   }
   expect(await client.call('NOSUCH', 'x')).toEqual(noAuth);
   expect(await client.call('HELLO', 3)).toEqual(errorLike(/^NOAUTH HELLO must be/));

@@ -88,7 +88,7 @@ test('both the codec and the state machine reject a query that is not read-only'
 test('the state machine survives a malformed bundle', () => {
   const { machine, query, replica } = setUp();
   replica.executeNow(textCodec.encodeCommand(['SET', 'a', '1']));
-  for (const bytes of [[], [2, 5], [2, 3, 1, 0, 9], [3, 2, 200, 1], [2, 1, 0]]) {
+  for (const bytes of [[], [2, 5], [2, 3, 1, 0, 9], [3, 2, 255, 1], [2, 1, 0]]) {
     const result = Buffer.from(replica.executeNow(Uint8Array.from(bytes)));
     expect(String(result)).toMatch(/^-ERR malformed command: [^\r\n]+\r\n|^$/);
     expect(() => machine.query(Uint8Array.from(bytes))).toThrow(/./);

@@ -44,7 +44,7 @@ test('every error is recorded, whether or not the result is wanted', () => {
   const [wanted, unwanted] = [true, false].map((wantsResults) => {
     const { replica } = Database.inUse();
     replica.wantsResults = wantsResults;
-    replica.executeNow(Buffer.concat([bundle, Uint8Array.of(1, 200, 9)]));
+    replica.executeNow(Buffer.concat([bundle, Uint8Array.of(1, 255, 9)]));
     return replica.recordedErrors.map(({ code }) => code);
   });
   const kinds = wanted?.map((code) => code.split(' ')[0]);

@@ -44,9 +44,9 @@ test('a bundle needs the highest version of its commands, including those in a t
 });
 
 test('a bundle with an unknown command has no version', () => {
-  expect(versionOf([...bundleOf('SET a 1'), 1, 200])).toBeUndefined();
+  expect(versionOf([...bundleOf('SET a 1'), 1, 255])).toBeUndefined();
   // A transaction with one command, which is unknown or is another transaction.
-  expect(versionOf([2, 5, 1, 0, 1, 1, 200])).toBeUndefined();
+  expect(versionOf([2, 5, 1, 0, 1, 1, 255])).toBeUndefined();
   expect(versionOf([2, 7, 1, 0, 1, 3, 1, 0, 0])).toBeUndefined();
 });
 

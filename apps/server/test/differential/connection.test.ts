@@ -1,5 +1,5 @@
 /** Compares command metadata, and the commands that a connection answers itself, with Redis. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { allCommands } from '../../src/server-commands/command-table.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 import { CommandGenerator } from './command-generator.ts';
@@ -43,9 +43,8 @@ async function transcribe(
 async function expectSame(commands: readonly Words[], format = formatFrame): Promise<void> {
   for (const version of [2, 3]) {
     const server = await ServerUnderTest.start();
-    const actual = await transcribe(server.port, version, commands, format).finally(() =>
-      server.close(),
-    );
+    onTestFinished(() => server.close());
+    const actual = await transcribe(server.port, version, commands, format);
     expect(actual).toEqual(await transcribe(reference.port, version, commands, format));
   }
 }

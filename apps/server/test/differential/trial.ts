@@ -143,10 +143,15 @@ export async function compare(
   const server = await ServerUnderTest.start();
   const startMs = Date.now();
   server.replica.advanceTime(startMs - server.replica.timeMs);
-  const [expected, actual] = await Promise.all([
-    observe(redisPort, version, trials),
-    observe(server.port, version, trials),
-  ]).finally(() => server.close());
+  let expected, actual;
+  try {
+    [expected, actual] = await Promise.all([
+      observe(redisPort, version, trials),
+      observe(server.port, version, trials),
+    ]);
+  } finally {
+    await server.close();
+  }
   const elapsedMs = Date.now() - startMs + 1;
   const differences = trials.flatMap((trial, t) => {
     for (const [i, [words, theirs]] of (expected[t] ?? []).entries()) {
