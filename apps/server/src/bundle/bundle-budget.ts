@@ -42,6 +42,9 @@ export class BundleBudget {
 
   /** Returns why the work must not start, if so. The estimate of refused work is charged too. */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
+    // Steps limit the scripts of one command or transaction to 13 MB, so the result still fits.
+    this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
+    keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);
     if (refusal !== undefined) this.chargeEstimate(work);
     return refusal;

@@ -87,6 +87,7 @@ export class BundleExecutor {
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
     this.#reply = reply;
     this.#results = results;
+    this.keyspace.scripts.unchargedReplyBytes = 0;
     this.#isSummarized = false;
     this.#admitsFastCommandsUnchecked = false;
   }
@@ -176,10 +177,10 @@ export class BundleExecutor {
    * cannot make a write fail for lack of steps.
    */
   #admitNested(command: StateCommand): void {
-    if (command.estimate === 'arguments') return;
+    if (command.estimate === 'arguments' && isFarFromLimit(this.keyspace, args)) return;
     const kind = command.kind === 'write' ? 'writes' : 'reads';
-    const stepsLeft = this.#stepsLeft[kind];
-    command.estimate(this.keyspace, args, work.reset(stepsLeft));
+    const stepsLeft = Math.max(0, this.#stepsLeft[kind]);
+    estimateCommand(command, this.keyspace, args, work.reset(stepsLeft));
     const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
     this.#stepsLeft[kind] -= fits ? work.steps : work.scannedItems;
     const { memoryLimits, usedBytes } = this.keyspace;

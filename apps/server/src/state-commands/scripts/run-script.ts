@@ -62,6 +62,8 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
+  // The name of each kind of reply stands in for the framing.
+  for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {
     const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';

@@ -55,6 +55,8 @@ class ScriptCache {
 export class ScriptState {
   /** What the current command or transaction may still spend on scripts. */
   stepsLeft = 0;
+  /** The replies of scripts that the budget of the current bundle has not counted yet. */
+  unchargedReplyBytes = 0;
   readonly #meter = new WorkMeter();
   #loaded = new ScriptCache();
   #evaluated = new ScriptCache();
