@@ -48,7 +48,9 @@ test('without a password, a client can only authenticate or leave', async () => 
     const args = Array.from({ length: Math.abs(arity) - 1 }, () => '1');
     // One connection may send only a few commands before it authenticates.
     const guest = await connect();
-    expect(await guest.call(name, ...args), name).toEqual(noAuth);
+    expect(await guest.call(name, ...args), name).toEqual(
+      name === 'exec' ? errorLike(/^EXECABORT .*NOAUTH/) : noAuth,
+    );
     guest.close();
   }
   expect(await client.call('NOSUCH', 'x')).toEqual(noAuth);

@@ -6,6 +6,7 @@ import { stateCommandById } from '../state-commands/state-commands.ts';
 import { execCommandId } from './framing.ts';
 
 const capacityMin = 256;
+const isScriptingById = stateCommandById.map((command) => command?.group === 'scripting');
 
 /**
  * Bundles are stored in the log, so the layout and the command IDs must never change. Lengths,
@@ -22,6 +23,8 @@ export class BundleWriter {
   /** The highest application version that a command in the bundle needs. */
   applicationVersion = 1;
   hasTransaction = false;
+  /** The number of scripting commands, including those in transactions. */
+  scriptCount = 0;
   #bytes: Buffer;
   #offset = 1; // Byte 0 holds the RESP version.
 
@@ -56,6 +59,7 @@ export class BundleWriter {
     }
     this.#offset = offset;
     this.applicationVersion = Math.max(this.applicationVersion, stateCommandById[id]?.version ?? 1);
+    if (isScriptingById[id] === true) this.scriptCount++;
     this.count++;
   }
 
@@ -75,6 +79,7 @@ export class BundleWriter {
     this.#offset = offset + queued.#bytes.copy(this.#bytes, offset, 1, queued.#offset);
     this.applicationVersion = Math.max(this.applicationVersion, queued.applicationVersion);
     this.hasTransaction = true;
+    this.scriptCount += queued.scriptCount;
     this.count++;
   }
 

@@ -39,6 +39,11 @@ const initialBundleBytes = 1_024;
  * of short runs would therefore expire under load, although the server makes progress.
  */
 const queuedRunsMax = 8;
+/**
+ * A script costs far more than its size suggests, and a bundle executes without a pause. Thousands
+ * of pipelined scripts in one bundle would block the replicas for longer than an election timeout.
+ */
+const bundleScriptsMax = 32;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
@@ -278,7 +283,9 @@ export class Pipeline implements ResultListener {
 
   #fits(bundle: BundleWriter, version: RespVersion, length: number): boolean {
     const { bundleBytesMax, pendingBytesMax } = this.#limits;
-    const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * this.#share.fraction) / 2);
+    const { fraction } = this.#share;
+    if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
+    const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
     return bundle.version === version && bundle.length + length <= bytesMax;
   }
 
