@@ -33,6 +33,7 @@ const shapes: Readonly<Record<string, (database: Database) => void>> = {
   'keys with expiries': sparse('SET $ 123456789 EX 999', 'DEL $'),
   'a hash': sparse('HSET hash $ 123456789', 'HDEL hash $'),
   'a set': sparse('SADD set $', 'SREM set $'),
+  'a sorted set': sparse('ZADD zset 1.5 $', 'ZREM zset $'),
   'a list': (db) => repeat(db, 10_000, (i) => [`RPUSH list ${text(i)} ${text(i)} ${text(i)}`]),
   'small lists': (db) => repeat(db, 3_000, (i) => [`RPUSH ${text(i)} ${text(i)}`]),
   'small hashes': (db) => repeat(db, 3_000, (i) => [`HSET ${text(i)} ${text(i)} ${text(i)}`]),
@@ -47,6 +48,8 @@ test.each(Object.entries(shapes))('the counted memory covers the heap of %s', (_
   fill(database);
   const { keyspace } = database.machine;
   const { usedBytes } = keyspace;
+  // Recording the removals for WATCH would allocate memory, and hide some of what is freed.
+  keyspace.removedKeys.add = () => {};
   const fullBytes = heapBytes();
   keyspace.clear();
   const realBytes = fullBytes - heapBytes();
