@@ -15,6 +15,8 @@ const replyTimeoutMs = 4_000;
 const lockMs = 1_000;
 const pauseMs = 20;
 const hostilePauseMs = 3_000;
+/** A server that gets SIGTERM sends this to its blocked clients. */
+const stoppingServerReply = 'UNBLOCKED the connection is closing';
 
 /** The token check makes the write safe if the lock has expired since the counter was read. */
 const writeIfLocked = `
@@ -144,8 +146,12 @@ export class CoordinationLoad {
   }
 
   async #move(redis: Redis): Promise<void> {
-    const item = await redis.blmove('queue:waiting', 'queue:done', 'LEFT', 'RIGHT', 0.5);
-    if (item !== null) this.#moved.push(item);
+    try {
+      const item = await redis.blmove('queue:waiting', 'queue:done', 'LEFT', 'RIGHT', 0.5);
+      if (item !== null) this.#moved.push(item);
+    } catch (error) {
+      if (!isCommandError(error) || !error.message.startsWith(stoppingServerReply)) throw error;
+    }
   }
 
   async #runHostile(redis: Redis): Promise<void> {
