@@ -13,12 +13,17 @@ export class ClientPool {
 
   constructor(workload: Workload) {
     this.#workload = workload;
-    this.#children = Array.from({ length: workload.clients }, () => new ChildRpc('client'));
+    const length = workload.isLoadInLeader ? 0 : workload.clients;
+    this.#children = Array.from({ length }, () => new ChildRpc('client'));
   }
 
   async start(addresses: readonly string[]): Promise<void> {
     const workload = this.#workload;
     await this.#callAll((child, i) => child.rpc.start({ addresses, workload, index: i }));
+  }
+
+  async setPaused(isPaused: boolean): Promise<void> {
+    await this.#callAll((child) => (isPaused ? child.rpc.pause() : child.rpc.resume()));
   }
 
   async resetStats(): Promise<void> {

@@ -30,6 +30,8 @@ export class LocalGroup {
   /** One process per replica, in order of replica ID, or a single process that runs them all. */
   readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
   readonly #clients: ClientPool;
+  /** The process that generates the load instead of `#clients`, and the index of its replica. */
+  #loaded: (Pick<ChildRpc<ReplicaFunctions>, 'rpc'> & { readonly index: number }) | undefined;
 
   constructor(workload: Workload) {
     this.#workload = workload;
@@ -59,16 +61,33 @@ export class LocalGroup {
     }));
     await this.#processes[0]?.rpc.bootstrap(members);
     await this.#clients.start(clientAddresses);
+    if (workload.isLoadInLeader) await this.#startLoadInLeader();
+  }
+
+  async #startLoadInLeader(): Promise<void> {
+    await waitFor('a leader', async () => (await this.#fetchStatuses()).some((s) => s.isLeader));
+    const index = await this.#findLeaderIndex();
+    const { rpc } = this.#processes[index % this.#processes.length] as ChildRpc<ReplicaFunctions>;
+    this.#loaded = { index, rpc };
+    await rpc.startLoad(index + 1, this.#workload);
+  }
+
+  /** Stops or restarts the load. A paused group keeps its optimized code for the next run. */
+  async setPaused(isPaused: boolean): Promise<void> {
+    await this.#clients.setPaused(isPaused);
+    await this.#loaded?.rpc.controlLoad(isPaused ? 'pause' : 'resume');
   }
 
   async measure(): Promise<GroupMeasurement> {
     await this.#callAll((child) => child.rpc.resetStats());
-    await this.#clients.resetStats();
+    await (this.#loaded?.rpc.controlLoad('resetStats') ?? this.#clients.resetStats());
     await sleep(this.#workload.measureMs);
-    const measurement = await this.#clients.measurement();
+    const measurement = await (this.#loaded?.rpc.measureLoad() ?? this.#clients.measurement());
     const cores = await this.#callAll((child) => child.rpc.coresUsed());
     const memory = await this.#callAll((child) => child.rpc.residentMiB());
     const leaderIndex = await this.#findLeaderIndex();
+    if (this.#loaded !== undefined && this.#loaded.index !== leaderIndex)
+      throw new Error('the replica with the load lost its leadership; repeat on an idle machine');
     const leader = (await this.#callAll((child) => child.rpc.metrics())).flat()[leaderIndex];
     const leaderFirst = (values: readonly number[]): number[] => [
       ...values.slice(leaderIndex, leaderIndex + 1),
@@ -129,6 +148,7 @@ export class LocalGroup {
   /** Stops the load and checks that all replicas reach the same state. */
   async finish(): Promise<void> {
     await this.#clients.kill();
+    await this.#loaded?.rpc.controlLoad('pause');
     try {
       let states: string[] = [];
       const haveConverged = async (): Promise<boolean> => {

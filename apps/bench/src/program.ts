@@ -25,6 +25,7 @@ interface Flags {
   readonly rdmaAddress?: string;
   readonly group?: readonly string[];
   readonly groupName: string;
+  readonly loadInLeader?: true;
   readonly clients: number;
   readonly sessions?: number;
   readonly warmUp: number;
@@ -103,6 +104,7 @@ export function createProgram(actions: CliActions): Command {
       const reject = (flag: string) => command.error(`error: explain does not support ${flag}`);
       if (flags.group !== undefined) reject('--group');
       if (flags.isolation === 'thread') reject('--isolation thread');
+      if (flags.loadInLeader) reject('--load-in-leader');
       if (flags.reads !== undefined) reject('--reads');
       // At a fixed rate, tracing cannot change throughput, so its overhead cannot be measured.
       if (flags.overhead !== undefined && flags.rate !== undefined) {
@@ -159,6 +161,12 @@ function addWorkloadOptions(command: Command): Command {
         .conflicts(localOnlyOptions),
     )
     .option('--group-name <name>', 'name of the group that --group connects to', 'default')
+    .addOption(
+      new Option(
+        '--load-in-leader',
+        "propose from the leader's process instead of from clients",
+      ).conflicts(['group', 'reads', 'clients', 'sessions']),
+    )
     .option('--clients <n>', 'number of client processes', integerParser(1, 64), 1)
     .option('--sessions <n>', 'sessions (connections) per client process', integerParser(1, 256))
     .option('--warm-up <seconds>', 'duration of the warm-up', integerParser(0, 3_600), 10)
@@ -200,6 +208,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     transport: flags.transport,
     host: flags.rdmaAddress ?? '127.0.0.1',
     perSecond: rate,
+    ...(flags.loadInLeader && { isLoadInLeader: true }),
     clients,
     sessions: flags.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
     warmUpMs: 1_000 * flags.warmUp,

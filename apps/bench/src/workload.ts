@@ -35,6 +35,8 @@ export interface Workload {
   readonly inFlight: number;
   /** If set, clients send this many commands per second (open-loop load) and ignore `inFlight`. */
   readonly perSecond: number | undefined;
+  /** If true, the leader's own process proposes the commands, without a client or a session. */
+  readonly isLoadInLeader?: boolean;
   /** The number of client processes. */
   readonly clients: number;
   /** Sessions per client process. Each session has a separate connection. */

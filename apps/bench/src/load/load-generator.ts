@@ -105,6 +105,7 @@ export class LoadGenerator {
 
   /** Keeps `inFlight` commands outstanding, by sending a new command for each completed one. */
   startClosedLoop(inFlight: number): void {
+    this.#onDrained = undefined;
     this.#refillCount = inFlight;
     this.#refill();
   }

@@ -45,6 +45,7 @@ export interface BenchReplica {
   bootstrap(members: readonly PeerAddress[]): Promise<unknown>;
   status(): BenchReplicaStatus;
   readonly metrics: Replica['metrics'];
+  readonly proposeMany: Replica['proposeMany'];
 }
 
 const MiB = 1024 * 1024;
@@ -93,6 +94,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
       return { isLeader: replica.status().state === 'leader', commandCount, checksum };
     },
     metrics: (metricsOptions) => replica.metrics(metricsOptions),
+    proposeMany: (commands, results) => replica.proposeMany(commands, results),
   };
 }
 

@@ -29,6 +29,7 @@ let generators: readonly LoadGenerator[] = [];
 /** With `--group`, the keys that each client uses on the running `rsl-server`. Otherwise empty. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
+let resume = (): void => {};
 
 /** The RPC functions of a `client` child process. */
 export const clientFunctions = {
@@ -36,38 +37,26 @@ export const clientFunctions = {
 
   /** Starts the load, which runs until `finish` is called or the process exits. */
   start: async ({ addresses, index, workload }: ClientProcessOptions): Promise<void> => {
-    const { inFlight, payloadBytes, perSecond, reads, sessions } = workload;
-    const processShareOf = (total: number): number => shareOf(total, index, workload.clients);
     clients = connectSessions(addresses, workload);
     if (workload.server === undefined) {
       // A client's first command opens its session. Send it now, so that opening is not measured.
-      const firstCommand = new Uint8Array(payloadBytes);
+      const firstCommand = new Uint8Array(workload.payloadBytes);
       await Promise.all(clients.map((client) => client.propose(firstCommand, { timeoutMs })));
     } else keySets = await createKeySets(workload, workload.server.ttlMs);
-    generators = clients.map((client, i) => {
-      // Each session needs a different seed, because tracing identifies commands by their content.
-      const seed = 1 + index * clients.length + i;
-      const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
-      const commands = keySets[i] ?? new RandomCommands(payloadBytes, options);
-      return new LoadGenerator(createSender(client, reads), commands, stats);
-    });
-    let sendCount = 0;
-    if (perSecond !== undefined) {
-      schedule = startFixedRate(processShareOf(perSecond), (count, dueMs) => {
-        sendCount += 1;
-        generators[sendCount % generators.length]?.send(count, dueMs);
-      });
-      return;
-    }
-    for (const [i, generator] of generators.entries()) {
-      generator.startClosedLoop(shareOf(processShareOf(inFlight), i, generators.length));
-    }
+    const senders = clients.map((client) => createSender(client, workload.reads));
+    startLoad(senders, workload, index);
   },
+
+  /** Resolves once no command is in flight. */
+  pause: async (): Promise<void> => {
+    schedule?.stop();
+    await Promise.all(generators.map((generator) => generator.drain()));
+  },
+  resume: async (): Promise<void> => resume(),
 
   /** Stops the load and deletes the keys it used. Returns how many keys had a wrong value. */
   finish: async (): Promise<number> => {
-    schedule?.stop();
-    await Promise.all(generators.map((generator) => generator.drain()));
+    await clientFunctions.pause();
     const mismatches = await Promise.all(
       keySets.map((keys) => keys.verifyAndDeleteKeys(timeoutMs)),
     );
@@ -96,6 +85,33 @@ export const clientFunctions = {
       return hasResult && { ...measurement, offeredPerSecond };
     }),
 } as const;
+
+/** Generates the share of process number `index`, divided equally among `senders`. */
+export function startLoad(senders: readonly SendCommands[], workload: Workload, index = 0): void {
+  const { inFlight, payloadBytes, perSecond, sessions } = workload;
+  generators = senders.map((send, i) => {
+    // Each session needs a different seed, because tracing identifies commands by their content.
+    const seed = 1 + index * senders.length + i;
+    const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
+    return new LoadGenerator(send, keySets[i] ?? new RandomCommands(payloadBytes, options), stats);
+  });
+  const share = shareOf(perSecond ?? inFlight, index, workload.clients);
+  resume = () => (perSecond === undefined ? startClosedLoop(share) : startOpenLoop(share));
+  resume();
+}
+
+function startClosedLoop(inFlight: number): void {
+  for (const [i, generator] of generators.entries())
+    generator.startClosedLoop(shareOf(inFlight, i, generators.length));
+}
+
+function startOpenLoop(perSecond: number): void {
+  let sendCount = 0;
+  schedule = startFixedRate(perSecond, (count, dueMs) => {
+    sendCount += 1;
+    generators[sendCount % generators.length]?.send(count, dueMs);
+  });
+}
 
 function connectSessions(addresses: readonly string[], workload: Workload): readonly Client[] {
   const { reads, server, sessions } = workload;

@@ -1,12 +1,17 @@
 /** A child process that runs one replica, or the whole group if the replicas share a process. */
 import type { PeerAddress } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
+import type { Workload } from '../workload.ts';
 import { type BenchReplica, type BenchReplicaOptions, startBenchReplica } from './bench-replica.ts';
+import type { ClientFunctions } from './client.ts';
 import { profilerFunctions } from './profiler.ts';
 
 const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
 let cpuAtStart = sampleCpu();
+
+const loadFunctions = async (): Promise<ClientFunctions> =>
+  (await import('./client.ts')).clientFunctions;
 
 /** The functions that the parent process calls by RPC. Array results are sorted by replica ID. */
 export const replicaFunctions = {
@@ -24,6 +29,15 @@ export const replicaFunctions = {
   bootstrap: async (members: readonly PeerAddress[]): Promise<void> => {
     await replicas[0]?.bootstrap(members);
   },
+
+  /** Generates the whole load in this process, on the replica `id`. */
+  startLoad: async (id: number, workload: Workload): Promise<void> => {
+    const { proposeMany } = replicas.find((replica) => replica.id === id) as BenchReplica;
+    (await import('./client.ts')).startLoad([proposeMany], workload);
+  },
+  controlLoad: async (action: 'pause' | 'resetStats' | 'resume'): Promise<void> =>
+    (await loadFunctions())[action](),
+  measureLoad: async () => (await loadFunctions()).measurement(),
 
   resetStats: async (): Promise<void> => {
     cpuAtStart = sampleCpu();
