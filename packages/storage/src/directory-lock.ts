@@ -52,7 +52,7 @@ async function acquireLock(directory: string, fd: number): Promise<DirectoryLock
     await closeServer(server);
     throw error;
   } finally {
-    fs.rmSync(path.join(directory, tempName), { force: true });
+    removeSocket(path.join(directory, tempName));
   }
 }
 
@@ -64,7 +64,7 @@ async function claimNumber(directory: string, fd: number, tempName: string): Pro
     if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
       continue;
     if (highestLockNumber(directory) === ownNumber) return ownNumber;
-    fs.rmSync(path.join(directory, `lock.${ownNumber}`), { force: true });
+    removeSocket(path.join(directory, `lock.${ownNumber}`));
   }
   throw new StorageError(
     'RSL_STORAGE_LOCKED',
@@ -163,8 +163,16 @@ function socketPath(directory: string, fd: number, name: string): string {
 function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
     const number = Number(lockPattern.exec(name)?.[1] ?? ownNumber);
-    if (number < ownNumber || tempPattern.test(name))
-      fs.rmSync(path.join(directory, name), { force: true });
+    if (number < ownNumber || tempPattern.test(name)) removeSocket(path.join(directory, name));
+  }
+}
+
+/** `rmSync` would stat the socket, which makes Node's next import ignore symbolic links. */
+function removeSocket(file: string): void {
+  try {
+    fs.unlinkSync(file);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
 }
 
