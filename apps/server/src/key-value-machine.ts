@@ -84,6 +84,11 @@ export class KeyValueMachine implements StateMachine {
     return this.#executor.commandsInSlot;
   }
 
+  get hasWaitingClients(): boolean {
+    const { keyObserver, pubsub } = this.keyspace;
+    return keyObserver?.hasWaiters === true || pubsub.listener?.hasSubscribers === true;
+  }
+
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
     const cursor = this.#proposalCursor.reset(bytes, start, end);
     cursor.readByte(); // The RESP version.

@@ -71,6 +71,8 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
+  /** True if a command, a read or a stream may be waiting for a slot to execute. */
+  readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
   /** Passes a request from a layer's part in the engine to its part in the application. */

@@ -41,3 +41,4 @@ export { LogSink, type LogSinkOptions } from './ports/log-sink.ts';
 export { resolveLogger } from './ports/stderr-logger.ts';
 export { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export { workerEntryOf, workerModuleOf } from './ports/worker-entry.ts';
+export { crc32 } from './codec/crc32.ts';

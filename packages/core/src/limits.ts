@@ -172,7 +172,7 @@ export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The default timings, in milliseconds of a monotonic clock. */
 export const defaultTimings = {
-  /** How often a replica checks its timers. */
+  /** How often a replica with work checks its timers. An idle one sleeps until a deadline. */
   tickMs: 10,
   heartbeatMs: 50,
   /** A follower campaigns after a random 100% to 200% of this time without leader contact. */

@@ -113,6 +113,7 @@ export const messages: readonly Message[] = [
   { kind: 'transfer-reply', ballot, to: 2, outcome: 'behind' },
   { kind: 'learn-request', fromSlot: 6, bytesMax: 1_048_576 },
   { kind: 'learn-reply', fromSlot: 6, firstSlot: 5, decidedThrough: 21, values: [stop, noOp] },
+  { kind: 'subscribe' },
   { kind: 'read-request', number: 2 ** 40 },
   { kind: 'read-reply', number: 2 ** 40, slot: 21 },
 ];

@@ -116,6 +116,8 @@ test('a snapshot is copied even if the frame limit is below the chunk size', asy
 
 test('a snapshot is sent once over a link on which a chunk takes longer than stallMs', async () => {
   const id = await createLaggingReplica({ ...options, chunkBytes: 512 * 1024 });
+  // A snapshot that a peer saved after making its offer would rightly be a second transfer.
+  await new Promise<void>((resolve) => clock.schedule(1_000, resolve));
   const links = new SimulatedLinks(clock);
   group.network.links = links;
   for (const from of group.replicas.keys()) links.setLinkRate(from, id, 1_500_000);

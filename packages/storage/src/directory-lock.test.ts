@@ -14,6 +14,8 @@ test('Node still resolves symbolic links after a lock is taken, as `import` need
   for (const name of ['first.js', 'second.js'])
     fs.writeFileSync(join(directory, 'target', name), '');
   const { resolve } = createRequire(join(directory, 'main.js'));
+  // An earlier test in this process may have left Node in the faulty state. A stat resets that.
+  fs.statSync(directory);
   resolve('./target/first.js');
 
   const lock = await lockDirectory(directory);

@@ -20,6 +20,7 @@ import { refuseClient } from './client-handshake.ts';
 import { descriptorBudget } from './descriptor-budget.ts';
 import { DialedSocket, type DialTarget, keepAliveDelayMs } from './dialed-socket.ts';
 import { type Inbound, ProtocolDetector, type Refusal, type Router } from './protocol-detector.ts';
+import { readBytes } from './read-bytes.ts';
 import type { Security } from './security-options.ts';
 import { TlsHandshakes } from './tls/handshakes.ts';
 import { screenPlaintextPort, screenTlsPort } from './tls/screening.ts';
@@ -93,13 +94,14 @@ function createPeerListener(
 export function startHandshake<Hello>(
   pending: PendingHandshakes<Hello>,
   { stream, remote, waitedMs }: Inbound,
+  reads?: { readonly bytesMax: number; onRead(): void },
 ): Connection<Hello> {
   const connection = pending.admit(stream, remote, waitedMs);
-  // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
-  stream.on('data', ({ buffer, byteOffset, length }: Buffer) =>
-    connection.receive(new Uint8Array(buffer, byteOffset, length)),
-  );
-  stream.resume();
+  const onBytes = (bytes: Uint8Array): void => {
+    connection.receive(bytes);
+    reads?.onRead();
+  };
+  readBytes(stream, onBytes, reads?.bytesMax);
   return connection;
 }
 

@@ -127,11 +127,14 @@ export class TcpClientListener
     // A shared port may have checked the certificate just before this listener was opened.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
-    const connection = startHandshake(this.#pending, inbound);
-    descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
-    inbound.stream.on('data', () => {
-      if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
+    const connection = startHandshake(this.#pending, inbound, {
+      // A client can exceed its limits by one read, because a pause applies only to the next.
+      bytesMax: 64 * 1024,
+      onRead() {
+        if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
+      },
     });
+    descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;
   }

@@ -14,6 +14,7 @@ import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
+import { efficiencyMutants } from './efficiency.ts';
 import { electionMutants } from './election.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
@@ -82,6 +83,7 @@ export const mutants: readonly Mutant[] = [
   ...sessionMutants,
   ...machineMutants,
   ...streamMutants,
+  ...efficiencyMutants,
   ...clientMutants,
   ...clientAccessMutants,
   ...bootstrapMutants,

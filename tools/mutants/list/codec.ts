@@ -74,8 +74,8 @@ const frame = inFile(
     {
       name: 'does not copy a value out of its frame',
       rule: 'P12',
-      find: 'const bytes = copyBytes(this.#bytes, this.#offset, this.#offset + length);',
-      replace: 'const bytes = this.#bytes.subarray(this.#offset, this.#offset + length);',
+      find: 'copyBytes(this.#take(fields.u32()))',
+      replace: 'this.#take(fields.u32())',
     },
     {
       name: 'ignores trailing bytes in a frame',

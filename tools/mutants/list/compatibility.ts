@@ -91,7 +91,7 @@ export const compatibilityMutants: readonly Mutant[] = [
     {
       name: 'puts commands of different versions into one segment',
       rule: 'V2',
-      find: 'if (this.#ring.versions[index] !== this.#ring.versions[first]) return false;',
+      find: ' || versions[index] !== version',
       replace: '',
     },
   ]),

@@ -330,14 +330,14 @@ const proposalQueue = inFile(
     {
       name: 'puts commands of two sessions in one segment',
       rule: 'P9',
-      find: 'if (session !== this.#ring.sessions[first]) return false;',
+      find: 'if (session !== next.session) return false;',
       replace: '',
     },
     {
       name: 'puts non-consecutive session sequences in one segment',
       rule: 'P9',
       find: 'if (session === undefined || session === controlMarker) return true;',
-      replace: 'if (from > 0) return true;',
+      replace: 'if (session === next.session) return true;',
     },
   ],
 );

@@ -19,8 +19,8 @@ const stateMachineRunner = inFile(
     {
       name: 'streams repeated commands and session control commands',
       rule: 'P9',
-      find: ': { value: batch, positions: plan.positions };',
-      replace: ': { value: batch, positions: undefined };',
+      find: 'positions: value && plan.positions',
+      replace: 'positions: undefined',
       killers: [slotPlanPropertyTest],
     },
   ],

@@ -46,6 +46,10 @@ export class Waiters implements KeyObserver {
     machine.keyspace.keyObserver = this;
   }
 
+  get hasWaiters(): boolean {
+    return this.#all.size > 0;
+  }
+
   /** The number of clients that are waiting for an item. */
   get blockedCount(): number {
     let count = 0;

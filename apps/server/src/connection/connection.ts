@@ -163,7 +163,7 @@ export class Connection implements ClientContext {
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
     // Input that has arrived takes memory anyway, so it still forms whole bundles between two runs.
-    if (this.#account.isOverShare && (this.#pipeline.isRunning || this.#output.isBlocked))
+    if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
   }

@@ -17,6 +17,13 @@ export interface OutputCallbacks {
   onFlushed(this: void): void;
 }
 
+/** The buffers with a scheduled flush. One `nextTick` callback flushes them all. */
+const unflushed: OutputBuffer[] = [];
+
+function flushAll(): void {
+  for (const output of unflushed.splice(0)) output.flush();
+}
+
 export class OutputBuffer {
   readonly reply: ReplyWriter;
   readonly #socket: Socket;
@@ -30,7 +37,6 @@ export class OutputBuffer {
   #lastRetained: ArrayBufferLike | undefined;
   #writtenBytes = 0;
   #isFlushScheduled = false;
-  readonly #flushCallback = (): void => this.flush();
 
   constructor(
     socket: Socket,
@@ -93,6 +99,13 @@ export class OutputBuffer {
     this.scheduleFlush();
   }
 
+  /** Like `append`, for a range that is valid only during the call. */
+  appendCopy(bytes: Uint8Array, start: number, end: number): void {
+    if (end - start > copiedBytesMax) return this.append(Buffer.from(bytes.subarray(start, end)));
+    this.reply.appendEncoded(bytes.subarray(start, end));
+    this.scheduleFlush();
+  }
+
   /** Appends a pub/sub message. Connections share a long one, and copy a short one. */
   appendMessage(bytes: Uint8Array): void {
     if (bytes.length > copiedBytesMax) return this.append(bytes);
@@ -105,7 +118,7 @@ export class OutputBuffer {
     if (this.reply.length > chunkBytes) this.#finishChunk();
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    process.nextTick(this.#flushCallback);
+    if (unflushed.push(this) === 1) process.nextTick(flushAll);
   }
 
   flush(): void {

@@ -33,7 +33,7 @@ export interface PipelineCallbacks {
   onReplyOverflow(): void;
 }
 
-const initialBundleBytes = 1_024;
+const initialBundleBytes = 128;
 /**
  * Each run takes a round trip, and its timeout is already running while it is queued. A long queue
  * of short runs would therefore expire under load, although the server makes progress.
@@ -228,10 +228,14 @@ export class Pipeline implements ResultListener {
 
   /** Called with the replies to the current run's writes. Empty `bytes` means they overflowed. */
   result(_: number, bytes: Uint8Array): void {
+    this.resultRange(0, bytes, 0, bytes.length);
+  }
+
+  resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
-    const isTooLong = bytes.length > this.#limits.outputBytesMax;
-    if (bytes.length === 0 || isTooLong) return this.#callbacks.onReplyOverflow();
-    this.#output.append(bytes);
+    const isTooLong = end - start > this.#limits.outputBytesMax;
+    if (start === end || isTooLong) return this.#callbacks.onReplyOverflow();
+    this.#output.appendCopy(bytes, start, end);
     this.#finishRun();
   }
 

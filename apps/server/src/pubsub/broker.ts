@@ -78,6 +78,10 @@ export class Broker implements PubSubListener {
     renew();
   }
 
+  get hasSubscribers(): boolean {
+    return this.#topics.size > 0;
+  }
+
   /** Also sends a message to this server's subscribers alone, if the server itself calls it. */
   onMessage(kind: TopicKind, channel: string, payload: string): void {
     if (this.#topics.size === 0) return;

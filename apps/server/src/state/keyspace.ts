@@ -33,6 +33,7 @@ export type EventClass =
 
 /** Follows the keys on which this server's clients may be blocked. It must not change any. */
 export interface KeyObserver {
+  readonly hasWaiters: boolean;
   /** A collection was created or changed. */
   onChanged(key: string): void;
   /** A blocking command from any server has popped from the key. */

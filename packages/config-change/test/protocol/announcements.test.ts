@@ -325,7 +325,7 @@ test('installing a snapshot from after the stop moves a voter to the next config
     () => cluster.leader === 1 && cluster.checker.newestConfiguration.number === 2,
   );
   cluster.propose(1, 'b');
-  cluster.settle();
+  cluster.wait(100);
   for (const id of [1, 2, 4]) {
     cluster.node(id).disk.snapshot = cluster.node(id).snapshot;
     cluster.step(id, { kind: 'truncate', before: 4 });

@@ -30,6 +30,7 @@ export class ExecutedSlots {
   readonly #limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>;
   readonly #slots = new Map<Slot, RetainedSlot>();
   readonly #waiters = new Set<() => void>();
+  #wasLastSlotAwaited = false;
   #bytes = 0;
   #first: Slot = 1;
   #next: Slot = 1;
@@ -45,6 +46,11 @@ export class ExecutedSlots {
 
   get waiterCount(): number {
     return this.#waiters.size;
+  }
+
+  /** A stream that is handling the latest slot counts too, as it will soon wait for the next. */
+  get hasReaders(): boolean {
+    return this.#waiters.size > 0 || this.#wasLastSlotAwaited;
   }
 
   /** The oldest retained slot, or the next slot to execute if none is retained. */
@@ -77,6 +83,7 @@ export class ExecutedSlots {
       'retained-2 the byte limit holds unless only the newest slot is retained',
     );
     ensures(() => this.#slots.size === this.#next - this.#first, 'retained-3 slots have no gaps');
+    this.#wasLastSlotAwaited = this.#waiters.size > 0;
     this.#wake();
   }
 

@@ -138,6 +138,11 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#proposals.pendingCount === 0 && this.#barriers.waiterCount === 0;
   }
 
+  get awaitsDecisions(): boolean {
+    if (!this.isIdle || this.#runner.executedSlots.hasReaders) return true;
+    return this.#options.stateMachine.hasWaitingClients === true;
+  }
+
   /** Queues the commands and returns the sequence number of the first. */
   propose(
     commands: CommandList,

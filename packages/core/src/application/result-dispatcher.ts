@@ -119,11 +119,21 @@ export class ResultDispatcher implements BatchResults {
       if (hasErrors && this.#errors.has(position)) {
         this.#settle(sequence, this.#errors.get(position));
       } else if (this.#plan.hasResult(position)) {
-        const { results } = this.#plan;
-        const [start, end] = [results.start(position), results.end(position)];
-        this.#proposals.resolve(sequence, results.bytes, start, end);
+        const count = hasErrors ? 1 : this.#countConsecutiveResults(position);
+        this.#proposals.resolveRange(sequence, count, this.#plan.results, position);
+        position += count - 1;
       } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
+  }
+
+  /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
+  #countConsecutiveResults(first: number): number {
+    const sequences = this.#sequences;
+    const shift = (sequences[first] as number) - first;
+    const { count } = this.#reader;
+    let end = first + 1;
+    while (end < count && sequences[end] === end + shift && this.#plan.hasResult(end)) end += 1;
+    return end - first;
   }
 
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {

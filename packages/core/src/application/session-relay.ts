@@ -81,14 +81,15 @@ export class LocalSessionRelay implements SessionRelay {
     { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    { role = 'admin', ...options }: { readonly timeoutMs?: number; readonly role?: Role } = {},
+    { role = 'admin', timeoutMs }: { readonly timeoutMs?: number; readonly role?: Role } = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
-    this.#api.computeDeadline(options.timeoutMs); // An invalid timeout must throw.
+    this.#api.computeDeadline(timeoutMs); // An invalid timeout must throw.
+    const options = timeoutMs === undefined ? {} : { timeoutMs };
     const sessionRef = { slot, offset, acknowledged };
     const guarded = this.#api.guard(results);
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };

@@ -137,7 +137,7 @@ export class SlotPlan implements Batch {
 
   #clear(count: number): void {
     this.results.reset(count);
-    this.#outcomes.clear();
+    if (this.#outcomes.size > 0) this.#outcomes.clear();
     this.#includedCount = 0;
     this.#runs = [];
     this.#runNumbers.fill(0, 0, count);
@@ -194,7 +194,8 @@ export class SlotPlan implements Batch {
   }
 
   #include(position: number, count: number): void {
-    const [included, before] = [this.#included, this.#includedCount];
+    const included = this.#included;
+    const before = this.#includedCount;
     for (let i = 0; i < count; i += 1) included[before + i] = position + i;
     this.#includedCount += count;
   }

@@ -9,8 +9,8 @@ const packedBytesMax = 16 * 1024;
 
 export class SlotResults {
   #bytes = new Uint8Array(4_096);
-  #starts = new Uint32Array(16);
-  #ends = new Uint32Array(16);
+  /** A stored result lies between the offset at its position and the next offset. */
+  offsets = new Uint32Array(16);
   #packedEnds = new Uint32Array(16);
   #usedBytes = 0;
 
@@ -22,9 +22,8 @@ export class SlotResults {
   reset(count: number): void {
     this.#usedBytes = 0;
     if (this.#bytes.length > reusedBytesMax) this.#bytes = new Uint8Array(4_096);
-    if (this.#starts.length >= count) return;
-    this.#starts = new Uint32Array(2 * count);
-    this.#ends = new Uint32Array(2 * count);
+    if (this.offsets.length > count) return;
+    this.offsets = new Uint32Array(2 * count);
     this.#packedEnds = new Uint32Array(2 * count);
   }
 
@@ -34,17 +33,17 @@ export class SlotResults {
     const end = start + result.length;
     if (end > this.#bytes.length) this.#grow(end);
     copyTo(this.#bytes, start, result);
-    this.#starts[position] = start;
-    this.#ends[position] = end;
+    this.offsets[position] = start;
+    this.offsets[position + 1] = end;
     this.#usedBytes = end;
   }
 
   start(position: number): number {
-    return this.#starts[position] as number;
+    return this.offsets[position] as number;
   }
 
   end(position: number): number {
-    return this.#ends[position] as number;
+    return this.offsets[position + 1] as number;
   }
 
   copy(position: number): Uint8Array {
@@ -57,10 +56,10 @@ export class SlotResults {
    */
   copyPacked(position: number, countMax: number): PackedResults {
     const from = this.start(position);
-    const [allEnds, ends] = [this.#ends, this.#packedEnds];
+    const ends = this.#packedEnds;
     let count = 0;
     for (; count < countMax; count += 1) {
-      const end = (allEnds[position + count] as number) - from;
+      const end = this.end(position + count) - from;
       if (end > packedBytesMax && count > 0) break;
       ends[count] = end;
     }

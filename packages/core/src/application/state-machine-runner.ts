@@ -230,11 +230,8 @@ export class StateMachineRunner {
   #recordExecuted(slot: Slot, batch: Value | undefined): void {
     const { timeMs } = this;
     const plan = this.#plan;
-    const commands =
-      batch === undefined || plan.count === 0
-        ? { value: undefined, positions: undefined }
-        : { value: batch, positions: plan.positions };
-    this.executedSlots.add({ slot, timeMs, ...commands });
+    const value = plan.count === 0 ? undefined : batch;
+    this.executedSlots.add({ slot, timeMs, value, positions: value && plan.positions });
   }
 
   /** Opens a batch and applies its ballot and timestamp. Returns false if the batch is void. */

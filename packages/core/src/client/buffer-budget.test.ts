@@ -18,9 +18,9 @@ function createFixture(extraBytesMax = 0) {
 test('holds back only connections above an equal share, once half of the budget is used', () => {
   const { evicted, open } = createFixture();
   const [large, small] = [open('large', 400), open('small', 50)];
-  expect(large.account.isOverShare).toBe(false);
+  expect(large.account.isOverShare()).toBe(false);
   open('third', 100);
-  expect([large.account.isOverShare, small.account.isOverShare]).toEqual([true, false]);
+  expect([large.account.isOverShare(), small.account.isOverShare()]).toEqual([true, false]);
   expect(evicted).toEqual([]);
 });
 

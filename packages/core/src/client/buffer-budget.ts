@@ -33,7 +33,7 @@ interface Usage {
 /** One connection's part of a {@link BufferBudget}. */
 export interface BufferAccount {
   /** True if the connection should take on no more work until its earlier work is done. */
-  readonly isOverShare: boolean;
+  isOverShare(): boolean;
   /** Measures the connection. This may evict any connection, including this one. */
   update(): void;
   /** Reports completed work, so that a steady flow does not count as memory that is held. */
@@ -73,12 +73,8 @@ export class BufferBudget {
   open(holder: BufferHolder, extraBytesMax: number): BufferAccount {
     const usage = { holder, extraBytesMax, bytes: 0, progressAt: this.#updates, progressBytes: 0 };
     this.#usages.add(usage);
-    const isOverShare = (): boolean =>
-      this.isScarce && 2 * usage.bytes * this.#usages.size > this.bytesMax;
     return {
-      get isOverShare() {
-        return isOverShare();
-      },
+      isOverShare: () => this.isScarce && 2 * usage.bytes * this.#usages.size > this.bytesMax,
       update: () => this.#update(usage),
       onProgress: () => void (usage.progressAt = ++this.#updates),
       close: () => this.#close(usage),

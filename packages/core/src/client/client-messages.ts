@@ -251,7 +251,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'commands':
       return { kind, timeoutMs: fields.u32(), segment: next() };
     case 'results':
-      return { kind, segment: next() };
+      return { kind, segment: values.nextView(fields) };
     case 'failed': {
       const sessionKey = { slot: fields.slot(), offset: fields.u32() };
       return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };

@@ -108,7 +108,7 @@ class RunningClient<C, R> implements Client<C, R> {
     this.#logger = logger;
     const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
     const context = { addresses, connector, group, clock, logger, random, onStatus };
-    this.#dispatcher = new RequestDispatcher({ ...resolved, ...context });
+    this.#dispatcher = new RequestDispatcher(Object.assign(context, resolved));
     const target = this.#dispatcher;
     const source = { group, replica: undefined };
     this.#source = source;

@@ -99,6 +99,8 @@ export class GatewayConnection implements ClientConnectionEvents {
   #hasResultBacklog = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
+  /** The commands in `#pendingCount` whose results wait for the scheduled flush. */
+  #newResultCount = 0;
   readonly #account: BufferAccount;
   /** The memory of `#backlog`, `#held` and the pending requests. */
   #messageBytes = 0;
@@ -345,7 +347,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     end: number,
   ): void {
     if (this.#isClosed) return;
-    this.#updatePending(-1);
+    this.#newResultCount += 1;
     this.#results.add(session, sequence, bytes, start, end);
     this.#scheduleFlush();
   }
@@ -466,7 +468,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const hasWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
     const isFull =
       this.#pendingCount >= commandsMax * share.fraction ||
-      (hasWork && this.#account.isOverShare) ||
+      (hasWork && this.#account.isOverShare()) ||
       this.#held !== undefined ||
       this.#backlog.length > 0 ||
       this.#hasResultBacklog;
@@ -515,6 +517,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** This is a field so that `#scheduleFlush` does not allocate a closure on every call. */
   readonly #runFlush = (): void => {
     this.#isFlushScheduled = false;
+    const count = this.#newResultCount;
+    this.#newResultCount = 0;
+    this.#updatePending(-count);
     this.#flush();
   };
 

@@ -322,5 +322,6 @@ test('rejects a response to a command that was not sent', async () => {
   expect(() => sendResults(replicas.last, 1, '1', '2')).toThrow('not sent');
   expect(() => sendResults(replicas.last, 3, '3')).toThrow('not sent');
   expect(() => sendFailure(replicas.last, 2, 'RSL_RESULT_GONE')).toThrow('not sent');
-  expect(outcomes).toEqual(['x: 1']);
+  // No part of an invalid frame is trusted.
+  expect(outcomes).toEqual([]);
 });

@@ -5,7 +5,7 @@
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
-import { checkSegment, type Placement, visitCommands } from '../codec/segment.ts';
+import { checkSegment, commandOffsetsOf, type Placement } from '../codec/segment.ts';
 import {
   ClosedError,
   FrameError,
@@ -110,7 +110,7 @@ export class RequestDispatcher implements ProposalSink {
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
     };
-    this.#connection = new ReplicaConnection({ ...options, on });
+    this.#connection = new ReplicaConnection({ on, ...options });
     clock.defer(() => this.#connection.onTick());
   }
 
@@ -296,10 +296,9 @@ export class RequestDispatcher implements ProposalSink {
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
-    visitCommands(segment, header, (i, start, end) => {
-      this.#checkWasSent(firstSequence + i);
-      this.#proposals.resolve(firstSequence + i, segment, start, end);
-    });
+    for (let i = 0; i < header.count; i += 1) this.#checkWasSent(firstSequence + i);
+    const results = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
+    this.#proposals.resolveRange(firstSequence, header.count, results);
     this.#scheduleSend();
   }
 

@@ -5,8 +5,9 @@ import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 export class SegmentBuilder {
   count = 0;
   usedBytes = 0;
+  /** Both arrays start at 64 bytes, the most that V8 allocates cheaply on its heap. */
   #endOffsets = new Uint32Array(16);
-  #bytes = new Uint8Array(256);
+  #bytes = new Uint8Array(64);
 
   add(bytes: Uint8Array, start: number, end: number): void {
     const offset = this.usedBytes;

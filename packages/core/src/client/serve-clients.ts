@@ -133,7 +133,7 @@ class Gateway<C, R> implements ClientServer {
     const sharedOptions = { replica, query, queryRole, access, leaderHint, defer, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
-      const gatewayConnection = new GatewayConnection({ ...sharedOptions, connection, onClosed });
+      const gatewayConnection = new GatewayConnection({ connection, onClosed, ...sharedOptions });
       this.#connections.add(gatewayConnection);
       return gatewayConnection;
     });

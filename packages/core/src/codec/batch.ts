@@ -53,6 +53,8 @@ export function sealBatch(
   return sealValue(bytes);
 }
 
+export const batchCommandCountOf = ({ bytes }: Value): number => u32At(bytes, 4);
+
 /** A reusable view of one batch, valid until the next `open`. */
 export class BatchReader {
   segments: SegmentHeader[] = [];

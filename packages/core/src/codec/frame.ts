@@ -144,20 +144,25 @@ class ValueReader {
 
   /** Reads a length and a checksum from `fields`, and returns a verified copy of the value. */
   next(fields: ByteReader): Value {
-    const bytes = this.#copy(fields.u32());
+    const bytes = copyBytes(this.#take(fields.u32()));
     return verifyValue(bytes, fields.u32());
   }
 
   /** Like `next`, for bytes written with `FrameWriter.bytes`. */
   nextBytes(fields: ByteReader): Uint8Array {
-    const bytes = this.#copy(fields.u32());
+    return copyBytes(this.nextView(fields));
+  }
+
+  /** Like `nextBytes`, but the result is valid only as long as the frame's own bytes are. */
+  nextView(fields: ByteReader): Uint8Array {
+    const bytes = this.#take(fields.u32());
     if (crc32(bytes) !== fields.u32()) throw new FrameError('payload checksum mismatch');
     return bytes;
   }
 
-  #copy(length: number): Uint8Array {
+  #take(length: number): Uint8Array {
     if (length > this.#bytes.length - this.#offset) throw new FrameError('value is truncated');
-    const bytes = copyBytes(this.#bytes, this.#offset, this.#offset + length);
+    const bytes = this.#bytes.subarray(this.#offset, this.#offset + length);
     this.#offset += length;
     return bytes;
   }

@@ -37,6 +37,7 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
   'learn-reply': [channels.learning, 2],
   'read-request': [channels.requests, 1],
   'read-reply': [channels.requests, 2],
+  subscribe: [channels.requests, 3],
 };
 
 const kindByCode = indexByWireCode(messageKinds);
@@ -93,6 +94,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       return fields.u64(message.decidedThrough);
     case 'pre-vote':
     case 'pre-vote-granted':
+    case 'subscribe':
       return;
     case 'timeout-now':
       return fields.u8(message.isOperatorChoice ? 1 : 0);
@@ -155,6 +157,8 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
     case 'pre-vote':
     case 'pre-vote-granted':
       return { kind, ballot: fields.ballot() };
+    case 'subscribe':
+      return { kind };
     case 'timeout-now':
       return readTimeoutNow(fields);
     case 'transfer-request':

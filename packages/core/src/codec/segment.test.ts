@@ -45,7 +45,7 @@ test('a segment that is alone in its batch holds exactly one command', () => {
 
 test('writes the session key, first sequence and acknowledgement at their offsets', () => {
   const bytes = encodeSegment(withSession, commands);
-  const view = new DataView(bytes.buffer);
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
   expect(view.getUint16(2, true)).toBe(1);
   expect(view.getUint32(28, true)).toBe(515);
   expect([view.getBigUint64(32, true), view.getUint32(56, true)]).toEqual([2n ** 33n + 5n, 6]);

@@ -24,6 +24,7 @@ import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ScratchBuffer } from './scratch-buffer.ts';
+import { allocateFromSlab } from './slab.ts';
 import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
@@ -106,7 +107,7 @@ export class SegmentWriter {
     this.#endOffsetPosition = segmentHeaderBytesOf(header);
     this.#commandsStart = this.#endOffsetPosition + 4 * count;
     const bytes = this.#commandsStart + size;
-    this.#bytes = scratch?.allocate(bytes) ?? new Uint8Array(bytes);
+    this.#bytes = scratch?.allocate(bytes) ?? allocateFromSlab(bytes);
     writeHeader(this.#bytes, header, count);
   }
 
@@ -127,7 +128,8 @@ export class SegmentWriter {
   }
 
   #copyPending(): void {
-    const [start, end] = [this.#sourceStart, this.#sourceEnd];
+    const start = this.#sourceStart;
+    const end = this.#sourceEnd;
     copyTo(this.#bytes, this.#commandsStart + this.#copiedBytes, this.#source, start, end);
     this.#copiedBytes += end - start;
     this.#sourceStart = end;
@@ -214,27 +216,12 @@ export function* iterateCommands(segment: Uint8Array, header: SegmentHeader): It
 /** Returns the start offset of each command, followed by the end offset of the last. */
 export function commandOffsetsOf(segment: Uint8Array, header: SegmentHeader): Uint32Array {
   const offsets = new Uint32Array(header.count + 1);
-  visitCommands(segment, header, (i, start, end) => {
-    offsets[i] = start;
-    offsets[i + 1] = end;
-  });
-  return offsets;
-}
-
-/** Calls `visit` with the byte range of each command, without allocating. */
-export function visitCommands(
-  segment: Uint8Array,
-  header: SegmentHeader,
-  visit: (i: number, start: number, end: number) => void,
-): void {
   const endOffsetsStart = segmentHeaderBytesOf(header);
   const commandsStart = endOffsetsStart + 4 * header.count;
-  let start = commandsStart;
-  for (let i = 0; i < header.count; i += 1) {
-    const end = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
-    visit(i, start, end);
-    start = end;
-  }
+  offsets[0] = commandsStart;
+  for (let i = 0; i < header.count; i += 1)
+    offsets[i + 1] = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
+  return offsets;
 }
 
 function readSession(reader: ByteReader, count: number): SegmentSession {

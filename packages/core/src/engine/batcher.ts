@@ -1,11 +1,11 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
- * leader. A batch takes whatever is queued when a slot becomes free; there is no batching delay.
+ * leader. A batch takes whatever is queued when a slot is free and `BatchPacer` allows it.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
  */
-import { sealBatch } from '../codec/batch.ts';
+import { batchCommandCountOf, sealBatch } from '../codec/batch.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
@@ -19,6 +19,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { encodeControl } from '../sessions/control.ts';
+import { BatchPacer, type BatchSize } from './batch-pacer.ts';
 import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
@@ -62,6 +63,7 @@ export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
   readonly #forwarded: ForwardQueue;
+  readonly #pacer = new BatchPacer();
   /** Holds segments (encoded lists of commands) until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
   /** Segments that were taken in `#lastBallot`, and that an exclusive one kept out of the batch. */
@@ -102,7 +104,8 @@ export class Batcher {
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
   proposeOrForward(protocol: Protocol, propose: Propose): void {
     const { clock, execution, group, proposals } = this.#options;
-    const { leader, role, ballot } = protocol.view;
+    let { view } = protocol;
+    const { leader, role, ballot } = view;
     // After a batch executes, commands sent in lower ballots can never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     // Their origins resend the deferred segments of an ended ballot, so these copies must not run.
@@ -116,8 +119,14 @@ export class Batcher {
       return;
     }
     this.#forwarded.setBallot(ballot);
-    for (let { view } = protocol; view.freeSlots > 0; view = protocol.view) {
-      if (!this.#proposeBatch(view, propose)) return;
+    const nowMs = clock.nowMs();
+    this.#pacer.onDecided(view.dispatchedThrough, nowMs);
+    if (this.#pacer.shouldWait(nowMs)) return;
+    for (let count = 1; view.freeSlots > 0; count += 1) {
+      const size = this.#proposeBatch(view, propose);
+      if (size === undefined) return;
+      view = protocol.view;
+      this.#pacer.onProposed(view.proposedThrough, size, count === 1 && view.freeSlots > 0, nowMs);
     }
   }
 
@@ -152,12 +161,12 @@ export class Batcher {
     this.#forwarded.sendAcks(this.#options.send);
   }
 
-  /** Returns false if there is nothing to propose. */
-  #proposeBatch(view: ReplicaView, propose: Propose): boolean {
+  /** Returns undefined if there is nothing to propose. */
+  #proposeBatch(view: ReplicaView, propose: Propose): BatchSize | undefined {
     const { ballot } = view;
     const { group } = this.#options;
     const timestampMs = group.timestampMs();
-    if (timestampMs === undefined || this.#isAwaitingMembers()) return false;
+    if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
     const segments = this.#nextSegments(ballot);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
@@ -165,13 +174,13 @@ export class Batcher {
     // A change that is derived from outdated settings could raise the limit of an absent member.
     if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
-    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return false;
+    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     const value = sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
     propose(value, segments[0] !== undefined && placementOf(segments[0]) === 'last');
-    return true;
+    return { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
   }
 
   /** Returns shared segments or one exclusive segment, and defers the rest in their order. */

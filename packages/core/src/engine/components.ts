@@ -96,7 +96,7 @@ export function createComponents(
     quiescence: new Quiescence(context, timings),
     rollbackDetector: new RollbackDetector(context, timings.statusIntervalMs, storeVersions),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
-    ticker: new Ticker(context, timings.tickMs, batcher),
+    ticker: new Ticker(context, timings, batcher),
     transferCalls: new TransferCalls(context, timings, () => election.canLead),
   };
 }

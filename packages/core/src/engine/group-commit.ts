@@ -70,9 +70,9 @@ export class GroupCommit {
     this.#metrics = metrics;
   }
 
-  /** True if no append is queued or in flight. */
+  /** True if nothing is queued, and no append in flight has records. */
   get isIdle(): boolean {
-    return this.#waiting.length + this.#callbacks.length + this.#appendsInFlight === 0;
+    return this.#waiting.length + this.#callbacks.length + this.pendingBytes === 0;
   }
 
   /** The number of the oldest append that is not durable yet, if any. */

@@ -338,9 +338,11 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #turn(): void {
     const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
-    const { election, transferCalls } = this.#components;
+    const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
+    // Advance leader time first, so that a session renewed now is not charged for the sleep.
+    else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
@@ -357,7 +359,7 @@ export class LocalEngine implements Engine, TransportEvents {
             this.#step({ kind: 'storage', isDiskFull: true });
         });
       }
-      this.#step({ kind: 'turn-end' });
+      this.#step({ kind: 'turn-end', awaitsDecisions: this.#application.awaitsDecisions });
       this.#drainInputs();
       batcher.sendAcks();
     }
@@ -368,6 +370,7 @@ export class LocalEngine implements Engine, TransportEvents {
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
+    ticker.onTurnEnd(isTick);
   }
 
   /** True if too many writes are pending. No new values are accepted then. */
@@ -394,7 +397,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #tick(): void {
-    const { admission, batcher, bootstrapper, election, logSpace } = this.#components;
+    const { admission, bootstrapper, election, logSpace } = this.#components;
     const { memberMonitor, quiescence, rollbackDetector } = this.#components;
     this.#isTickDue = false;
     const nowMs = this.#clock.nowMs();
@@ -407,12 +410,17 @@ export class LocalEngine implements Engine, TransportEvents {
     rollbackDetector.onTick(nowMs);
     memberMonitor.onTick(nowMs);
     election.onTick(nowMs);
-    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.refusesCommands;
-    batcher.onTick(this.#protocol, acceptsCommands, nowMs);
+    this.#advanceLeaderTime(nowMs);
     logSpace.onTick(nowMs);
     // Changing the store ID must be the log's last operation.
     if (!this.#isRolledBack) logSpace.appends.retryIfDue(nowMs);
     if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
+  }
+
+  #advanceLeaderTime(nowMs: number): void {
+    const { batcher, logSpace } = this.#components;
+    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.refusesCommands;
+    batcher.onTick(this.#protocol, acceptsCommands, nowMs);
   }
 
   /** Feeds inputs to the protocol until none remain. Effects may add inputs or execute slots. */

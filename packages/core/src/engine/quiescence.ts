@@ -40,8 +40,13 @@ export type QuiescenceContext = Pick<
 
 type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
 
-/** These messages are only replies to a leader's messages, so they do not count as activity. */
-const replyKinds: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
+/** These messages cause no work of their own, so they do not count as activity. */
+const passiveKinds: ReadonlySet<MessageKind> = new Set([
+  'heartbeat-reply',
+  '2b',
+  'lease-grant',
+  'subscribe',
+]);
 
 /** One attempt by the leader to quiesce the group. */
 interface Attempt {
@@ -93,7 +98,7 @@ export class Quiescence {
 
   /** Must be called before the protocol receives the message. */
   onPaxosMessage(from: ReplicaId, kind: MessageKind): void {
-    if (!this.#isEnabled() || replyKinds.has(kind)) return;
+    if (!this.#isEnabled() || passiveKinds.has(kind)) return;
     // A heartbeat is not activity, but it shows that the leader is awake and is not quiescing.
     if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
     else this.#pendingRequest = undefined;

@@ -17,7 +17,7 @@ function setUp(role: ReplicaView['role'] = 'phase2') {
   const timers: Timer[] = [];
   const events: string[] = [];
   const batcherTicks: number[] = [];
-  const state = { nowMs: 0, dueInMs: undefined as number | undefined };
+  const state = { nowMs: 0, isIdle: true, dueInMs: undefined as number | undefined };
   const clock = {
     nowMs: () => state.nowMs,
     everyMs: (periodMs: number, run: () => void) => {
@@ -35,19 +35,20 @@ function setUp(role: ReplicaView['role'] = 'phase2') {
   } as Batcher;
   const metrics = {
     onTick: () => void events.push('tick measured'),
-    onTicksResumed: () => void events.push('ticks resumed'),
+    onTimerSet(_periodMs) {},
   } as Metrics;
   const counters = new Counters();
   const context = {
     clock,
     counters,
     metrics,
-    protocol: () => ({ view: { role } }) as Protocol,
+    protocol: () => ({ isIdle: true, view: { role, idleDeadlineMs: 80 } }) as Protocol,
+    isIdle: () => state.isIdle,
     scheduleTick: () => void events.push('tick'),
     pushInput: ({ kind }: Input) => void events.push(kind),
     wake: () => void events.push('wake'),
   };
-  const ticker = new Ticker(context, 10, batcher);
+  const ticker = new Ticker(context, { tickMs: 10, statusIntervalMs: 500 }, batcher);
   /** Advances the clock to the only timer and runs it. */
   const fireTimer = (): void => {
     const [timer] = timers;
@@ -65,7 +66,7 @@ test('has no timer while quiescent, and ticks immediately on waking', () => {
   ticker.onQuiesce();
   expect(timers).toEqual([]);
   ticker.onWake();
-  expect(events.slice(2)).toEqual(['ticks resumed', 'woken', 'tick']);
+  expect(events.slice(2)).toEqual(['tick measured', 'woken', 'tick']);
   expect(timers.map(({ periodMs }) => periodMs)).toEqual([10]);
   expect(counters.counts).toMatchObject({ quiescences: 1, wakes: 1 });
   ticker.stop();
@@ -94,4 +95,22 @@ test('a quiescent follower sets no timer', () => {
   state.dueInMs = 100;
   ticker.onQuiesce();
   expect(timers).toEqual([]);
+});
+
+test('an idle replica sleeps until its earliest deadline, and work ends the sleep', () => {
+  const { state, ticker, timers } = setUp();
+  const periodsAfterTurn = (wasTick: boolean): number[] => {
+    ticker.onTurnEnd(wasTick);
+    return timers.map(({ periodMs }) => periodMs);
+  };
+  ticker.start();
+  expect(periodsAfterTurn(false)).toEqual([10]);
+  expect(periodsAfterTurn(true)).toEqual([81]);
+  state.dueInMs = 30;
+  expect(periodsAfterTurn(false)).toEqual([31]);
+  state.isIdle = false;
+  expect(periodsAfterTurn(false)).toEqual([10]);
+  state.isIdle = true;
+  ticker.stop();
+  expect(periodsAfterTurn(true)).toEqual([]);
 });

@@ -34,7 +34,7 @@ export class Metrics {
     batchBytes: new Histogram(),
   };
   readonly #proposalTimes: ProposalTimes;
-  readonly #tickMs: number;
+  #tickMs: number;
   /** A cached clock reading, which `LocalEngine` updates before each input to the protocol. */
   nowMs: number;
   /** Starts at infinity, so that the first tick is never late. */
@@ -141,10 +141,10 @@ export class Metrics {
     this.#lastTickMs = nowMs;
   }
 
-  /** Called when ticks resume after an idle period, so that the pause does not count as delay. */
-  onTicksResumed(): void {
-    this.#lastTickMs = Infinity;
-    this.onTick();
+  /** Called when the tick timer is set, so that an idle period does not count as delay. */
+  onTimerSet(periodMs: number): void {
+    this.#tickMs = periodMs;
+    if (this.#lastTickMs !== Infinity) this.#lastTickMs = this.#clock.nowMs();
   }
 
   /** Called only for turns that handle a tick; other turns are not measured. */

@@ -31,6 +31,10 @@ export class FollowerProgress implements FollowerView {
   sentThrough: Slot = 0;
   sentAtMs: number | undefined;
   executedThrough: Slot = 0;
+  /** The highest `decidedThrough` in any message to the follower. */
+  announcedThrough: Slot = 0;
+  /** Until this time, the follower is told of each decision at once. */
+  subscribedUntilMs = -Infinity;
   isDiskFull = false;
   eligibility = defaultEligibility;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */

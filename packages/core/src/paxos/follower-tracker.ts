@@ -136,6 +136,7 @@ export class FollowerTracker {
       if (value === undefined || !progress.hasRoomFor(value.bytes.length)) return;
       progress.markSent(slot, nowMs, value.bytes.length);
       const decidedThrough = this.#learner.dispatchedThrough;
+      progress.announcedThrough = decidedThrough;
       out.send(progress.id, { kind: '2a', ballot, base, slot, value, decidedThrough });
     }
   }

@@ -11,7 +11,7 @@ export type ReadId = number;
 
 /** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** Delivered at least every `tickMs`. */
+  /** Delivered every `tickMs`, and about every 100 ms or sooner while the protocol is idle. */
   | { readonly kind: 'tick' }
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
@@ -64,8 +64,11 @@ export type Input =
   | { readonly kind: 'woken' }
   /** The machine slept since the last step, and the monotonic clock did not count that time. */
   | { readonly kind: 'suspended' }
-  /** This pass of the event loop has no more inputs, so deferred messages can be sent. */
-  | { readonly kind: 'turn-end' }
+  /**
+   * This pass of the event loop has no more inputs, so deferred messages can be sent.
+   * `awaitsDecisions` is true if a local caller is waiting for a slot to execute.
+   */
+  | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean }
   /** Start phase 1 now, unless vetoed. This is always safe: safety does not depend on timers. */
   | { readonly kind: 'campaign' }
   /**

@@ -126,6 +126,11 @@ export interface DecidedMessage {
   readonly decidedThrough: Slot;
 }
 
+/** Asks the leader to announce each decision at once, for `subscriptionMs`. Gets no reply. */
+export interface Subscribe {
+  readonly kind: 'subscribe';
+}
+
 /** Confirms that the sender had promised no higher ballot when it received heartbeat `round`. */
 export interface HeartbeatReply {
   readonly kind: 'heartbeat-reply';
@@ -227,6 +232,7 @@ export type VolatileMessage =
   | TransferReply
   | LearnRequest
   | LearnReply
+  | Subscribe
   | ReadRequest
   | ReadReply;
 

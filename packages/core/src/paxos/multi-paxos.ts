@@ -22,6 +22,7 @@ import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
 import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
+import { NoticeSubscription } from './learning/decision-notices.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { ElectionHold } from './links/election-hold.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -56,6 +57,7 @@ export class MultiPaxos implements Protocol {
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
   readonly #electionHold: ElectionHold;
+  readonly #subscription = new NoticeSubscription();
   readonly #out = new Outbox();
   #isVoter: boolean;
   /** The highest round of any ballot seen so far. */
@@ -115,6 +117,7 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
+      idleDeadlineMs: proposer.isLeading ? proposer.nextHeartbeatMs : this.#electionHold.startsAtMs,
       followers: proposer.followers,
     };
   }
@@ -162,7 +165,7 @@ export class MultiPaxos implements Protocol {
       case 'woken':
         return this.#idleCheck.onWoken(nowMs);
       case 'turn-end':
-        return this.proposer.onTurnEnd(this.#out);
+        return this.#onTurnEnd(input, nowMs);
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
       case 'transfer':
@@ -192,6 +195,12 @@ export class MultiPaxos implements Protocol {
     }
   }
 
+  #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
+    if (this.proposer.isLeading) this.proposer.announceDue(nowMs, this.#out);
+    else if (awaitsDecisions === true && this.#leader !== undefined)
+      this.#subscription.renewIfDue(this.#leader, nowMs, this.#out);
+  }
+
   #dispatch(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
@@ -207,7 +216,7 @@ export class MultiPaxos implements Protocol {
     this.#dispatch(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
-      this.proposer.onTurnEnd(this.#out);
+      this.proposer.announceAll(nowMs, this.#out);
       this.#follow(undefined);
     }
     this.#emitIfRecovered();
@@ -384,6 +393,8 @@ export class MultiPaxos implements Protocol {
         if (!this.#isAtOrAbovePromise(message.ballot)) return;
         this.#onLeaderContact(from, message.ballot, nowMs);
         return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+      case 'subscribe':
+        return this.proposer.onSubscribe(from, nowMs);
       case 'heartbeat-reply':
         return this.proposer.onHeartbeatReply(from, message);
       case 'lease-grant':
@@ -509,13 +520,10 @@ export class MultiPaxos implements Protocol {
     // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.
     if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
-    const reply = { ballot, round, executedThrough, isDiskFull: this.#isDiskFull };
+    const isDiskFull = this.#isDiskFull;
+    const reply = { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull } as const;
     const eligibility = this.willingness.eligibility(nowMs);
-    this.#out.send(from, {
-      kind: 'heartbeat-reply',
-      ...reply,
-      ...(eligibility && { eligibility }),
-    });
+    this.#out.send(from, eligibility === undefined ? reply : { eligibility, ...reply });
     this.acceptor.acknowledge(ballot, base, this.#out);
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }

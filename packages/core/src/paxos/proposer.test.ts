@@ -316,16 +316,16 @@ test('sends heartbeats at the configured interval while it leads', () => {
 
 test('announces decisions at the end of a turn if no 2a has carried them', () => {
   const fixture = createLeader();
-  fixture.proposer.onTurnEnd(fixture.out);
+  fixture.proposer.announceDue(0, fixture.out);
   expect(fixture.out.drain()).toEqual([]);
   fixture.proposer.propose(batch('a'), 0, fixture.out);
   for (const id of [1, 2]) fixture.proposer.on2b(id, create2b(1), 0, fixture.out);
   decideAndDispatch(fixture);
-  fixture.proposer.onTurnEnd(fixture.out);
+  fixture.proposer.announceDue(0, fixture.out);
   expect(filterByKind(sentMessagesOf(fixture.out.drain(), 3), 'decided')).toMatchObject([
     { decidedThrough: 1, base: 1 },
   ]);
-  fixture.proposer.onTurnEnd(fixture.out);
+  fixture.proposer.announceDue(0, fixture.out);
   expect(fixture.out.drain()).toEqual([]);
 });
 

@@ -12,6 +12,7 @@ import { Candidacy } from './election/candidacy.ts';
 import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
+import { NoticeSchedule, subscriptionMs } from './learning/decision-notices.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type { Heartbeat, HeartbeatReply, LeaseGrant, Phase1b, Phase2b } from './messages.ts';
 import { LeaderReads } from './reads/leader-reads.ts';
@@ -34,6 +35,7 @@ export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
   readonly #peers: readonly ReplicaId[];
   readonly #followers: FollowerTracker;
+  readonly #notices: NoticeSchedule;
   /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
   /** The size of the values in `#proposed`, and of all values proposed in this ballot. */
@@ -52,8 +54,6 @@ export class Proposer implements LeaderState {
   /** When the leader's log last made a vote durable, or started on a vote after being idle. */
   #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
-  /** The highest `decidedThrough` that a message has announced to the followers. */
-  #announcedThrough: Slot = 0;
   #lastLearnedAtMs = 0;
 
   constructor(options: ProposerOptions) {
@@ -62,6 +62,7 @@ export class Proposer implements LeaderState {
     this.#peers = peerIdsOf(membership.members, settings.self);
     const others = membership.members.filter(({ id }) => id !== settings.self);
     this.#followers = new FollowerTracker(this, settings, learner, others);
+    this.#notices = new NoticeSchedule(settings.timings.tickMs);
   }
 
   get ballot(): Ballot {
@@ -109,6 +110,10 @@ export class Proposer implements LeaderState {
   /** The peers whose promises a candidate has requested, and has not yet received in full. */
   get awaitedPromisers(): readonly ReplicaId[] {
     return this.#candidacy?.awaitedPromisers ?? [];
+  }
+
+  get nextHeartbeatMs(): number {
+    return this.#heartbeatAtMs + this.#options.settings.timings.heartbeatMs;
   }
 
   get proposedThrough(): Slot {
@@ -208,7 +213,6 @@ export class Proposer implements LeaderState {
     this.#undecidedBytes += value.bytes.length;
     this.#ballotBytes += value.bytes.length;
     this.#followers.replicateToAll(nowMs, out);
-    this.#announcedThrough = learner.dispatchedThrough;
     if (learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
     else acceptor.vote(this.#ballot, this.#base, slot, value, out);
     ensures(() => this.#nextSlot === slot + 1, 'propose-5 each slot is proposed once (P3)');
@@ -301,6 +305,7 @@ export class Proposer implements LeaderState {
 
   onTick(nowMs: number, out: Outbox): void {
     if (!this.isLeading) return;
+    this.#notices.flush(this.#options.learner.dispatchedThrough);
     this.#followers.onTick(nowMs, out);
     this.#followers.raiseBasesIfStalled(nowMs);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
@@ -380,18 +385,33 @@ export class Proposer implements LeaderState {
       cookie: this.#options.settings.userData?.leaderCookie,
     };
     this.#heartbeatAtMs = nowMs;
-    this.#announcedThrough = message.decidedThrough;
-    for (const { id, base } of this.#followers.byId.values())
+    for (const progress of this.#followers.byId.values()) {
+      const { id, base } = progress;
+      progress.announcedThrough = message.decidedThrough;
       out.send(id, base === message.base ? message : { ...message, base });
+    }
   }
 
-  /** At the end of an event loop pass, announces the decisions that no 2a or heartbeat carried. */
-  onTurnEnd(out: Outbox): void {
+  onSubscribe(from: ReplicaId, nowMs: number): void {
+    const progress = this.#followers.get(from);
+    if (progress !== undefined) progress.subscribedUntilMs = nowMs + subscriptionMs;
+  }
+
+  /** Announces the decisions that are due, unless a 2a or heartbeat has carried them. */
+  announceDue(nowMs: number, out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
-    if (!this.isLeading || decidedThrough <= this.#announcedThrough) return;
-    this.#announcedThrough = decidedThrough;
+    this.#notices.onDecided(decidedThrough, nowMs);
     const { ballot, base } = this;
-    for (const to of this.#peers) out.send(to, { kind: 'decided', ballot, base, decidedThrough });
+    for (const progress of this.#followers.byId.values()) {
+      if (!this.#notices.isDue(progress, nowMs)) continue;
+      progress.announcedThrough = decidedThrough;
+      out.send(progress.id, { kind: 'decided', ballot, base, decidedThrough });
+    }
+  }
+
+  announceAll(nowMs: number, out: Outbox): void {
+    this.#notices.flush(this.#options.learner.dispatchedThrough);
+    this.announceDue(nowMs, out);
   }
 
   stepDown(): void {
@@ -425,7 +445,6 @@ export class Proposer implements LeaderState {
     this.#nextSlot = base;
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
-    this.#announcedThrough = 0;
     // The base may lie past an acceptor's backlog, which this replica must now fetch.
     learner.noteDecidedThrough(base - 1);
     this.#followers.beginBallot(base);

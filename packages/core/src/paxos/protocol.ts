@@ -47,6 +47,8 @@ export interface ReplicaView {
   readonly proposedThrough: Slot;
   /** The number of slots that may be proposed now; 0 if the replica is not the leader. */
   readonly freeSlots: number;
+  /** While the protocol is idle, it needs no `tick` before this time. */
+  readonly idleDeadlineMs?: number;
   /** The other members, while this replica leads. */
   readonly followers?: ReadonlyMap<ReplicaId, FollowerView>;
 }

@@ -83,6 +83,12 @@ export interface StateMachine {
    */
   readonly lastBatchCommands?: number;
   /**
+   * True while local clients wait for the effects of other clients' commands, as subscribers do. A
+   * follower then executes each slot as soon as possible. Otherwise, it may execute the last slot
+   * of a burst up to `tickMs` late, unless a local command, read or stream waits. Default: false.
+   */
+  readonly hasWaitingClients?: boolean;
+  /**
    * Returns the application version that introduced a command, or undefined if this code does not
    * know the command. Called on the replica that proposes it. The command fails with
    * RSL_VERSION_NOT_ACTIVE if it is unknown or the group runs a lower version, and with

@@ -174,3 +174,25 @@ test('refuses a command that is not a Uint8Array', () => {
   const { proposals, caller } = setUp();
   expect(() => proposals.add(['text' as never], caller, 100)).toThrow('expected a Uint8Array');
 });
+
+test('a range of results spans calls, and skips the commands that have already ended', () => {
+  const { proposals } = setUp();
+  const outcomes: string[] = [];
+  for (const name of ['a', 'b']) {
+    const listener: ResultListener = {
+      result(i, [byte]) {
+        outcomes.push(`${name}${i}=${byte}`);
+        // The ring grows while the range is being delivered.
+        proposals.add(commands(100, 0), new Caller(), 100);
+      },
+      error: (i) => void outcomes.push(`${name}${i} failed`),
+    };
+    proposals.add(commands(3), listener, 100);
+  }
+  proposals.takeSegment(ballot(1), 6, 10_000);
+  proposals.cancel(5, 'aborted');
+  const bytes = Uint8Array.of(9, 1, 2, 3, 4, 5, 6);
+  proposals.resolveRange(1, 6, { bytes, offsets: Uint32Array.of(0, 1, 2, 3, 4, 5, 6, 7) }, 1);
+  expect(outcomes).toEqual(['b1 failed', 'a0=1', 'a1=2', 'a2=3', 'b0=4', 'b2=6']);
+  expect(proposals).toMatchObject({ doneThrough: 6, pendingCount: 500, pendingBytes: 0 });
+});

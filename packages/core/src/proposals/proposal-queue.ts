@@ -6,7 +6,7 @@
  * ballots (see `StateMachineRunner.execute`), so the first copy can no longer execute.
  */
 import { ensures, requires } from '@rsl/contracts';
-import type { CommandList, ResultListener } from '../api.ts';
+import type { CommandList, PackedCommands, ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import {
@@ -15,6 +15,7 @@ import {
   segmentHeaderBytesMax,
   type Placement,
   type SegmentFields,
+  type SegmentSession,
 } from '../codec/segment.ts';
 import {
   AbortedError,
@@ -28,8 +29,8 @@ import {
 import { alwaysFitsBytes, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
-import { commandCountOf, commandSizesOf } from './command-list.ts';
-import { controlMarker, ProposalRing, type SessionRef } from './proposal-ring.ts';
+import { commandCountOf, commandSizesOf, isPacked } from './command-list.ts';
+import { type Call, controlMarker, ProposalRing, type SessionRef } from './proposal-ring.ts';
 
 const stateDone = 0;
 /** Waiting to be sent, and known not to have executed. */
@@ -142,19 +143,20 @@ export class ProposalQueue {
     if (session !== controlMarker)
       this.#options.onSize?.(largest, Math.min(commandBytesMax, this.#groupBytesMax ?? Infinity));
     const first = this.#tail;
+    if (count === 0) return first;
+    const call: Call = {
+      from: first,
+      to: first + count,
+      listener,
+      deadlineMs,
+      session,
+      sessionShift: firstSessionSequence - first,
+      packed: isPacked(commands) ? commands.bytes : undefined,
+      pendingCount: count,
+    };
     this.#ring.ensureCapacity(this.#head, this.#tail, count);
-    const versionOf = session === controlMarker ? undefined : this.#options.versionOf;
-    for (let i = 0; i < count; i += 1) {
-      const index = this.#ring.indexOf(first + i);
-      this.#ring.put(index, commands, i);
-      this.#ring.versions[index] = versionOf === undefined ? 0 : this.#ring.mapAt(index, versionOf);
-      this.#ring.listeners[index] = listener;
-      this.#ring.callIndexes[index] = i;
-      this.#ring.deadlines[index] = deadlineMs;
-      this.#ring.states[index] = stateQueued;
-      this.#ring.sessions[index] = session;
-      this.#ring.sessionSequences[index] = firstSessionSequence + i;
-    }
+    this.#ring.put(call, commands, stateQueued);
+    if (session !== controlMarker) this.#readVersions(call);
     this.#tail += count;
     this.#queuedCount += count;
     this.#pendingCount += count;
@@ -163,6 +165,17 @@ export class ProposalQueue {
     if (largest > alwaysFitsBytes && this.#groupBytesMax === undefined)
       this.#isHeld = this.#options.awaitsGroupLimit === true;
     return first;
+  }
+
+  #readVersions(call: Call): void {
+    const { versionOf } = this.#options;
+    if (versionOf === undefined) return;
+    try {
+      this.#ring.readVersions(call, versionOf);
+    } catch (error) {
+      this.#ring.release(call, call.from, call.to, stateDone);
+      throw error;
+    }
   }
 
   #checkRoom(count: number, bytes: number): void {
@@ -197,10 +210,10 @@ export class ProposalQueue {
     if (this.#groupBytesMax === undefined) return;
     const bytesMax = Math.max(this.#groupBytesMax, alwaysFitsBytes);
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
-      const index = this.#ring.indexOf(s);
-      const bytes = this.#ring.byteLengthAt(index);
-      const isTooLarge = bytes > bytesMax && this.#ring.sessions[index] !== controlMarker;
-      if (isTooLarge && this.isUnsent(s)) this.#fail(s, () => this.#tooLargeForGroupError(bytes));
+      const bytes = this.#ring.byteLengthAt(this.#ring.indexOf(s));
+      if (bytes <= bytesMax || !this.isUnsent(s)) continue;
+      if (this.#ring.callOf(s).session !== controlMarker)
+        this.#fail(s, () => this.#tooLargeForGroupError(bytes));
     }
   }
 
@@ -222,19 +235,37 @@ export class ProposalQueue {
     const header = this.#headerAt(from);
     const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsGroupLimit;
     const segmentBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
-    let bytes = segmentHeaderBytesOf(header);
-    while (this.#cursor < this.#tail && this.#cursor - from < commandsMax) {
-      const index = this.#ring.indexOf(this.#cursor);
-      if (!isQueued(this.#ring.states[index]) || !this.#canShareSegment(this.#cursor, from)) break;
-      bytes += encodedCommandBytesOf(this.#ring.byteLengthAt(index));
-      if (this.#cursor > from && bytes > segmentBytesMax) break;
-      this.#ring.states[index] = stateSent;
-      this.#cursor += 1;
-    }
+    this.#cursor = this.#markSent(
+      from,
+      commandsMax,
+      segmentBytesMax - segmentHeaderBytesOf(header),
+    );
     this.#queuedCount -= this.#cursor - from;
     this.#addSentRange(ballot, from, this.#cursor);
     ensures(() => this.#cursor > from, 'proposals-1 a segment has at least one command');
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
+  }
+
+  /** Marks the queued commands that can share a segment with `from`, and returns where they end. */
+  #markSent(from: number, commandsMax: number, bytesMax: number): number {
+    const ring = this.#ring;
+    const { states, versions } = ring;
+    const placements = this.#placements.size > 0 ? this.#placements : undefined;
+    const end = Math.min(this.#tail, from + (placements?.has(from) ? 1 : commandsMax));
+    const version = versions[ring.indexOf(from)];
+    let call = ring.callOf(from);
+    for (let s = from, bytes = 0; s < end; s += 1) {
+      const index = ring.indexOf(s);
+      if (!isQueued(states[index]) || versions[index] !== version) return s;
+      if (s === call.to) {
+        if (!canShareSegment(call, ring.callOf(s))) return s;
+        call = ring.callOf(s);
+      }
+      bytes += encodedCommandBytesOf(ring.byteLengthAt(index));
+      if (s > from && (bytes > bytesMax || placements?.has(s))) return s;
+      states[index] = stateSent;
+    }
+    return end;
   }
 
   /** Encodes segments up to either limit. Several are needed if the commands' sessions differ. */
@@ -279,34 +310,14 @@ export class ProposalQueue {
     }
   }
 
-  #headerAt(sequence: number): SegmentFields {
+  #headerAt(firstSequence: number): SegmentFields {
     const { self: origin, runId } = this.#options;
-    const index = this.#ring.indexOf(sequence);
-    const session = this.#ring.sessions[index];
-    const version = this.#ring.versions[index] as number;
-    const placement = this.#placements.get(sequence) ?? 'shared';
-    const plain = { origin, runId, firstSequence: sequence, version, placement };
-    if (session === undefined) return plain;
-    if (session === controlMarker) return { ...plain, isControl: true };
-    const { slot, offset, acknowledged } = session;
-    const firstSequence = this.#ring.sessionSequences[index] as number;
-    return { ...plain, session: { slot, offset, firstSequence, acknowledged } };
-  }
-
-  /** True if both commands have one version and one session, with no gap in its numbering. */
-  #canShareSegment(sequence: number, from: number): boolean {
-    const placements = this.#placements;
-    if (placements.size > 0 && (placements.has(sequence) || placements.has(from)))
-      return sequence === from;
-    const index = this.#ring.indexOf(sequence);
-    const first = this.#ring.indexOf(from);
-    const session = this.#ring.sessions[index];
-    if (session !== this.#ring.sessions[first]) return false;
-    if (this.#ring.versions[index] !== this.#ring.versions[first]) return false;
-    if (session === undefined || session === controlMarker) return true;
-    const { sessionSequences } = this.#ring;
-    const distance = (sessionSequences[index] as number) - (sessionSequences[first] as number);
-    return distance === sequence - from;
+    const call = this.#ring.callOf(firstSequence);
+    const version = this.#ring.versions[this.#ring.indexOf(firstSequence)] as number;
+    const placement = this.#placements.get(firstSequence) ?? 'shared';
+    const isControl = call.session === controlMarker;
+    const session = segmentSessionOf(call, firstSequence);
+    return { origin, runId, firstSequence, version, placement, isControl, session };
   }
 
   isPending(sequence: number): boolean {
@@ -331,11 +342,44 @@ export class ProposalQueue {
       'proposals-2 only a sent command has a result',
     );
     if (isQueued(this.#ring.states[index])) this.#queuedCount -= 1;
-    const listener = this.#ring.listeners[index];
-    const callIndex = this.#ring.callIndexes[index] as number;
-    this.#finish(sequence);
-    if (listener?.resultRange !== undefined) listener.resultRange(callIndex, bytes, start, end);
-    else listener?.result(callIndex, copyBytes(bytes, start, end));
+    const call = this.#ring.callOf(sequence);
+    this.#finish(call, sequence, sequence + 1);
+    deliver(call.listener, sequence - call.from, bytes, start, end);
+  }
+
+  /**
+   * Like `resolve`, for `count` commands from `first` on. Their results are adjacent in `bytes`:
+   * the first from `offsets[at]` to `offsets[at + 1]`, and so on. The commands of one call finish
+   * together, so a listener that closes the replica still gets the rest of their results.
+   */
+  resolveRange(first: number, count: number, { bytes, offsets }: PackedCommands, at = 0): void {
+    for (let s = first, i = at, end = first + count; s < end; ) {
+      const to = this.#endOfSentRun(s, end);
+      if (to === s) {
+        this.resolve(s++, bytes, offsets[i], offsets[++i]);
+        continue;
+      }
+      const call = this.#ring.callOf(s);
+      this.#finish(call, s, to);
+      for (; s < to; s += 1, i += 1)
+        deliver(
+          call.listener,
+          s - call.from,
+          bytes,
+          offsets[i] as number,
+          offsets[i + 1] as number,
+        );
+    }
+  }
+
+  /** Returns the first sequence in [from, to] that is not a sent command of the same call. */
+  #endOfSentRun(from: number, to: number): number {
+    if (!this.isPending(from)) return from;
+    const ring = this.#ring;
+    const end = Math.min(to, ring.callOf(from).to);
+    let s = from;
+    while (s < end && ring.states[ring.indexOf(s)] === stateSent) s += 1;
+    return s;
   }
 
   /** Fails a command whose latest copy was refused. That says nothing about an earlier copy. */
@@ -377,7 +421,7 @@ export class ProposalQueue {
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const index = this.#ring.indexOf(s);
       if (this.#ring.states[index] !== stateSent) continue;
-      if (this.#ring.sessions[index] === undefined) this.#fail(s, snapshotInstalledError);
+      if (this.#ring.callOf(s).session === undefined) this.#fail(s, snapshotInstalledError);
       else this.#requeueOne(s, stateRetry);
     }
   }
@@ -396,7 +440,7 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     if (this.#ring.states[index] !== stateSent) return;
     requires(
-      () => state === stateQueued || this.#ring.sessions[index] !== undefined,
+      () => state === stateQueued || this.#ring.callOf(sequence).session !== undefined,
       'proposals-5 a command that may have executed is resent only under a session (P9)',
     );
     if (state === stateRetry) this.#uncertain.add(sequence);
@@ -413,7 +457,7 @@ export class ProposalQueue {
     for (let s = this.#head; s < this.#tail; s += 1) {
       const index = this.#ring.indexOf(s);
       if (this.#ring.states[index] === stateDone) continue;
-      const deadlineMs = this.#ring.deadlines[index] as number;
+      const { deadlineMs } = this.#ring.callOf(s);
       if (deadlineMs <= nowMs) expired.push(s);
       else next = Math.min(next, deadlineMs);
     }
@@ -468,22 +512,20 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     const state = this.#ring.states[index] as number;
     if (isQueued(state)) this.#queuedCount -= 1;
-    const listener = this.#ring.listeners[index];
-    const callIndex = this.#ring.callIndexes[index] as number;
-    this.#finish(sequence);
-    listener?.error(callIndex, error(state));
+    const call = this.#ring.callOf(sequence);
+    this.#finish(call, sequence, sequence + 1);
+    call.listener.error(sequence - call.from, error(state));
   }
 
-  #finish(sequence: number): void {
-    const index = this.#ring.indexOf(sequence);
-    this.#pendingBytes -= this.#ring.byteLengthAt(index);
-    this.#pendingCount -= 1;
-    if (this.#uncertain.size > 0) this.#uncertain.delete(sequence);
-    if (this.#placements.size > 0) this.#placements.delete(sequence);
-    this.#ring.commands[index] = undefined;
-    this.#ring.listeners[index] = undefined;
-    this.#ring.sessions[index] = undefined;
-    this.#ring.states[index] = stateDone;
+  /** The commands [from, to) must be pending, and belong to `call`. */
+  #finish(call: Call, from: number, to: number): void {
+    this.#pendingBytes -= this.#ring.release(call, from, to, stateDone);
+    this.#pendingCount -= to - from;
+    for (let s = from; s < to && this.#uncertain.size + this.#placements.size > 0; s += 1) {
+      this.#uncertain.delete(s);
+      this.#placements.delete(s);
+    }
+    if (this.#head === from) this.#head = to;
     while (
       this.#head < this.#tail &&
       this.#ring.states[this.#ring.indexOf(this.#head)] === stateDone
@@ -502,6 +544,30 @@ export class ProposalQueue {
       () => this.#pendingCount === 0,
     );
   }
+}
+
+/** True if both calls have one session, with no gap in its numbering. */
+function canShareSegment({ session, sessionShift }: Call, next: Call): boolean {
+  if (session !== next.session) return false;
+  if (session === undefined || session === controlMarker) return true;
+  return sessionShift === next.sessionShift;
+}
+
+function segmentSessionOf(call: Call, sequence: number): SegmentSession | undefined {
+  if (call.session === undefined || call.session === controlMarker) return undefined;
+  const { slot, offset, acknowledged } = call.session;
+  return { slot, offset, firstSequence: sequence + call.sessionShift, acknowledged };
+}
+
+function deliver(
+  to: ResultListener,
+  i: number,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): void {
+  if (to.resultRange === undefined) to.result(i, copyBytes(bytes, start, end));
+  else to.resultRange(i, bytes, start, end);
 }
 
 const retryAdvice = 'check whether it took effect before sending it again';

@@ -1,4 +1,7 @@
-/** A ring buffer of pending commands. Uses parallel arrays to avoid one object per command. */
+/**
+ * A ring buffer of pending commands, indexed by sequence number. What the commands of one call have
+ * in common is stored once, and the rest is in parallel arrays, so no command needs an object.
+ */
 import type { CommandList, ResultListener } from '../api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
@@ -15,21 +18,32 @@ export interface SessionRef {
 /** Used in place of a `SessionRef` for control commands, which the library itself executes. */
 export const controlMarker = 'control';
 
+/** The commands that were added together, which have the sequence numbers [from, to). */
+export interface Call {
+  readonly from: number;
+  readonly to: number;
+  readonly listener: ResultListener;
+  readonly deadlineMs: number;
+  readonly session: SessionRef | typeof controlMarker | undefined;
+  /** Add this to a command's sequence number to get its number in the session. */
+  readonly sessionShift: number;
+  /** The buffer that holds all the commands, if they were passed in packed form. */
+  readonly packed: Uint8Array | undefined;
+  pendingCount: number;
+}
+
 export class ProposalRing {
-  /** The command at index `i` is the bytes of `commands[i]` from `starts[i]` up to `ends[i]`. */
-  commands: (Uint8Array | undefined)[] = [];
-  starts = new Uint32Array(0);
-  ends = new Uint32Array(0);
-  listeners: (ResultListener | undefined)[] = [];
-  /** Each command's index in the list that its caller passed. */
-  callIndexes = new Uint32Array(0);
-  deadlines = new Float64Array(0);
   /** Whether each command is queued, sent or done; see the constants in proposal-queue.ts. */
   states = new Uint8Array(0);
-  sessions: (SessionRef | typeof controlMarker | undefined)[] = [];
-  sessionSequences = new Float64Array(0);
   /** The application version that each command requires; 0 for any. */
   versions = new Uint32Array(0);
+  /** Each command is a range of its call's `packed` buffer, or else of its own buffer. */
+  #buffers: (Uint8Array | undefined)[] = [];
+  #starts = new Uint32Array(0);
+  #ends = new Uint32Array(0);
+  /** Each call is at the index of its last command, because that index is reused last. */
+  #calls: (Call | undefined)[] = [];
+  #distancesToLast = new Uint32Array(0);
   #capacity = 0;
 
   constructor() {
@@ -45,52 +59,75 @@ export class ProposalRing {
     const count = tail - head + more;
     const oldCapacity = this.#capacity;
     if (count <= oldCapacity) return;
-    const { commands, starts, ends, listeners, callIndexes } = this;
-    const { deadlines, states, sessions, sessionSequences, versions } = this;
+    const oldArrays = this.#arrays;
     let capacity = oldCapacity;
     while (capacity < count) capacity *= 2;
     this.#allocate(capacity);
-    for (let sequence = head; sequence < tail; sequence += 1) {
-      const from = sequence & (oldCapacity - 1);
-      const to = sequence & (capacity - 1);
-      this.commands[to] = commands[from];
-      this.starts[to] = starts[from] as number;
-      this.ends[to] = ends[from] as number;
-      this.listeners[to] = listeners[from];
-      this.callIndexes[to] = callIndexes[from] as number;
-      this.deadlines[to] = deadlines[from] as number;
-      this.states[to] = states[from] as number;
-      this.sessions[to] = sessions[from];
-      this.sessionSequences[to] = sessionSequences[from] as number;
-      this.versions[to] = versions[from] as number;
+    for (const [i, array] of this.#arrays.entries()) {
+      for (let s = head; s < tail; s += 1)
+        array[s & (capacity - 1)] = oldArrays[i]?.[s & (oldCapacity - 1)];
     }
   }
 
-  /** Stores command number `i` of `commands` at `index` in the ring. */
-  put(index: number, commands: CommandList, i: number): void {
-    if (isPacked(commands)) {
-      this.commands[index] = commands.bytes;
-      this.starts[index] = commands.offsets[i] as number;
-      this.ends[index] = commands.offsets[i + 1] as number;
-    } else {
-      const command = commands[i] as Uint8Array;
-      this.commands[index] = command;
-      this.starts[index] = 0;
-      this.ends[index] = command.length;
+  /** Stores the commands of a call, which must have at least one. */
+  put(call: Call, commands: CommandList, state: number): void {
+    const { from, to } = call;
+    const offsets = isPacked(commands) ? commands.offsets : undefined;
+    for (let i = 0, count = to - from; i < count; i += 1) {
+      const index = this.indexOf(from + i);
+      this.states[index] = state;
+      this.versions[index] = 0;
+      this.#distancesToLast[index] = count - 1 - i;
+      if (offsets === undefined) {
+        const command = (commands as readonly Uint8Array[])[i] as Uint8Array;
+        this.#buffers[index] = command;
+        this.#starts[index] = 0;
+        this.#ends[index] = command.length;
+      } else {
+        this.#starts[index] = offsets[i] as number;
+        this.#ends[index] = offsets[i + 1] as number;
+      }
     }
+    this.#calls[this.indexOf(to - 1)] = call;
   }
 
-  /** Passes the command at `index` to `read`, without allocating a view. */
-  mapAt(index: number, read: (bytes: Uint8Array, start: number, end: number) => number): number {
-    const bytes = this.commands[index] as Uint8Array;
-    return read(bytes, this.starts[index] as number, this.ends[index] as number);
+  /** The command must be pending. */
+  callOf(sequence: number): Call {
+    const distance = this.#distancesToLast[this.indexOf(sequence)] as number;
+    return this.#calls[this.indexOf(sequence + distance)] as Call;
+  }
+
+  /** Drops the references to the commands [from, to) of `call`. Returns their size. */
+  release(call: Call, from: number, to: number, state: number): number {
+    let bytes = 0;
+    for (let s = from; s < to; s += 1) {
+      const index = this.indexOf(s);
+      bytes += this.byteLengthAt(index);
+      this.states[index] = state;
+      this.#buffers[index] = undefined;
+    }
+    call.pendingCount -= to - from;
+    if (call.pendingCount === 0) this.#calls[this.indexOf(call.to - 1)] = undefined;
+    return bytes;
+  }
+
+  /** Passes each command of `call` to `read`, without allocating a view, and stores the answer. */
+  readVersions(call: Call, read: (bytes: Uint8Array, start: number, end: number) => number): void {
+    for (let s = call.from; s < call.to; s += 1) {
+      const i = this.indexOf(s);
+      const bytes = call.packed ?? (this.#buffers[i] as Uint8Array);
+      this.versions[i] = read(bytes, this.#starts[i] as number, this.#ends[i] as number);
+    }
   }
 
   byteLengthAt(index: number): number {
-    return (this.ends[index] as number) - (this.starts[index] as number);
+    return (this.#ends[index] as number) - (this.#starts[index] as number);
   }
 
-  /** Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. */
+  /**
+   * Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. The
+   * commands of a packed call are adjacent, so they are copied as one block.
+   */
   encodeSegment(
     header: SegmentFields,
     from: number,
@@ -98,30 +135,32 @@ export class ProposalRing {
     scratch?: ScratchBuffer,
   ): Uint8Array {
     let size = 0;
-    for (let sequence = from; sequence < to; sequence += 1)
-      size += this.byteLengthAt(this.indexOf(sequence));
+    for (let s = from; s < to; s += 1) size += this.byteLengthAt(this.indexOf(s));
     const segment = new SegmentWriter(header, to - from, size, scratch);
-    for (let sequence = from; sequence < to; sequence += 1) {
-      const index = this.indexOf(sequence);
-      const command = this.commands[index];
-      if (command !== undefined) {
-        segment.add(command, this.starts[index] as number, this.ends[index] as number);
+    for (let s = from; s < to; ) {
+      const call = this.callOf(s);
+      for (const end = Math.min(to, call.to); s < end; s += 1) {
+        const i = this.indexOf(s);
+        const bytes = call.packed ?? (this.#buffers[i] as Uint8Array);
+        segment.add(bytes, this.#starts[i] as number, this.#ends[i] as number);
       }
     }
     return segment.end();
   }
 
+  get #arrays(): Record<number, unknown>[] {
+    const numbers = [this.states, this.versions, this.#starts, this.#ends, this.#distancesToLast];
+    return [...numbers, this.#buffers, this.#calls];
+  }
+
   #allocate(capacity: number): void {
     this.#capacity = capacity;
-    this.commands = new Array<undefined>(capacity).fill(undefined);
-    this.starts = new Uint32Array(capacity);
-    this.ends = new Uint32Array(capacity);
-    this.listeners = new Array<undefined>(capacity).fill(undefined);
-    this.callIndexes = new Uint32Array(capacity);
-    this.deadlines = new Float64Array(capacity);
     this.states = new Uint8Array(capacity);
-    this.sessions = new Array<undefined>(capacity).fill(undefined);
-    this.sessionSequences = new Float64Array(capacity);
     this.versions = new Uint32Array(capacity);
+    this.#buffers = new Array<undefined>(capacity).fill(undefined);
+    this.#starts = new Uint32Array(capacity);
+    this.#ends = new Uint32Array(capacity);
+    this.#calls = new Array<undefined>(capacity).fill(undefined);
+    this.#distancesToLast = new Uint32Array(capacity);
   }
 }

@@ -9,10 +9,10 @@ export type SessionId = string;
 export const sessionIdOf = ({ slot, offset }: SessionKey): SessionId => `${slot}.${offset}`;
 
 export function parseSessionId(id: SessionId): SessionKey | undefined {
-  const match = /^(?<slot>[1-9]\d{0,15})\.(?<offset>0|[1-9]\d{0,9})$/.exec(id);
-  if (match?.groups === undefined) return undefined;
-  const slot = Number(match.groups.slot);
-  const offset = Number(match.groups.offset);
+  const match = /^([1-9]\d{0,15})\.(0|[1-9]\d{0,9})$/.exec(id);
+  if (match === null) return undefined;
+  const slot = Number(match[1]);
+  const offset = Number(match[2]);
   return Number.isSafeInteger(slot) && offset < 2 ** 32 ? { slot, offset } : undefined;
 }
 

@@ -99,7 +99,8 @@ export class SessionState implements SessionKey {
     this.#grow(last - this.acknowledged);
     this.#highestSequence = Math.max(this.#highestSequence, last);
     const states = this.#states;
-    const [from, mask] = [this.#indexOf(first), states.length - 1];
+    const from = this.#indexOf(first);
+    const mask = states.length - 1;
     for (let i = 0; i < count; i += 1) states[(from + i) & mask] = stateExecuting;
   }
 
@@ -129,8 +130,12 @@ export class SessionState implements SessionKey {
   /** Like `finish`, for consecutive sequence numbers from `first`. All must be unacknowledged. */
   finishAll(first: number, packed: PackedResults): void {
     const { bytes, ends: packedEnds } = packed;
-    const [states, results, starts, ends] = [this.#states, this.#results, this.#starts, this.#ends];
-    const [from, mask] = [this.#indexOf(first), states.length - 1];
+    const states = this.#states;
+    const results = this.#results;
+    const starts = this.#starts;
+    const ends = this.#ends;
+    const from = this.#indexOf(first);
+    const mask = states.length - 1;
     for (let i = 0, start = 0; i < packedEnds.length; i += 1) {
       const index = (from + i) & mask;
       requires(() => states[index] === stateExecuting, 'session-6 finishAll follows begin (P9)');
@@ -238,7 +243,8 @@ export class SessionState implements SessionKey {
     const starts = new Uint32Array(capacity);
     const ends = new Uint32Array(capacity);
     for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
-      const [from, to] = [this.#indexOf(s), s & (capacity - 1)];
+      const from = this.#indexOf(s);
+      const to = s & (capacity - 1);
       states[to] = this.#states[from] as number;
       results[to] = this.#results[from];
       starts[to] = this.#starts[from] as number;

@@ -64,6 +64,7 @@ export class ApplicationProxy implements Application {
   };
   /** Always false, as this thread cannot see pending calls. Heartbeats therefore never pause. */
   readonly isIdle = false;
+  readonly awaitsDecisions = true;
   /** The application's reads that `takeRead` has not yet passed to the protocol. */
   #queuedReads: ReadId[] = [];
   /** Maps each combined read (see `takeRead`) to the application's reads that it covers. */

@@ -119,6 +119,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     decidedThrough: u64,
     values: fc.array(value, { maxLength: 6 }),
   }),
+  fc.record({ kind: kind('subscribe') }),
   fc.record({ kind: kind('read-request'), number: u64 }),
   fc.record({ kind: kind('read-reply'), number: u64, slot: fc.option(u64, { nil: undefined }) }),
 );

@@ -24,6 +24,7 @@ const kindCodes: Record<Message['kind'], readonly [channel: number, kind: number
   'transfer-reply': [0, 14],
   'learn-request': [1, 1],
   'learn-reply': [1, 2],
+  subscribe: [2, 3],
   'read-request': [2, 1],
   'read-reply': [2, 2],
 };
@@ -107,6 +108,8 @@ function fieldsOf(m: Message): Buffer[] {
       const slots = [u64(m.fromSlot), u64(m.firstSlot), u64(m.decidedThrough)];
       return [...slots, u32(m.values.length), ...m.values.map(value)];
     }
+    case 'subscribe':
+      return [];
     case 'read-request':
       return [u64(m.number)];
     case 'read-reply':

@@ -25,8 +25,8 @@
  * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
  * record can still be identified when its value is corrupt.
  */
-import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
+import { crc32 } from '@rsl/core/internal';
 import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -158,7 +158,7 @@ export function encodeWriteGroup(
   view.setUint32(at + 20, header.syncedOffset, true);
   setUint53(view, at + 24, header.firstSlot);
   view.setUint32(at + 32, writeGroup.records.length, true);
-  view.setUint32(at + 36, crc32(bytes.subarray(at + groupHeaderBytes, headersEnd)), true);
+  view.setUint32(at + 36, crc32(bytes, 0, at + groupHeaderBytes, headersEnd), true);
   view.setUint32(at + 44, header.isCarryOver ? carryOverFlag : 0, true);
   view.setUint32(at + 48, header.oldestNeededSegment, true);
   view.setUint32(at + 52, header.offset, true);
@@ -167,11 +167,7 @@ export function encodeWriteGroup(
 /** Sets the length and header checksum. `length` may include padding to the end of a block. */
 export function sealWriteGroup(target: ByteView, at: number, length: number, seed: number): void {
   target.view.setUint32(at + 40, length, true);
-  target.view.setUint32(
-    at + 4,
-    crc32(target.bytes.subarray(at + 8, at + groupHeaderBytes), seed),
-    true,
-  );
+  target.view.setUint32(at + 4, crc32(target.bytes, seed, at + 8, at + groupHeaderBytes), true);
 }
 
 function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uint8Array): void {
@@ -241,7 +237,7 @@ export function readWriteGroupHeader(
   seed: number,
 ): WriteGroupHeader | undefined {
   if (view.getUint32(at, true) !== writeGroupMagic) return undefined;
-  const checksum = crc32(bytes.subarray(at + 8, at + groupHeaderBytes), seed);
+  const checksum = crc32(bytes, seed, at + 8, at + groupHeaderBytes);
   if (view.getUint32(at + 4, true) !== checksum) return undefined;
   const header: WriteGroupHeader = {
     number: getUint53(view, at + 8),
@@ -288,7 +284,7 @@ export function forEachRecord(
 ): boolean {
   const headersAt = at + groupHeaderBytes;
   const headersEnd = headersAt + header.count * recordHeaderBytes;
-  if (crc32(bytes.subarray(headersAt, headersEnd)) !== header.recordsChecksum) return false;
+  if (crc32(bytes, 0, headersAt, headersEnd) !== header.recordsChecksum) return false;
   const record: StoredRecord = {
     kind: 0,
     slot: 0,

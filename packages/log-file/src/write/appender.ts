@@ -33,8 +33,6 @@ import type { Writer } from './writer.ts';
 export interface AppenderOptions extends SegmentRotatorOptions {
   readonly waitingBytesMax: number; // The limit on bytes that are appended but not yet durable.
   readonly syncMarkerDelayMs: number;
-  /** If false, writing waits for a microtask, so that appends made together share a write. */
-  readonly writeImmediately: boolean;
 }
 
 export interface AppenderContext extends SegmentRotatorContext {
@@ -192,15 +190,17 @@ export class Appender {
     this.#scheduleAdvance();
   }
 
+  /**
+   * Waits for a microtask, so that appends made together share a write, and so that a leader's
+   * proposals reach its sockets before the writer thread competes for a core.
+   */
   #scheduleAdvance(): void {
-    if (this.#options.writeImmediately) this.#advance();
-    else if (!this.#isAdvanceScheduled) {
-      this.#isAdvanceScheduled = true;
-      queueMicrotask(() => {
-        this.#isAdvanceScheduled = false;
-        this.#advance();
-      });
-    }
+    if (this.#isAdvanceScheduled) return;
+    this.#isAdvanceScheduled = true;
+    queueMicrotask(() => {
+      this.#isAdvanceScheduled = false;
+      this.#advance();
+    });
   }
 
   /** Starts the next write, rotation or store ID change, unless one is already in progress. */
@@ -269,7 +269,7 @@ export class Appender {
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
       this.#addToBuffer(truncations, false);
     const length = batch.seal();
-    this.#markers.cancel();
+    this.#markers.onWriteStarted();
     this.#filling = this.#standby;
     this.#standby = batch;
     this.#inFlight = batch;

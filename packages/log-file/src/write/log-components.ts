@@ -243,7 +243,7 @@ function createComponents<S extends SegmentCatalog>(
     setup.onWritten?.();
   };
   const appender: Appender = new Appender(
-    { ...options, directory, isDirect, writeImmediately: usesThread },
+    { ...options, directory, isDirect },
     { state, files, writer, pool, clock, random, descriptors, onProgress },
     isSyncMarkerNeeded,
   );

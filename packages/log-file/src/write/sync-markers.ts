@@ -12,6 +12,8 @@ export class SyncMarkerScheduler {
   readonly #delayMs: number;
   readonly #writeMarker: () => void;
   #stopTimer: (() => void) | undefined;
+  /** Undefined unless a marker is scheduled. */
+  #dueAtMs: number | undefined;
 
   constructor(clock: Clock, delayMs: number, isNeeded: boolean, writeMarker: () => void) {
     this.#clock = clock;
@@ -21,17 +23,31 @@ export class SyncMarkerScheduler {
   }
 
   schedule(): void {
-    if (!this.isNeeded || this.#stopTimer !== undefined) return;
-    const stop = this.#clock.everyMs(this.#delayMs, () => {
-      stop();
-      this.#stopTimer = undefined;
-      this.#writeMarker();
-    });
-    this.#stopTimer = stop;
+    if (!this.isNeeded || this.#dueAtMs !== undefined) return;
+    this.#dueAtMs = this.#clock.nowMs() + this.#delayMs;
+    if (this.#stopTimer === undefined) this.#startTimer(this.#delayMs);
+  }
+
+  /** Leaves the timer running, because a new timer after every write would be costly. */
+  onWriteStarted(): void {
+    this.#dueAtMs = undefined;
   }
 
   cancel(): void {
     this.#stopTimer?.();
-    this.#stopTimer = undefined;
+    this.#stopTimer = this.#dueAtMs = undefined;
+  }
+
+  #startTimer(delayMs: number): void {
+    const armedForMs = this.#dueAtMs as number;
+    this.#stopTimer = this.#clock.everyMs(delayMs, () => {
+      const dueAtMs = this.#dueAtMs;
+      this.cancel();
+      if (dueAtMs === undefined) return;
+      const remainingMs = dueAtMs - Math.max(armedForMs, this.#clock.nowMs());
+      if (remainingMs <= 0) return this.#writeMarker();
+      this.#dueAtMs = dueAtMs;
+      this.#startTimer(Math.ceil(remainingMs));
+    });
   }
 }

@@ -14,6 +14,9 @@ import type { Segment } from '../read/segment.ts';
 
 export type AppendCallback = (error?: RslError) => void;
 
+/** Padding is copied from here, because `fill` writes shared memory one byte at a time. */
+const zeroBlock = new Uint8Array(blockBytes);
+
 export class WriteBuffer {
   /** Which of the log's two write buffers this is. */
   readonly index: 0 | 1;
@@ -36,13 +39,13 @@ export class WriteBuffer {
   constructor(index: 0 | 1, bytes: number, segment: Segment) {
     this.index = index;
     this.sharedBuffer = allocateAlignedBuffer(bytes);
-    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.size));
+    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, bytes));
     this.segment = segment;
     this.start = segment.end;
   }
 
   get size(): number {
-    return this.sharedBuffer.byteLength;
+    return this.memory.bytes.length;
   }
 
   reset(segment: Segment, start: number): void {
@@ -68,7 +71,7 @@ export class WriteBuffer {
   grow(bytes: number): void {
     requires(() => this.usedBytes === 0, 'file-6 only an empty buffer grows');
     this.sharedBuffer = allocateAlignedBuffer(roundUp(bytes, blockBytes));
-    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.size));
+    this.memory = byteViewOf(new Uint8Array(this.sharedBuffer, 0, this.sharedBuffer.byteLength));
   }
 
   add(
@@ -78,7 +81,10 @@ export class WriteBuffer {
     requires(() => this.fits(writeGroup.bytes), 'file-7 an added group fits the buffer');
     this.#sealLastGroup(this.usedBytes);
     encodeWriteGroup(this.memory, this.usedBytes, writeGroup, {
-      ...fields,
+      number: fields.number,
+      firstSlot: fields.firstSlot,
+      oldestNeededSegment: fields.oldestNeededSegment,
+      isCarryOver: fields.isCarryOver,
       offset: this.start + this.usedBytes,
       // Writes run one at a time, so everything before `start` is synced when this one begins.
       syncedSegment: this.segment.sequence,
@@ -95,7 +101,7 @@ export class WriteBuffer {
   /** Pads the last write group to a block boundary, and returns the length of the write. */
   seal(): number {
     const length = roundUp(this.usedBytes, blockBytes);
-    this.memory.bytes.fill(0, this.usedBytes, length);
+    this.memory.bytes.set(zeroBlock.subarray(0, length - this.usedBytes), this.usedBytes);
     this.#sealLastGroup(length);
     return length;
   }

@@ -42,6 +42,9 @@ export interface WriterResponse {
   readonly failure: WriterFailure | undefined;
 }
 
+/** The response to a successful write. A number is much cheaper to send than an object. */
+export const writeSucceeded = 0;
+
 export interface WriterThreadData {
   readonly control: SharedArrayBuffer;
   readonly port: MessagePort;

@@ -5,7 +5,8 @@ import type { FileTask } from '../format/file-system.ts';
 import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../format/file-system.ts';
 import { ThrottledDeleter } from './throttled-deleter.ts';
 import type { WriterFailure, WriterRequest, WriterResponse } from './writer-messages.ts';
-import { controlIndex, type WriterThreadData, type WriteTarget } from './writer-messages.ts';
+import type { WriterThreadData, WriteTarget } from './writer-messages.ts';
+import { controlIndex, writeSucceeded } from './writer-messages.ts';
 
 const { control: memory, port, durability } = workerData as WriterThreadData;
 const control = new Int32Array(memory);
@@ -124,7 +125,8 @@ function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boole
     // The cause may be a full disk or an exceeded quota, so free the deleted files' space at once.
     deleter.freeNow(Infinity);
   }
-  port.postMessage({ kind, failure } satisfies WriterResponse);
+  if (kind === 'write' && failure === undefined) port.postMessage(writeSucceeded);
+  else port.postMessage({ kind, failure } satisfies WriterResponse);
   return true;
 }
 

@@ -40,9 +40,9 @@ export interface Chunk {
   /** The bytes that count toward the send queue's limit: those of frames, not control messages. */
   readonly frameBytes: number;
   /** Set on the last chunk of a slab. The slab can be reused once this chunk is written. */
-  readonly slab: Buffer | undefined;
+  slab: Buffer | undefined;
   /** The chunk ends on a frame boundary, so another queue's data may follow it on the wire. */
-  readonly endsFrame: boolean;
+  endsFrame: boolean;
 }
 
 /** A FIFO of chunks. New data is added to the *open chunk*, at the end of the current slab. */
@@ -89,8 +89,8 @@ export class ChunkQueue {
     }
     if (this.#dataEnd > this.#chunkStart) return;
     // The frame ended with a zero-copy part, so mark that part's chunk as the end of the frame.
-    const last = this.#chunks.pop();
-    if (last !== undefined) this.#chunks.push({ ...last, endsFrame: true });
+    const last = this.#chunks.at(-1);
+    if (last !== undefined) last.endsFrame = true;
   }
 
   pushControl(type: number, channel: number, body: Uint8Array): void {
@@ -189,7 +189,7 @@ export class ChunkQueue {
       this.#chunks.push({ bytes, frameBytes: this.#openChunkFrameBytes, slab: retired, endsFrame });
     } else if (retired !== undefined && last !== undefined && last.slab === undefined) {
       // The open chunk is empty, so the previous chunk becomes the one that releases the slab.
-      this.#chunks[this.#chunks.length - 1] = { ...last, slab: retired };
+      last.slab = retired;
     }
     this.#chunkStart = this.#dataEnd;
     this.#openChunkFrameBytes = 0;

@@ -108,7 +108,7 @@ export class Connection<Hello = Handshake> {
     this.#helloReader = protocol.createReader();
     this.#context = context;
     this.owner = owner;
-    this.#writeLimits = { ...protocol.limits, frameBytesMax: 0 };
+    this.#writeLimits = { sendQueueBytesMax: protocol.limits.sendQueueBytesMax, frameBytesMax: 0 };
     this.#scheduler = new WriteScheduler(this.#writeLimits, context, () => this.#scheduleWrite());
     this.#liveness = new LivenessMonitor(context.settings, context.time.nowMs);
     context.sockets.add(socket);
@@ -450,10 +450,8 @@ export class Connection<Hello = Handshake> {
   #writeChunks(chunks: readonly Pick<Chunk, 'bytes'>[], done?: () => void): void {
     const last = chunks.length - 1;
     if (last > 0) this.#socket.cork();
-    for (const [i, { bytes }] of chunks.entries()) {
-      if (i < last) this.#socket.write(bytes);
-      else this.#socket.write(bytes, done);
-    }
+    for (let i = 0; i <= last; i += 1)
+      this.#socket.write((chunks[i] as Chunk).bytes, i === last ? done : undefined);
     if (last > 0) this.#socket.uncork();
   }
 

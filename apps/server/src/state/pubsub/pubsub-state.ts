@@ -10,6 +10,7 @@ import {
 
 /** Called during execution, in log order. A method must return quickly and must not throw. */
 export interface PubSubListener {
+  readonly hasSubscribers: boolean;
   onMessage(kind: TopicKind, channel: string, payload: string): void;
   /** An update of some server's subscriber counts has been applied. */
   onRegistered(token: string, sequence: number): void;

@@ -45,6 +45,7 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'learn-reply': { from: sources, to: [...readers, 'former'] },
 
   // Reads and commands of other replicas.
+  subscribe: { from: readers, to: members },
   'read-request': { from: readers, to: members },
   'read-reply': fromMembers,
   forward: { from: writers, to: members },

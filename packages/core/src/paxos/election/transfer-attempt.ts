@@ -147,7 +147,7 @@ export class TransferAttempt {
   #handOver({ id }: FollowerProgress, nowMs: number, out: Outbox): void {
     const { proposer } = this.#context;
     // A target that has not learned the last decisions would have to fetch them as leader.
-    proposer.onTurnEnd(out);
+    proposer.announceAll(nowMs, out);
     // Followers stop honoring the lease once they receive the target's 1a. The message may arrive
     // long after this attempt has failed, so the lease ends for the rest of the ballot.
     proposer.reads?.lease.relinquish();

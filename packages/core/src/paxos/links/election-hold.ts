@@ -47,6 +47,11 @@ export class ElectionHold {
     this.#leaderContactMs = nowMs;
   }
 
+  /** When `onTick` starts to check the link to a silent leader. No election is due before then. */
+  get startsAtMs(): number {
+    return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
+  }
+
   /** Called on each tick of a replica that does not lead. */
   onTick(leader: ReplicaId | undefined, nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;

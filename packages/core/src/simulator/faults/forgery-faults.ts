@@ -125,6 +125,7 @@ export class ForgeryFaults {
       { kind: 'learn-reply', fromSlot, values, firstSlot: 1, decidedThrough: fromSlot },
       { kind: 'learn-request', fromSlot: Math.max(1, fromSlot - 2), bytesMax: 1_000 },
       { kind: 'learn-request', fromSlot: Math.max(1, membership.firstSlot - 1), bytesMax: 1_000 },
+      { kind: 'subscribe' },
       { kind: 'read-request', number: 1 },
     ];
     return messages.map((message) => encode(message, envelope));

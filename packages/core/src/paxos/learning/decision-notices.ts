@@ -1,0 +1,62 @@
+/**
+ * Decides when the leader sends a `decided` message. Under load, the next 2a announces a decision
+ * for free, so a separate message goes out at once only to a follower that has subscribed because
+ * a caller is waiting there. Every other follower is told by the next tick. None of this affects
+ * safety, and a lost message only causes a delay. See docs/decisions/0066.
+ */
+import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
+import type { FollowerProgress } from '../follower-progress.ts';
+import type { Outbox } from '../outbox.ts';
+import type { Slot } from '../slot.ts';
+
+/** How long the leader honors a `subscribe` message. */
+export const subscriptionMs = 1_000;
+const renewalMs = subscriptionMs / 4;
+
+/** The first decisions after a pause are announced at once, because no 2a may follow them. */
+const promptNoticesMax = 8;
+
+/** Tells the leader which followers need a `decided` message now. */
+export class NoticeSchedule {
+  readonly #tickMs: number;
+  #decidedThrough: Slot = 0;
+  #decidedAtMs = -Infinity;
+  #countSincePause = 0;
+  /** Every follower must now be told of the slots up to this one. */
+  #dueThrough: Slot = 0;
+
+  constructor(tickMs: number) {
+    this.#tickMs = tickMs;
+  }
+
+  onDecided(through: Slot, nowMs: number): void {
+    if (through === this.#decidedThrough) return;
+    if (nowMs - this.#decidedAtMs >= this.#tickMs) this.#countSincePause = 0;
+    this.#countSincePause += 1;
+    if (this.#countSincePause <= promptNoticesMax) this.#dueThrough = through;
+    this.#decidedThrough = through;
+    this.#decidedAtMs = nowMs;
+  }
+
+  flush(through: Slot): void {
+    this.#dueThrough = through;
+  }
+
+  isDue({ announcedThrough, subscribedUntilMs }: FollowerProgress, nowMs: number): boolean {
+    return announcedThrough < (nowMs < subscribedUntilMs ? this.#decidedThrough : this.#dueThrough);
+  }
+}
+
+/** Sends a follower's `subscribe` messages. */
+export class NoticeSubscription {
+  #ballot = zeroBallot;
+  #sentAtMs = -Infinity;
+
+  /** Call while a local caller waits for a slot to execute. */
+  renewIfDue({ ballot, id }: LeaderView, nowMs: number, out: Outbox): void {
+    if (sameBallot(ballot, this.#ballot) && nowMs - this.#sentAtMs < renewalMs) return;
+    this.#ballot = ballot;
+    this.#sentAtMs = nowMs;
+    out.send(id, { kind: 'subscribe' });
+  }
+}

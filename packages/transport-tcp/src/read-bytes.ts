@@ -1,0 +1,56 @@
+/**
+ * Reads accepted sockets into one reused buffer. By default, Node allocates a buffer for each read,
+ * which costs more than the read itself and makes V8 collect garbage more often.
+ *
+ * Node has the `onread` option for this, but only for sockets that it dials. This file sets the
+ * same internal fields on an accepted socket. A stream without those fields keeps `data` events.
+ */
+import { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+
+/** One buffer serves all sockets of a thread, because each read is handled before the next. */
+let buffer: Uint8Array | undefined;
+const bufferBytes = 256 * 1024;
+
+/** Other runtimes imitate Node's fields, but may have several reads in progress, as may Windows. */
+const readsSynchronously =
+  !('deno' in process.versions || 'bun' in process.versions) && process.platform !== 'win32';
+
+type OnBytes = (bytes: Uint8Array) => void;
+
+/**
+ * Passes all input to `onBytes`, whose argument is valid only during the call. The stream must have
+ * no other `data` listener. After `pause`, at most one more read of `bytesMax` is delivered.
+ */
+export function readBytes(stream: Readable, onBytes: OnBytes, bytesMax = bufferBytes): void {
+  let canSwitch = readsSynchronously && stream.constructor === Socket;
+  stream.on('data', (chunk: Buffer) => {
+    // Switch only once the stream has delivered all that it holds, so that the order is kept.
+    if (canSwitch && stream.readableLength === 0) {
+      canSwitch = false;
+      useSharedBuffer(stream, onBytes, bytesMax);
+    }
+    // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
+    onBytes(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
+  });
+  stream.resume();
+}
+
+function useSharedBuffer(socket: Readable, onBytes: OnBytes, bytesMax: number): void {
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const bufferKey = symbols.find(({ description }) => description === 'kBuffer');
+  const callbackKey = symbols.find(({ description }) => description === 'kBufferCb');
+  const handle = Reflect.get(socket, '_handle') as {
+    useUserBuffer?(bytes: Uint8Array): void;
+  } | null;
+  if (bufferKey === undefined || callbackKey === undefined || !handle?.useUserBuffer) return;
+  buffer ??= new Uint8Array(bufferBytes);
+  const view = buffer.subarray(0, bytesMax);
+  Reflect.set(socket, bufferKey, view);
+  Reflect.set(socket, callbackKey, (length: number, bytes: Uint8Array): boolean => {
+    onBytes(bytes.subarray(0, length));
+    // The stream calls `read` to refill its buffer, which restarts reading even after a `pause`.
+    return !socket.isPaused();
+  });
+  handle.useUserBuffer(view);
+}
