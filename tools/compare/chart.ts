@@ -15,7 +15,7 @@ const path = 'docs/images/performance.svg';
 const layout = { width: 760, top: 50, rowHeight: 34, barLeft: 100, barWidthMax: 380 };
 
 function measure(inFlight: number): Summary {
-  const flags = `--in-flight ${inFlight} --warm-up 5 --seconds 2 --runs 3 --json`.split(' ');
+  const flags = `--in-flight ${inFlight} --warm-up 10 --seconds 3 --runs 5 --json`.split(' ');
   const output = execFileSync(process.execPath, ['apps/bench/dist/production/main.js', ...flags]);
   const lines = output.toString().trim().split('\n');
   console.log(lines.slice(0, -1).join('\n'));
@@ -47,7 +47,7 @@ ${drawColumns(y + 17, barLeft + barWidth + 8, cells)}`;
   const height = top + rows.length * rowHeight + 36;
   const headings = ['In flight', 'Durable writes per second', 'Median latency', 'p99'];
   const { node, processors } = summaries[0]?.machine ?? {};
-  const conditions = `3 replicas, 64-byte commands, median of 3 runs. Node ${node}, ${processors}.`;
+  const conditions = `3 replicas, 64-byte commands, median of 5 runs. Node ${node}, ${processors}.`;
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" viewBox="0 0 ${width} ${height}"
 font-family="system-ui, sans-serif" font-size="14" fill="#1f2937">
 <rect width="${width}" height="${height}" rx="8" fill="#f6f8fa"/>

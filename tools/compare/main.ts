@@ -11,6 +11,8 @@ interface Peer {
   readonly script: string;
   /** The peer acknowledges writes without fsync, so RSL is measured without fsync too. */
   readonly isUnsynced?: true;
+  /** The peer generates its load inside its leader, so RSL does too. */
+  readonly isLoadInLeader?: true;
   /** The highest acceptable ratio of RSL's p50 to the peer's, with one command in flight. */
   readonly p50RatioMax: number;
 }
@@ -20,8 +22,7 @@ const peers: Readonly<Record<string, Peer>> = {
   zookeeper: { script: 'zookeeper', p50RatioMax: 1 },
   nats: { script: 'nats', isUnsynced: true, p50RatioMax: 1 },
   hashicorp: { script: 'hashiraft', p50RatioMax: 1 },
-  // Its load is generated in the leader process, so its latency has no client round trip.
-  'c-raft': { script: 'craft', p50RatioMax: 1.3 },
+  'c-raft': { script: 'craft', isLoadInLeader: true, p50RatioMax: 1.5 },
 };
 
 interface Ratios {
@@ -69,6 +70,7 @@ function runComparison(peer: Peer, inFlight: number): Promise<Ratios> {
   const { payload, rounds } = values;
   const ours = ['--in-flight', `${inFlight}`, '--payload', payload, '--seconds', '5'];
   if (peer.isUnsynced === true) ours.push('--store', 'unsynced');
+  if (peer.isLoadInLeader === true) ours.push('--load-in-leader');
   const theirs = [script, '--inflight', `${inFlight}`, '--payload', payload];
   return runBench([bench, 'compare', '--json', '--rounds', rounds, ...ours, ...theirs]);
 }

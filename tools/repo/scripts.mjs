@@ -106,7 +106,8 @@ function bench(args) {
   if (args[0] === 'messages') {
     return [buildCode, onBuild('packages/transport-rdma/bench/messages.ts', ...args.slice(1))];
   }
-  return [buildCode, node('apps/bench/dist/production/main.js', ...args)];
+  const cRaft = args[0] === 'efficiency' ? ['--c-raft', 'tools/compare/craft/run.sh'] : [];
+  return [buildCode, node('apps/bench/dist/production/main.js', ...args, ...cRaft)];
 }
 
 function release(args) {

@@ -49,7 +49,7 @@ export function interpolatedMedian(values: readonly number[]): number {
   return mean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
 }
 
-async function measureExternalProgram(program: readonly string[]): Promise<ComparisonStats> {
+export async function measureExternalProgram(program: readonly string[]): Promise<ComparisonStats> {
   const [file = '', ...args] = program;
   const lines = (await captureStdout(file, args)).split('\n');
   const stats = lines.map(parseStats).findLast((parsed) => parsed !== undefined);

@@ -14,6 +14,7 @@ function createCommandLine() {
 const names = [
   'allocations',
   'block',
+  'efficiency',
   'groups',
   'machine-save',
   'nvm',
@@ -23,6 +24,7 @@ const names = [
   'set',
   'snapshot-save',
   'snapshot-transfer',
+  'system-calls',
   'targets',
 ];
 

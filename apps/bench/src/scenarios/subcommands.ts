@@ -14,6 +14,8 @@ interface Scenario {
 
 const loaders = {
   targets: () => import('./targets/main.ts'),
+  efficiency: () => import('./efficiency/main.ts'),
+  'system-calls': () => import('./efficiency/system-calls.ts'),
   scaling: () => import('./scaling.ts'),
   set: () => import('./set/main.ts'),
   allocations: () => import('./allocations.ts'),
@@ -51,6 +53,13 @@ function addThroughputScenarios(add: AddScenario): void {
   add('targets', 'Checks the standard workloads against their targets.')
     .addArgument(new Argument('[names...]', 'default: all').choices(Object.keys(standardWorkloads)))
     .option(...small);
+  const figures = ['system-calls', 'c-raft', 'baseline', 'sessions', 'redis', 'cpu'];
+  add('efficiency', 'Checks latency, CPU use and many clients against their targets.')
+    .addArgument(new Argument('[names...]', 'default: all').choices(figures))
+    .option('--rounds <n>', 'samples of each figure', integerParser(1, 101), 5)
+    .option('--c-raft <script>', 'the script that measures C raft')
+    .option(...small);
+  add('system-calls', 'Checks the number of system calls per command.');
   const dimensions = ['replicas', 'payload', 'clients', 'in-flight'];
   add('scaling', 'Measures throughput as one parameter grows.')
     .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))

@@ -2,12 +2,15 @@
  * `rsl-bench set`: measures pipelined SETs with redis-benchmark. It alternates between a group of
  * three durable rsl-server replicas and a single redis-server that syncs every write.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { median, roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
-import { redisBenchmark, redisCli, ServerProcesses, waitForLeaderPort } from './servers.ts';
+import {
+  redisBenchmark,
+  redisCli,
+  type ServerProcesses,
+  waitForLeaderPort,
+  withServers,
+} from './servers.ts';
 
 /** The number of INCRs to send: a multiple of 64, as redis-benchmark sends only full pipelines. */
 const incrCount = 64_000;
@@ -16,17 +19,7 @@ const perSecondMin = 200_000;
 const ratioMin = 0.3;
 
 export async function run({ small = false }: { readonly small?: boolean }): Promise<Verdict> {
-  const folder = mkdtempSync(join(tmpdir(), 'rsl-set-'));
-  const servers = new ServerProcesses(folder);
-  // On SIGINT or SIGTERM, abort the measurement instead of exiting, so that the cleanup below runs.
-  const interrupted = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupted.abort());
-  try {
-    return await measure(servers, small, interrupted.signal);
-  } finally {
-    await servers.kill();
-    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  }
+  return withServers((servers, signal) => measure(servers, small, signal));
 }
 
 async function measure(

@@ -1,6 +1,7 @@
 /** Starts the servers that `rsl-bench set` compares, and runs the Redis tools against them. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -11,12 +12,35 @@ import { waitFor } from '../../wait-for.ts';
 
 const exec = promisify(execFile);
 
+/** Calls `use`, and then kills the servers that it has started and deletes their data. */
+export async function withServers<T>(
+  use: (servers: ServerProcesses, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'rsl-set-'));
+  const servers = new ServerProcesses(folder);
+  // On SIGINT or SIGTERM, abort the measurement instead of exiting, so that the cleanup below runs.
+  const interrupted = new AbortController();
+  const interrupt = (): void => interrupted.abort();
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
+  try {
+    return await use(servers, interrupted.signal);
+  } finally {
+    await servers.kill();
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  }
+}
+
 export class ServerProcesses {
   readonly #folder: string;
   readonly #running: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = [];
 
   constructor(folder: string) {
     this.#folder = folder;
+  }
+
+  get pids(): number[] {
+    return this.#running.flatMap(({ child }) => child.pid ?? []);
   }
 
   /** Starts a redis-server that fsyncs every write before it replies. Returns its port. */

@@ -1,0 +1,46 @@
+/** `rsl-bench efficiency`: prints the median and the range of each figure, next to its target. */
+import { median } from '../../math.ts';
+import { describeMachine } from '../../summary.ts';
+import type { Verdict } from '../../verdict.ts';
+import { selectByName } from '../shared/run-workload.ts';
+import { type Figure, measurements, type Settings } from './measurements.ts';
+
+export async function run(settings: Settings, names: string[]): Promise<Verdict> {
+  const figures: Figure[] = [];
+  let isCorrect = true;
+  for (const [name, measure] of selectByName(measurements, names)) {
+    console.log(`Measuring ${name}...`);
+    try {
+      figures.push(...(await measure(settings)));
+    } catch (error) {
+      if ((error as Error).name === 'AbortError') throw error;
+      // One missing tool should not cost the caller the other rows.
+      console.error(`${name} failed: ${(error as Error).message}`);
+      isCorrect = false;
+    }
+  }
+  const rows = figures.map(summarize);
+  console.table(Object.fromEntries(rows.map(({ name, ...columns }) => [name, columns])));
+  console.log(JSON.stringify({ rows, machine: describeMachine() }));
+  return { isCorrect, isFast: rows.every(({ isMet }) => isMet !== false) };
+}
+
+const round = (value: number): number => Number(value.toPrecision(3));
+
+function summarize({ name, samples, min = -Infinity, max = Infinity }: Figure) {
+  const values = samples.map(([value, reference = 1]) => value / reference);
+  const references = samples.flatMap(([, reference]) => reference ?? []);
+  const middle = median(values);
+  const target = max < Infinity ? `≤ ${max}` : `≥ ${min}`;
+  return {
+    name,
+    median: round(middle),
+    lowest: round(Math.min(...values)),
+    highest: round(Math.max(...values)),
+    ...((min > -Infinity || max < Infinity) && { target, isMet: middle >= min && middle <= max }),
+    ...(references.length > 0 && {
+      measured: round(median(samples.map(([value]) => value))),
+      reference: round(median(references)),
+    }),
+  };
+}

@@ -1,0 +1,161 @@
+/** The measurements of `rsl-bench efficiency`. The two sides of each ratio run alternately. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { measureBaseline } from '../../baseline/baseline.ts';
+import { measureExternalProgram } from '../../compare.ts';
+import { LocalGroup } from '../../local-group.ts';
+import { sum } from '../../math.ts';
+import { withTempDir } from '../../run.ts';
+import { computeStats, type PerformanceStats } from '../../summary.ts';
+import type { Workload } from '../../workload.ts';
+import { redisBenchmark, waitForLeaderPort, withServers } from '../set/servers.ts';
+import { countSystemCalls } from './system-calls.ts';
+
+export interface Settings {
+  readonly rounds: number;
+  readonly small?: boolean;
+  /** The script that measures C raft. */
+  readonly cRaft?: string;
+}
+
+/** One row of the table, with one sample per round. A pair stands for its ratio. */
+export interface Figure {
+  readonly name: string;
+  readonly samples: readonly (readonly [value: number, reference?: number])[];
+  readonly min?: number;
+  readonly max?: number;
+}
+
+type MeasureRun = () => Promise<PerformanceStats & { readonly cores: number }>;
+
+/** The defaults of `rsl-bench`, with `changes`. */
+const workloadOf = ({ small }: Settings, changes: Partial<Workload>): Workload => ({
+  replicas: 3,
+  transport: 'tcp',
+  host: '127.0.0.1',
+  processes: 'each',
+  store: 'file',
+  assumesPmem: false,
+  isolation: 'inline',
+  reads: undefined,
+  payloadBytes: 64,
+  inFlight: 1_024,
+  perSecond: undefined,
+  clients: 1,
+  sessions: 1,
+  warmUpMs: small ? 0 : 10_000,
+  measureMs: small ? 300 : 3_000,
+  ...changes,
+});
+
+async function repeat<T>(count: number, measure: () => Promise<T>): Promise<T[]> {
+  const results: T[] = [];
+  while (results.length < count) results.push(await measure());
+  return results;
+}
+
+/** Starts and warms up a group. Its load runs only during a call of `measure`. */
+function withGroup<T>(workload: Workload, use: (measure: MeasureRun) => Promise<T>): Promise<T> {
+  return withTempDir(undefined, async (directory) => {
+    const group = new LocalGroup(workload);
+    try {
+      await group.start(directory);
+      await sleep(workload.warmUpMs);
+      await group.setPaused(true);
+      const result = await use(async () => {
+        await group.setPaused(false);
+        const run = await group.measure();
+        await group.setPaused(true);
+        if (run.errors > 0) throw new Error(`${run.errors} commands failed: ${run.firstError}`);
+        return { ...computeStats(run), cores: sum(run.replicaCores) };
+      });
+      await group.finish();
+      return result;
+    } finally {
+      await group.kill();
+    }
+  });
+}
+
+async function measureSystemCalls({ rounds }: Settings): Promise<Figure[]> {
+  const counts = await withServers(async (servers, signal) =>
+    countSystemCalls(servers, await servers.startReplicas(), rounds, signal),
+  );
+  const name = 'system calls per command, one in flight';
+  return [{ name, samples: counts.map(({ total }) => [total]), max: 32 }];
+}
+
+async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
+  const { cRaft, rounds } = settings;
+  if (cRaft === undefined)
+    throw new Error("pass --c-raft with the repository's tools/compare/craft/run.sh");
+  const compare = (inFlight: number, metric: 'commandsPerSecond' | 'p50Us') =>
+    withGroup(workloadOf(settings, { inFlight, isLoadInLeader: true }), (measure) =>
+      repeat(rounds, async () => {
+        const theirs = await measureExternalProgram([cRaft, '--inflight', String(inFlight)]);
+        return [(await measure())[metric], theirs[metric]] as const;
+      }),
+    );
+  const latencies = await compare(1, 'p50Us');
+  const rates = await compare(1_000, 'commandsPerSecond');
+  return [
+    { name: 'p50 (µs), one in flight, to C raft', samples: latencies, max: 1.5 },
+    { name: 'commands/s, 1,000 in flight, to C raft', samples: rates, min: 1.5 },
+  ];
+}
+
+async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
+  const workload = workloadOf(settings, {});
+  const samples = await withGroup(workload, (measure) =>
+    repeat(settings.rounds, async () => {
+      const baseline = await withTempDir(undefined, (path) => measureBaseline(workload, path));
+      const { commandsPerSecond } = await measure();
+      return [commandsPerSecond, computeStats(baseline).commandsPerSecond] as const;
+    }),
+  );
+  return [{ name: 'commands/s, 1,024 in flight, to the baseline', samples, min: 0.4 }];
+}
+
+async function compareSessions(settings: Settings): Promise<Figure[]> {
+  const samples = await withGroup(workloadOf(settings, {}), (measureOne) =>
+    withGroup(workloadOf(settings, { sessions: 128 }), (measureMany) =>
+      repeat(settings.rounds, async () => {
+        const { commandsPerSecond } = await measureMany();
+        return [commandsPerSecond, (await measureOne()).commandsPerSecond] as const;
+      }),
+    ),
+  );
+  return [{ name: 'commands/s, 128 sessions, to one session', samples, min: 0.6 }];
+}
+
+function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
+  const args = `-t set -c 50 -d 64 -r 100000 -n ${small ? 2_000 : 50_000}`.split(' ');
+  return withServers(async (servers, signal) => {
+    const redisPort = await servers.startRedis();
+    const ports = await servers.startReplicas();
+    const measurePair = async () => {
+      const rate = await redisBenchmark(await waitForLeaderPort(ports), args, signal);
+      return [rate, await redisBenchmark(redisPort, args, signal)] as const;
+    };
+    if (!small) await repeat(2, measurePair);
+    const samples = await repeat(rounds, measurePair);
+    return [{ name: 'SET/s, 50 connections, to Redis', samples, min: 0.6 }];
+  });
+}
+
+async function measureSteadyLoad(settings: Settings): Promise<Figure[]> {
+  const workload = workloadOf(settings, { perSecond: 2_000 });
+  const runs = await withGroup(workload, (measure) => repeat(settings.rounds, measure));
+  return [
+    { name: 'cores at 2,000 commands/s', samples: runs.map(({ cores }) => [cores]), max: 0.6 },
+    { name: 'p50 (µs) at 2,000 commands/s', samples: runs.map(({ p50Us }) => [p50Us]) },
+  ];
+}
+
+export const measurements = {
+  'system-calls': measureSystemCalls,
+  'c-raft': compareWithCRaft,
+  baseline: compareWithBaseline,
+  sessions: compareSessions,
+  redis: compareWithRedis,
+  cpu: measureSteadyLoad,
+};

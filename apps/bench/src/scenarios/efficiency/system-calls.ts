@@ -1,0 +1,100 @@
+/**
+ * `rsl-bench system-calls`: counts the system calls of three `rsl-server` processes per SET, with
+ * one command in flight. The kernel's tracepoints count them; `strace` would slow the servers down
+ * and so change the counts.
+ */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { median, roundTo } from '../../math.ts';
+import type { Verdict } from '../../verdict.ts';
+import {
+  redisBenchmark,
+  type ServerProcesses,
+  waitForLeaderPort,
+  withServers,
+} from '../set/servers.ts';
+
+const events = {
+  total: 'raw_syscalls:sys_enter',
+  write: 'syscalls:sys_enter_write',
+  pwrite: 'syscalls:sys_enter_pwrite64',
+  read: 'syscalls:sys_enter_read',
+  futex: 'syscalls:sys_enter_futex',
+} as const;
+
+/** Calls per command. `ms` is the time per command. */
+export type SystemCallCounts = Record<keyof typeof events | 'ms', number>;
+
+/**
+ * A command needs eight writes (two 2a, two 2b, three log completions and the reply) and three log
+ * writes. One more message to each follower would exceed these limits. The total has more slack,
+ * because the number of wakeups depends on the scheduler. `perMs` allows for heartbeats and timers,
+ * so that a slow machine does not fail the check.
+ */
+const limits = [
+  { name: 'total', perCommand: 48, perMs: 3 },
+  { name: 'write', perCommand: 8.4, perMs: 0.5 },
+  { name: 'pwrite', perCommand: 3.2, perMs: 0.02 },
+] as const;
+const commandCount = 2_000;
+const load = ['-t', 'set', '-c', '1', '-d', '64', '-n', String(commandCount)];
+
+export async function run(): Promise<Verdict> {
+  const rounds = await withServers(async (servers, signal) =>
+    countSystemCalls(servers, await servers.startReplicas(), 3, signal),
+  );
+  console.table(rounds);
+  const excesses = findExcesses(rounds);
+  for (const excess of excesses) console.error(excess);
+  return { isCorrect: excesses.length === 0, isFast: true };
+}
+
+export function findExcesses(rounds: readonly SystemCallCounts[]): string[] {
+  return limits.flatMap(({ name, perCommand, perMs }) => {
+    const max = roundTo(perCommand + perMs * median(rounds.map(({ ms }) => ms)), 2);
+    const count = median(rounds.map((round) => round[name]));
+    return count <= max
+      ? []
+      : `${name}: ${count} calls per command, but at most ${max} are allowed`;
+  });
+}
+
+/** Returns the calls per command of each round. `servers` must run nothing but the replicas. */
+export async function countSystemCalls(
+  servers: ServerProcesses,
+  ports: readonly number[],
+  rounds: number,
+  signal: AbortSignal,
+): Promise<SystemCallCounts[]> {
+  // V8's compiler threads make many calls at first.
+  for (let i = 0; i < 3; i += 1) await redisBenchmark(await waitForLeaderPort(ports), load, signal);
+  const counts: SystemCallCounts[] = [];
+  for (let i = 0; i < rounds; i += 1) {
+    const client = ['redis-benchmark', '-p', String(await waitForLeaderPort(ports)), '-q', ...load];
+    const args = ['stat', '-x,', '-e', Object.values(events).join(), '-p', servers.pids.join()];
+    const startMs = performance.now();
+    const { stderr } = await promisify(execFile)('perf', [...args, '--', ...client], {
+      signal,
+    }).catch((cause: Error) => {
+      if (signal.aborted) throw cause;
+      const advice = 'install perf (linux-perf on Debian) and run as root';
+      throw new Error(`cannot count system calls; ${advice}: ${cause.message}`, { cause });
+    });
+    counts.push(parseCounts(stderr, performance.now() - startMs));
+  }
+  return counts;
+}
+
+/** Throws if a count is too low to be true, because a load that failed would pass every limit. */
+export function parseCounts(csv: string, elapsedMs: number): SystemCallCounts {
+  const rows = csv.split('\n').map((line) => line.split(','));
+  const entries = Object.entries(events).map(([name, event]) => {
+    const count = Number(rows.find((row) => row[2] === event)?.[0]) / commandCount;
+    if (count >= (name === 'futex' ? 0 : 2)) return [name, roundTo(count, 2)];
+    throw new Error(`perf reported no plausible count of ${event}:\n${csv}`);
+  });
+  return {
+    ...Object.fromEntries(entries),
+    ms: roundTo(elapsedMs / commandCount, 2),
+  } as SystemCallCounts;
+}
