@@ -51,7 +51,7 @@ export interface Snapshots extends Layer {
    * Downloads a member's snapshot that is newer than any here, and resolves once it is durable, or
    * with undefined if no connected member has one. The snapshot is stored but not loaded. Calls
    * that overlap share one download. Rejects with RSL_UNREACHABLE after `giveUpMs` without
-   * progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or like `saveNow`.
+   * progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or with the errors of `saveNow`.
    */
   fetchNow(): Promise<SavedSnapshot | undefined>;
   /** Pauses automatic saves, and aborts any automatic save in progress. */

@@ -127,7 +127,7 @@ const divergenceHandler = inFile(
     {
       name: 'rejects reads although a quorum has confirmed its digest',
       rule: 'L6',
-      find: 'if (isConfirmed) replica.setDivergence(undefined);',
+      find: 'if (isLocalStateCorrect) replica.setDivergence(undefined);',
       replace: '',
     },
   ],

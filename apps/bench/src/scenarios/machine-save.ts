@@ -1,6 +1,6 @@
 /**
  * `rsl-bench machine-save`: measures how long the event loop stalls while a machine from
- * `defineMachine` saves a large `SnapshotMap`, whose entries commands change in place meanwhile.
+ * `defineMachine` saves a large `SnapshotMap`. Commands modify its entries during the save.
  * One replica with a file log runs in this process. It then restarts from the snapshot.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -40,7 +40,7 @@ class Account {
 
 const idOf = (n: number): string => `account-${n}`;
 
-/** Transfers are numbered, so the state shows whether it is the state after exactly one slot. */
+/** Each transfer is derived from its sequence number, so the expected state can be recomputed. */
 const bank = defineMachine({
   state: () => ({ transferCount: 0, accounts: new SnapshotMap<string, Account>() }),
   classes: { Account },
@@ -189,7 +189,10 @@ function countWrongAccounts(
   return wrongCount;
 }
 
-/** The restart replays the later commands, so any of their effects in the snapshot count twice. */
+/**
+ * Restarts from the snapshot and checks the state. If the snapshot wrongly includes changes made
+ * after its slot, log replay applies them a second time and the check fails.
+ */
 async function restore(folder: string, entries: number, transferCount: number) {
   const { result, stallMs } = await measureStall(() => start(folder));
   const { machine, replica, times } = result;

@@ -13,7 +13,10 @@ export class WatchedKeys {
   /** True if a WATCH failed, in which case it is unknown whether its keys have changed. */
   hasFailed = false;
 
-  /** `bytes` allows 16 bytes per key, but a string and its entry in `versions` take about 80. */
+  /**
+   * A conservative estimate of heap use. `bytes` includes 16 bytes of overhead per key, but the
+   * real overhead of a string and its map entry is about 80 bytes, or 5 times as much.
+   */
   get memoryBytes(): number {
     return 5 * this.bytes;
   }

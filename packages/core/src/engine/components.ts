@@ -44,7 +44,7 @@ interface ComponentHost {
   /** Undefined until the engine has started. */
   readonly endpoint: () => Endpoint | undefined;
   /** Called when a peer that may read the log connects or disconnects. */
-  readonly onReader: (peer: PeerIdentity, up: boolean) => void;
+  readonly onReaderConnection: (peer: PeerIdentity, up: boolean) => void;
   readonly fail: (error: RslError) => void;
 }
 
@@ -52,7 +52,7 @@ interface ComponentHost {
 export function createComponents(
   context: EngineContext,
   options: LocalEngineOptions,
-  { endpoint, fail, onReader }: ComponentHost,
+  { endpoint, fail, onReaderConnection }: ComponentHost,
 ): EngineComponents {
   const { application, clock, limits, metrics, timings } = options;
   const { membership, bootstrapMembership, storeVersions } = options.recovered;
@@ -77,7 +77,7 @@ export function createComponents(
     timings,
     executedThrough: () => application.progress.executedThrough,
     setPeers: (peers) => endpoint()?.setPeers(peers),
-    onReader,
+    onReaderConnection,
     onAlarms: (alarms) => group.setAdmissionAlarms(alarms),
   });
   const election = new ElectionControl(context, options.election, groupCommit);

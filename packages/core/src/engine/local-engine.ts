@@ -70,7 +70,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const context = this.#createContext();
     this.#components = createComponents(context, options, {
       endpoint,
-      onReader: (peer, up) => this.#onReader(peer, up),
+      onReaderConnection: (peer, up) => this.#onReaderConnection(peer, up),
       fail: (error) => this.fail(error),
     });
     this.#effects = new EffectPerformer(this.#components, options, {
@@ -125,7 +125,7 @@ export class LocalEngine implements Engine, TransportEvents {
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
       onQuiesce: () => {
         this.#components.ticker.onQuiesce();
-        // Compare the last slots before polling stops.
+        // Poll the members once more, so that the latest slots are checked for divergence.
         this.#components.memberMonitor.requestAll();
       },
       onWake: () => this.#components.ticker.onWake(),
@@ -192,7 +192,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#components.bootstrapper;
   }
 
-  /** Call before `start`, with the last slot that the state included before the log's replay. */
+  /** Call before `start`. `through` is the last slot in the restored state, before log replay. */
   onStateRestored(through: Slot): void {
     this.#components.memberMonitor.divergenceRecord.onRestored(through);
   }
@@ -239,7 +239,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
-    if (!this.#admitToLog(routed.message, bytes.length))
+    if (!this.#tryReserveLogSpace(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
@@ -289,7 +289,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components.admission.onConnection(peer, up);
   }
 
-  #onReader(peer: PeerIdentity, up: boolean): void {
+  #onReaderConnection(peer: PeerIdentity, up: boolean): void {
     const { memberMonitor, rollbackDetector } = this.#components;
     this.wake();
     if (up) rollbackDetector.onPeerConnected(peer);
@@ -341,7 +341,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // Advance leader time first, so that a session renewed now is not charged for the sleep.
+    // Ticks are paused, so update leader time (the clock for session expiry) first. Otherwise the
+    // pause would count toward the age of a session that is renewed in this turn.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
@@ -378,8 +379,8 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
   }
 
-  /** Returns false if the log cannot take what `message`, a frame of `bytes`, would add to it. */
-  #admitToLog(message: Message, bytes: number): boolean {
+  /** Returns false if the log or its queue is too full for `message`. `bytes` is its frame size. */
+  #tryReserveLogSpace(message: Message, bytes: number): boolean {
     const { logSpace } = this.#components;
     if (logSpace.appends.isOverfull) return false;
     if (!carriesValues(message)) return true;

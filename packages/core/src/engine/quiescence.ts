@@ -185,8 +185,8 @@ export class Quiescence {
   }
 
   /**
-   * Makes the leader resume its heartbeats. The attempt's own time limit follows from the leader's
-   * election timeout, which may be much longer than this replica's.
+   * Tells the leader to resume heartbeats now. Otherwise this replica could start an election
+   * before the attempt times out, because the leader may have a much longer election timeout.
    */
   #decline({ ballot }: QuiesceRequest): void {
     this.#pendingRequest = undefined;

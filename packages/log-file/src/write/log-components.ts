@@ -66,7 +66,10 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly pool: SegmentPool;
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
-  /** Must be stopped before the log waits for its pending work in order to close. */
+  /**
+   * Retries operations that failed for lack of a file descriptor. When closing the log, stop this
+   * before waiting for pending writes, or they could be retried forever.
+   */
   readonly descriptors: DescriptorWaiter;
   readonly appender: Appender;
   readonly endMarker: EndMarkerWriter;

@@ -1,12 +1,12 @@
 /** Chooses the connection to close when there is no room for a new one. */
 
-/** Keeps the cost of a choice independent of the configured limits. */
+/** The maximum number of connections to compare, so that eviction stays fast with high limits. */
 const candidatesMax = 256;
 
 /**
- * Returns the oldest connection of the host with the most connections. A flood from some hosts thus
- * evicts its own connections, and not a slower handshake from another host. `connections` is oldest
- * first.
+ * Returns the oldest connection of the host with the most connections. A host that opens many
+ * connections therefore loses its own first, so a slow handshake from another host can finish.
+ * `connections` must be ordered oldest first.
  */
 export function chooseEvicted<T extends { readonly remoteAddress?: string | undefined }>(
   connections: Iterable<T>,

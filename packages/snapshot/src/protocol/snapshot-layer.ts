@@ -145,7 +145,8 @@ export class SnapshotLayer implements Protocol {
       case 'tick':
         return this.#stepInner(input, nowMs);
       case 'layer-message':
-        // It could change the configuration. Safe to drop: layers tolerate message loss.
+        // Drop other layers' messages, which could change the configuration during the install.
+        // Layers tolerate message loss.
         return;
       case 'propose': {
         const leader = this.#inner.view.leader?.id;
@@ -172,7 +173,7 @@ export class SnapshotLayer implements Protocol {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
-      // The state machine's side must get a notification before the effect that it concerns.
+      // `SnapshotService` must receive each notification before the effect that triggered it.
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -200,8 +201,9 @@ export class SnapshotLayer implements Protocol {
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
-    const isShort = this.#pressure.onTick(this.#unsaved, nowMs, this.#out);
-    if (isShort || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
+    const isSpaceLow = this.#pressure.onTick(this.#unsaved, nowMs, this.#out);
+    if (isSpaceLow || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs)
+      this.#truncateLog(nowMs);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -278,7 +280,7 @@ export class SnapshotLayer implements Protocol {
   #onFetchRequested(nowMs: number): void {
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
-    // A leader may be waiting for a later snapshot than any peer has, so replace that goal.
+    // Cancel the leader's automatic download first: it may need a snapshot that no peer has yet.
     this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
     this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
   }
@@ -334,17 +336,18 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * A log that is short of space retains less, and in the end gives up pins too. The replica then
-   * depends on its newest snapshot alone, so that snapshot is verified first.
+   * When space is low, the log retains fewer slots. When it is critically low, the log also drops
+   * the slots pinned for peers that are downloading a snapshot. The replica then depends on its
+   * newest snapshot alone, so that snapshot is verified first.
    */
   #chooseTruncationPoint(retention: RetentionState): Slot {
     const { executedThrough, firstSlot } = this.#inner.view;
     const pressure = this.#pressure;
     const regular = computeTruncationPoint(retention, this.#options);
-    const affordableSlots = pressure.affordableSlots(executedThrough + 1 - firstSlot);
+    const retainableSlots = pressure.retainableSlots(executedThrough + 1 - firstSlot);
     const pinned = pressure.isCritical ? [] : retention.pinned;
     const reduced = computeTruncationPoint(
-      { ...retention, affordableSlots, pinned },
+      { ...retention, retainableSlots, pinned },
       this.#options,
     );
     if (reduced <= Math.max(regular, firstSlot)) return regular;
@@ -367,7 +370,10 @@ export class SnapshotLayer implements Protocol {
     };
   }
 
-  /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */
+  /**
+   * Downloads a snapshot if the newest local one is stale and this replica is the leader. With
+   * `followersOnly`, the leader does not save snapshots automatically.
+   */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { downloadAfterBytes, downloadAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;

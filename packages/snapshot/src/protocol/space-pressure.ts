@@ -57,7 +57,7 @@ export class SpacePressure {
   }
 
   /** How many old slots take half as much space as there is room. The log holds `slotCount`. */
-  affordableSlots(slotCount: number): number {
+  retainableSlots(slotCount: number): number {
     if (this.isCritical) return 0;
     const { bytesUsed } = this.#context.logUsage();
     const budgetBytes = this.#roomBytes / 2;

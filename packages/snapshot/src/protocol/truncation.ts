@@ -11,7 +11,7 @@ export interface RetentionState {
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
   /** How many slots before the newest snapshot the log has room for. Unlimited by default. */
-  readonly affordableSlots?: number;
+  readonly retainableSlots?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }
 
@@ -29,7 +29,7 @@ type Options = Pick<
  *     install it, find that the next slot is already truncated, and start over, forever.
  *
  * `retainSlotsMax` and `retainBytesMax` limit how much is retained for any of these reasons. The
- * byte limits count only the values that were executed since startup. `affordableSlots` limits
+ * byte limits count only the values that were executed since startup. `retainableSlots` limits
  * the first two reasons only.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
@@ -40,8 +40,8 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
     Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithin(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const firstAffordable = newest + 1 - (retention.affordableSlots ?? Infinity);
-  const firstUnpinned = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstAffordable);
+  const firstRetainable = newest + 1 - (retention.retainableSlots ?? Infinity);
+  const firstUnpinned = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstRetainable);
   const desired = Math.min(firstUnpinned, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);

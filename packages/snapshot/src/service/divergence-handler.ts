@@ -14,7 +14,7 @@ export interface DivergenceHandlerContext {
 
 export class DivergenceHandler {
   readonly #context: DivergenceHandlerContext;
-  /** Set while this replica's digest differs from a member's, and no quorum confirms it. */
+  /** Set while digests differ and no quorum has confirmed that this replica's digest is correct. */
   #unconfirmed: DivergedError | undefined;
 
   constructor(context: DivergenceHandlerContext) {
@@ -33,10 +33,10 @@ export class DivergenceHandler {
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
     if (onDiverged === 'warn') return;
-    const isConfirmed = verdict === 'other-replica';
-    this.#unconfirmed = isConfirmed ? undefined : error;
-    replica.setDivergedPeers(isConfirmed ? error : undefined);
-    if (isConfirmed) replica.setDivergence(undefined);
+    const isLocalStateCorrect = verdict === 'other-replica';
+    this.#unconfirmed = isLocalStateCorrect ? undefined : error;
+    replica.setDivergedPeers(isLocalStateCorrect ? error : undefined);
+    if (isLocalStateCorrect) replica.setDivergence(undefined);
     if (verdict === 'this-replica') replica.fail(error);
   }
 

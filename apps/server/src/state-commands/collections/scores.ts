@@ -12,7 +12,7 @@ import { finishChange, openForAdding } from './changes.ts';
 const optionNames = ['NX', 'XX', 'GT', 'LT', 'CH', 'INCR'] as const;
 type Option = (typeof optionNames)[number];
 
-/** Adds the options that precede the scores to `options`. */
+/** Returns the score-member pairs in `args`. Adds any flags, such as NX, to `options`. */
 function parseItems(args: Args, options: Set<Option>): ScoredMember[] {
   const optionAt = (index: number) => optionNames.find((name) => args.is(index, name));
   let i = 1;
@@ -55,9 +55,9 @@ export const addScores =
   (keyspace: Keyspace, args: Args, reply: ReplySink): void => {
     const options = new Set(implied);
     const items = parseItems(args, options);
-    const [key, increments] = [args.text(0), options.has('INCR')];
+    const [key, isIncrement] = [args.text(0), options.has('INCR')];
     if (options.has('XX') && keyspace.find(key) === undefined) {
-      return increments ? reply.null() : reply.integer(0);
+      return isIncrement ? reply.null() : reply.integer(0);
     }
     const entry = openForAdding(keyspace, key, SortedSet, options.has('XX') ? 0 : items.length);
     let [added, changed] = [0, 0];
@@ -70,8 +70,8 @@ export const addScores =
       changed++;
       if (old === undefined) added++;
     }
-    if (changed > 0) finishChange(keyspace, entry, increments ? 'zincr' : 'zadd');
-    if (increments) writeScore(reply, score);
+    if (changed > 0) finishChange(keyspace, entry, isIncrement ? 'zincr' : 'zadd');
+    if (isIncrement) writeScore(reply, score);
     else reply.integer(options.has('CH') ? changed : added);
   };
 

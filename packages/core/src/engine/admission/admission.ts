@@ -38,7 +38,7 @@ export interface AdmissionOptions {
   executedThrough(): Slot;
   setPeers(peers: readonly PeerAddress[]): void;
   /** Reports that a reader has connected or been admitted, or has ceased to be either. */
-  onReader(peer: PeerIdentity, up: boolean): void;
+  onReaderConnection(peer: PeerIdentity, up: boolean): void;
   onAlarms(alarms: readonly Alarm[]): void;
 }
 
@@ -178,10 +178,10 @@ export class Admission {
     const isReader = connection !== undefined && isAllowed(readerClasses, connection.classes);
     if (isReader && reader !== connection.peer) {
       this.readers.set(id, connection.peer);
-      this.#options.onReader(connection.peer, true);
+      this.#options.onReaderConnection(connection.peer, true);
     } else if (!isReader && reader !== undefined) {
       this.readers.delete(id);
-      this.#options.onReader(reader, false);
+      this.#options.onReaderConnection(reader, false);
     }
   }
 

@@ -13,7 +13,7 @@ import { AppendQueue } from './append-queue.ts';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 
-/** The alarm outlasts its cause by this long, which limits how often it is logged. */
+/** How long the alarm stays raised after space is freed. This limits how often it is logged. */
 const alarmHoldMs = 2_000;
 
 type Context = Pick<EngineContext, 'log' | 'logger' | 'protocol' | 'pushInput' | 'self' | 'wake'>;
@@ -57,7 +57,7 @@ export class LogSpace {
     return this.#disk.isExhausted || this.#members.isQuorumOutOfSpace(this.isLow);
   }
 
-  /** True if a new command could only time out. */
+  /** True if new commands should be rejected, because a full log would make them time out. */
   get refusesCommands(): boolean {
     if (this.blocksCommands) return true;
     if (!this.isLow && !this.#members.isLogFullOn()) return false;
@@ -66,11 +66,12 @@ export class LogSpace {
     return view?.leader !== undefined && this.#members.isLogFullOn(view.leader.id);
   }
 
-  /** Returns false if there is no space for the values in `message`, a frame of `bytes`. */
+  /** Returns false if there is no space for the values in `message`. `bytes` is its frame size. */
   admitValues({ kind }: Message, bytes: number): boolean {
     if (this.#disk.isExhausted) {
-      // While a quorum has space, the group does not need this replica. Otherwise it accepts no
-      // commands, and the rest of the reserve serves to elect a leader and finish its open slots.
+      // While a quorum has space, the group does not need this replica. Otherwise the group accepts
+      // no commands, and this replica uses its remaining reserved space to help elect a leader and
+      // decide the slots that were already proposed.
       if (!this.#members.isQuorumOutOfSpace(true)) return false;
       if (kind !== '1b' && !this.#disk.fitsInReserve(bytes)) return false;
     }
@@ -78,7 +79,7 @@ export class LogSpace {
     return true;
   }
 
-  /** Deducts a value that this replica proposes. Returns true if that makes its space low. */
+  /** Subtracts a proposed value's size from the free space. Returns true if space became low. */
   onProposed(bytes: number): boolean {
     return this.#disk.consume(bytes) && this.isLow;
   }
