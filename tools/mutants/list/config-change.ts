@@ -161,6 +161,7 @@ const configExchange = inFile(
       file: 'packages/config-change/src/protocol/peer-tracker.ts',
       find: 'this.#connected.has(id) || ',
       replace: '',
+      killers: ['packages/config-change/src/protocol/peer-tracker.test.ts'],
     },
     {
       name: 'treats any leader-info reply as naming a leader',
@@ -205,6 +206,7 @@ const configAnnouncer = inFile(
       file: 'packages/core/src/paxos/roles.ts',
       find: 'learner.noteDecidedThrough(membership.firstSlot - 1);',
       replace: '',
+      killers: ['packages/core/src/paxos/roles.test.ts'],
     },
   ],
 );

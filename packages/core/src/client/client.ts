@@ -108,6 +108,7 @@ class RunningClient<C, R> implements Client<C, R> {
     this.#logger = logger;
     const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
     const context = { addresses, connector, group, clock, logger, random, onStatus };
+    // A spread would give each client's options a different shape, which slows down their readers.
     this.#dispatcher = new RequestDispatcher(Object.assign(context, resolved));
     const target = this.#dispatcher;
     const source = { group, replica: undefined };
