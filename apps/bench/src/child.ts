@@ -27,7 +27,7 @@ export interface ChildOptions {
 
 /** A child process that serves the functions `F` over RPC. child-roles.ts defines each `role`. */
 export class ChildRpc<F extends object> {
-  /** Calls have no timeout. They reject if the child exits, or has already exited. */
+  /** The child's functions. Calls have no timeout, and reject if the child exits or has exited. */
   readonly rpc: BirpcReturn<F, object>;
   readonly #process: ChildProcess;
   readonly #exited: Promise<void>;
@@ -46,7 +46,8 @@ export class ChildRpc<F extends object> {
       {
         post: (message: object) => {
           if (this.#exitError !== undefined) throw this.#exitError;
-          // A send fails only if the child has exited, and the exit handler rejects the call.
+          // Ignore send errors. They mean that the child has exited, and the exit handler rejects
+          // the call.
           child.send(message, () => {});
         },
         on: (receive) => void child.on('message', receive),
@@ -54,7 +55,7 @@ export class ChildRpc<F extends object> {
           ...reply,
           e: reply.e && toError(reply.e, role),
         }),
-        // Filling or saving a large state can outlast birpc's default timeout of one minute.
+        // Disable birpc's one-minute timeout. Filling or saving a large state can take longer.
         timeout: -1,
       },
     );

@@ -62,7 +62,10 @@ export class ClientPool {
     });
   }
 
-  /** Stops the load and deletes its keys. Returns the number of keys that had a wrong value. */
+  /**
+   * Stops the load. If the clients wrote keys to an `rsl-server` group, verifies and deletes the
+   * keys. Returns the number of keys that had a wrong value.
+   */
   async finish(): Promise<number> {
     return sum(await this.#callAll((child) => child.rpc.finish()));
   }
@@ -76,7 +79,10 @@ export class ClientPool {
   }
 }
 
-/** The clients' durations differ slightly. Uses the longest, so as not to overstate throughput. */
+/**
+ * Combines the measurements of several clients. Their durations differ slightly, so the result uses
+ * the longest, to avoid overstating throughput.
+ */
 export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
   const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
   const totalCores = sum(parts.map(({ cores }) => cores));

@@ -9,7 +9,7 @@ import { defaultGroupName as group, type Workload } from './workload.ts';
 export interface TlsComparison {
   readonly workload: Workload;
   readonly rounds: readonly Readonly<Record<'plaintext' | 'tls', ComparisonStats>>[];
-  /** The median, over all rounds, of the throughput with TLS divided by that without. */
+  /** The median, over all rounds, of TLS throughput divided by plaintext throughput. */
   readonly throughputRatio: number;
   readonly errors: number;
 }

@@ -21,7 +21,9 @@ export interface Comparison {
   readonly rounds: readonly { readonly ours: ComparisonStats; readonly theirs: ComparisonStats }[];
   /** The median, over all rounds, of the group's throughput divided by the program's. */
   readonly throughputRatio: number;
-  /** The same ratio for p50 latency, so a value below 1 means that the group is faster. */
+  /**
+   * The median of the group's p50 latency divided by the program's. Below 1, the group is faster.
+   */
   readonly p50Ratio: number;
   readonly errors: number;
 }
@@ -58,7 +60,7 @@ export async function measureExternalProgram(program: readonly string[]): Promis
   throw new Error(`${file} printed no JSON line with ${fields}`);
 }
 
-/** Accepts the field names of rsl-bench and those of the load generators in tools/compare. */
+/** Parses a JSON line of results from rsl-bench or from a load generator in tools/compare. */
 function parseStats(line: string): ComparisonStats | undefined {
   if (!line.startsWith('{')) return undefined;
   let json: Record<string, unknown>;

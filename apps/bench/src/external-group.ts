@@ -26,7 +26,9 @@ export class ExternalGroup {
     });
   }
 
-  /** The result omits the replicas' metrics, CPU time and memory, which clients cannot observe. */
+  /**
+   * Measures one run. Omits the replicas' metrics, CPU and memory, which clients cannot observe.
+   */
   async measure(): Promise<GroupMeasurement> {
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);

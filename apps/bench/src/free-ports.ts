@@ -6,7 +6,7 @@ import getPort, { portNumbers } from 'get-port';
 const firstPort = 10_000;
 const lastPort = 32_767;
 
-/** Never returns the same port twice in one process. */
+/** Returns `count` free ports. Never returns the same port twice in one process. */
 export async function findFreePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
@@ -19,7 +19,7 @@ export async function findFreeAddresses(count: number): Promise<string[]> {
   return (await findFreePorts(count)).map((port) => `127.0.0.1:${port}`);
 }
 
-/** Starts at a random port, so that concurrent processes are unlikely to pick the same one. */
+/** Yields all ports from a random start, so that concurrent processes rarely pick the same port. */
 function* candidates(): Generator<number> {
   const start = randomInt(firstPort, lastPort);
   yield* portNumbers(start, lastPort);

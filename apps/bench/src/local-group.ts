@@ -30,8 +30,11 @@ export class LocalGroup {
   /** One process per replica, in order of replica ID, or a single process that runs them all. */
   readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
   readonly #clients: ClientPool;
-  /** The process that generates the load instead of `#clients`, and the index of its replica. */
-  #loaded: (Pick<ChildRpc<ReplicaFunctions>, 'rpc'> & { readonly index: number }) | undefined;
+  /**
+   * Set if the leader's process generates the load instead of `#clients`. Holds that process's RPC
+   * functions and the index of the leader among the replicas.
+   */
+  #leaderLoad: (Pick<ChildRpc<ReplicaFunctions>, 'rpc'> & { readonly index: number }) | undefined;
 
   constructor(workload: Workload) {
     this.#workload = workload;
@@ -68,25 +71,25 @@ export class LocalGroup {
     await waitFor('a leader', async () => (await this.#fetchStatuses()).some((s) => s.isLeader));
     const index = await this.#findLeaderIndex();
     const { rpc } = this.#processes[index % this.#processes.length] as ChildRpc<ReplicaFunctions>;
-    this.#loaded = { index, rpc };
+    this.#leaderLoad = { index, rpc };
     await rpc.startLoad(index + 1, this.#workload);
   }
 
-  /** Stops or restarts the load. A paused group keeps its optimized code for the next run. */
+  /** Pauses or resumes the load. The processes keep running, so their code stays JIT-optimized. */
   async setPaused(isPaused: boolean): Promise<void> {
     await this.#clients.setPaused(isPaused);
-    await this.#loaded?.rpc.controlLoad(isPaused ? 'pause' : 'resume');
+    await this.#leaderLoad?.rpc.controlLoad(isPaused ? 'pause' : 'resume');
   }
 
   async measure(): Promise<GroupMeasurement> {
     await this.#callAll((child) => child.rpc.resetStats());
-    await (this.#loaded?.rpc.controlLoad('resetStats') ?? this.#clients.resetStats());
+    await (this.#leaderLoad?.rpc.controlLoad('resetStats') ?? this.#clients.resetStats());
     await sleep(this.#workload.measureMs);
-    const measurement = await (this.#loaded?.rpc.measureLoad() ?? this.#clients.measurement());
+    const measurement = await (this.#leaderLoad?.rpc.measureLoad() ?? this.#clients.measurement());
     const cores = await this.#callAll((child) => child.rpc.coresUsed());
     const memory = await this.#callAll((child) => child.rpc.residentMiB());
     const leaderIndex = await this.#findLeaderIndex();
-    if (this.#loaded !== undefined && this.#loaded.index !== leaderIndex)
+    if (this.#leaderLoad !== undefined && this.#leaderLoad.index !== leaderIndex)
       throw new Error('the replica with the load lost its leadership; repeat on an idle machine');
     const leader = (await this.#callAll((child) => child.rpc.metrics())).flat()[leaderIndex];
     const leaderFirst = (values: readonly number[]): number[] => [
@@ -148,7 +151,7 @@ export class LocalGroup {
   /** Stops the load and checks that all replicas reach the same state. */
   async finish(): Promise<void> {
     await this.#clients.kill();
-    await this.#loaded?.rpc.controlLoad('pause');
+    await this.#leaderLoad?.rpc.controlLoad('pause');
     try {
       let states: string[] = [];
       const haveConverged = async (): Promise<boolean> => {
@@ -186,7 +189,7 @@ export class LocalGroup {
     return (await this.#callAll((child) => child.rpc.statuses())).flat();
   }
 
-  /** Falls back to the first replica (index 0) while there is no leader. */
+  /** Returns the index of the leader among the replicas, or 0 while there is no leader. */
   async #findLeaderIndex(): Promise<number> {
     const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
     return Math.max(0, index);

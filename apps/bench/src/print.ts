@@ -8,7 +8,7 @@ import type { TypedSummary } from './typed/summary.ts';
 export function printSummary(summary: WorkloadSummary): void {
   const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
   const rows = [
-    // `completedPer100Ms` has too many entries for a table.
+    // Omit `completedPer100Ms`, which has too many entries for a table.
     ...runs.map(({ completedPer100Ms: _timeline, ...stats }, i) => [`run ${i + 1}`, stats]),
     // The baseline does the same I/O without consensus. It is measured before and after the runs.
     ...baseline.map((stats, i) => [`baseline ${i === 0 ? 'before' : 'after'}`, stats]),

@@ -132,7 +132,7 @@ const tlsOption = (): Option =>
     'measure TLS against plaintext as the baseline, in alternating runs',
   ).conflicts(['group', 'html', 'profile']);
 
-/** An explicit `--in-flight` overrides the preset. */
+/** The workloads that `--preset` can select. An explicit `--in-flight` overrides the preset. */
 const presets = {
   /** The load at which three replicas reach their maximum durable throughput. */
   peak: { inFlight: 8_192 },
@@ -220,7 +220,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
   return { workload, runs, directory: log ?? directory, profile: flags.profile };
 }
 
-/** `--api typed` refuses all other options, instead of ignoring them. */
+/** The options that `--api typed` supports. Any other option is an error. */
 const typedApiOptions = new Set([
   'api',
   'replicas',
@@ -244,7 +244,7 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
     if (isGiven(name) && !typedApiOptions.has(name)) reject(`--${option.name()}`);
   }
   if (flags.store === 'memory') reject('--store memory');
-  // The remote client has one session.
+  // This benchmark's remote client has only one session, so the per-session limit applies.
   const { sessionWindowMax } = sessionLimits;
   if (flags.inFlight > sessionWindowMax) reject(`--in-flight above ${sessionWindowMax}`);
   const inFlight = isGiven('inFlight') ? flags.inFlight : 1_000;

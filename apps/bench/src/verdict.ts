@@ -13,7 +13,10 @@ export function exitCodeOf({ isCorrect, isFast }: Verdict): 0 | 1 | 3 {
   return isFast ? 0 : 3;
 }
 
-/** `baselineRatio` is the throughput divided by that of the same I/O without a protocol. */
+/**
+ * Returns the verdict for a workload. `baselineRatio` is its throughput divided by the throughput
+ * of the same I/O without consensus.
+ */
 export function workloadVerdict(
   { errors, baselineRatio = 1 }: { readonly errors: number; readonly baselineRatio?: number },
   ratioMin: number,

@@ -41,7 +41,10 @@ export interface Workload {
   readonly clients: number;
   /** Sessions per client process. Each session has a separate connection. */
   readonly sessions: number;
-  /** Records trace events in each replica's log, transport and state machine. Not with `thread`. */
+  /**
+   * If true, records trace events in each replica's log, transport and state machine. Requires
+   * `isolation: 'inline'`.
+   */
   readonly isTraced?: boolean;
   /** A running group to test. If set, the fields that configure local replicas are ignored. */
   readonly server?: ExternalGroupOptions;

@@ -5,14 +5,25 @@ const KiB = 1024;
 const MiB = 1024 * KiB;
 
 export const defaultClientLimits = {
-  /** A further connection, or one for which no file descriptor can be spared, is *surplus*. */
+  /**
+   * The maximum number of regular connections. A connection is *surplus* if it exceeds this limit,
+   * or if the process is short of file descriptors.
+   */
   connectionsMax: 4_096,
-  /** A surplus connection is refused unless it sends an operator's command within this time. */
+  /**
+   * A surplus connection is refused unless it sends an admin or `RSL.*` command within this time.
+   */
   surplusMsMax: 250,
   surplusMax: 32,
-  /** Surplus connections that have sent such a command. A further one displaces an old one. */
+  /**
+   * The maximum number of surplus connections that stay open because they sent an admin or `RSL.*`
+   * command. At the limit, a new connection evicts an old one.
+   */
   operatorsMax: 8,
-  /** A *guest* is a connection that has not authenticated. A further one displaces an old one. */
+  /**
+   * The maximum number of *guests*: connections that have not authenticated. At the limit, a new
+   * guest evicts an old one.
+   */
   guestsMax: 1_024,
   /** A guest is disconnected after this long. With TLS, the time starts after the handshake. */
   guestMsMax: 5_000,
@@ -24,16 +35,19 @@ export const defaultClientLimits = {
   argumentsMax: 65_536,
   /** The maximum length of a command in the inline (telnet) syntax. */
   inlineBytesMax: 64 * KiB,
-  /** A *bundle* is a batch of one client's consecutive writes, or of its consecutive reads. */
+  /**
+   * The size limit of a *bundle*: a batch of one client's consecutive writes or consecutive reads.
+   */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. More
-   * than eight busy connections share eight times these limits equally. A connection executes one
-   * bundle at a time, so parsing further ahead gains nothing, and is wasted if the client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. If
+   * more than eight connections are busy, each gets an equal share of eight times these limits. A
+   * connection executes one bundle at a time, so parsing further ahead gains nothing, and is wasted
+   * if the client gives up.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,
-  /** A blocked command fails once its client has sent this much input after it. */
+  /** A blocked command, such as BLPOP, fails if more than this much input is queued behind it. */
   blockedInputBytesMax: 4 * MiB,
   /** The memory of all connections' input, transactions, watched keys and unsent replies. */
   bufferedBytesMax: defaultBufferBytesMax(),
@@ -41,11 +55,11 @@ export const defaultClientLimits = {
   outputPauseBytes: 1 * MiB,
   /** The maximum size of one reply. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
-  /** A subscriber is disconnected if a message arrives while more than this is unsent. */
+  /** A subscriber is disconnected if a message arrives while its unsent output exceeds this. */
   subscriberBytesMax: 32 * MiB,
-  /** Published messages that have not been passed to their subscribers' connections yet. */
+  /** The size limit of the queue of published messages that await delivery to subscribers. */
   messageQueueBytesMax: Math.min(64 * MiB, defaultBufferBytesMax()),
-  /** How often a server that has subscribers renews their counts in the log. */
+  /** How often a server renews its replicated subscriber counts, so that they do not expire. */
   subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,

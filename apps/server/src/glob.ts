@@ -1,38 +1,42 @@
 /**
- * Redis's glob patterns: `*`, `?`, `[a-z]`, `[^a]` and `\` as the escape. Glob libraries treat `/`
- * and `.` specially, and compile to regular expressions, which can take exponential time.
+ * Matches Redis's glob patterns: `*`, `?`, `[a-z]`, `[^a]` and `\` as the escape. Glob libraries
+ * are unsuitable: they treat `/` and `.` specially, and they compile to regular expressions, which
+ * can take exponential time.
  */
 
-/** A mismatch returns only to the last `*`, so the time is at most the product of the lengths. */
+/** Tests `text` against `glob`. Backtracks only to the last `*`, so the time is O(glob × text). */
 export function matchesGlob(glob: string, text: string): boolean {
-  let [inGlob, inText, afterStar, starEnd] = [0, 0, -1, 0];
-  while (inText < text.length) {
-    if (glob[inGlob] === '*') {
-      afterStar = ++inGlob;
-      starEnd = inText;
+  let [globIndex, textIndex, afterStar, starEnd] = [0, 0, -1, 0];
+  while (textIndex < text.length) {
+    if (glob[globIndex] === '*') {
+      afterStar = ++globIndex;
+      starEnd = textIndex;
       if (afterStar === glob.length) return true;
       continue;
     }
-    inGlob = matchCharacter(glob, inGlob, text[inText++] as string);
-    if (inGlob >= 0) continue;
+    globIndex = matchCharacter(glob, globIndex, text[textIndex++] as string);
+    if (globIndex >= 0) continue;
     if (afterStar < 0) return false;
-    inGlob = afterStar;
-    inText = ++starEnd;
+    globIndex = afterStar;
+    textIndex = ++starEnd;
   }
-  while (glob[inGlob] === '*') inGlob++;
-  return inGlob === glob.length;
+  while (glob[globIndex] === '*') globIndex++;
+  return globIndex === glob.length;
 }
 
 const comparisonsPerStep = 16;
 
-/** Bounds the work of matching `textCount` texts that have `textBytes` bytes in total. */
+/**
+ * Returns the worst-case cost of matching `glob` against `textCount` strings with a total of
+ * `textBytes` bytes. The cost is in *steps*, the server's unit of work.
+ */
 export function globSteps(glob: string, textCount: number, textBytes: number): number {
   const firstStar = glob.indexOf('*');
   const retriedLength = firstStar < 0 ? 0 : glob.length - firstStar - 1;
   return Math.ceil((textCount * glob.length + textBytes * retriedLength) / comparisonsPerStep);
 }
 
-/** Returns the index after the element of `glob` at `index`, or −1 if that does not match. */
+/** Matches `character` against the glob element at `index`. Returns the next index, or −1. */
 function matchCharacter(glob: string, index: number, character: string): number {
   if (glob[index] === '?') return index + 1;
   if (glob[index] === '[') return matchClass(glob, index + 1, character);
@@ -40,7 +44,10 @@ function matchCharacter(glob: string, index: number, character: string): number 
   return glob[literal] === character ? literal + 1 : -1;
 }
 
-/** As in Redis, a range may be reversed, and a class without `]` ends with the pattern. */
+/**
+ * Like `matchCharacter`, for a class such as `[a-z]`. As in Redis, a range may be reversed, and a
+ * class without `]` extends to the end of the pattern.
+ */
 function matchClass(glob: string, start: number, character: string): number {
   const isNegated = glob[start] === '^';
   let isListed = false;

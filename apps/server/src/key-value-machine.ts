@@ -36,8 +36,8 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
 const resultBytesMax = 64 * 1024 * 1024;
 
 /**
- * The time between queries earns this much work, which takes about as long. Costly queries can
- * therefore take about half of the time, and less if the machine is fast.
+ * The query budget grows by this many *steps* (units of work) per millisecond between queries. That
+ * much work takes about a millisecond, so costly queries can use at most about half of the time.
  */
 const queryStepsPerIdleMs = 10_000;
 
@@ -46,19 +46,19 @@ const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
   readonly version = applicationVersion;
-  /** The commands and transactions that were refused since startup, not counting log replay. */
+  /** Counts the commands and transactions refused since startup, except during log replay. */
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   #isLive = true;
-  /** True once a snapshot or a valid bundle has shown that the data is that of rsl-server. */
+  /** True once a snapshot or a valid bundle has shown that rsl-server wrote the data. */
   #isOwnData = false;
   readonly #executor = new BundleExecutor((refusal) => {
     if (this.#isLive) this.refusals[refusal]++;
   });
   readonly #capacityBytes: number;
-  /** Queries cannot wait for a later turn of the event loop, so their rate of work is limited. */
+  /** Rate-limits the work of queries, which cannot be deferred to a later event loop turn. */
   readonly #queryMeter = new WorkMeter();
   #lastQueryEndMs = 0;
-  /** Emptied before each read, because the connections pace their reads. */
+  /** The meter for `read`. It is reset before each read, because callers limit their own rate. */
   readonly #readMeter = new WorkMeter();
   readonly #readWork = new Work();
   readonly #cursor = new Cursor();
@@ -120,7 +120,8 @@ export class KeyValueMachine implements StateMachine {
       const isWanted = results.isWanted(i);
       this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
       this.#checkCapacity(keyspace.usedBytes);
-      // A costly bundle stops being wanted if it was wanted only for comparison.
+      // Check `isWanted` again. If the bundle turned out to be costly, replicas compare a summary
+      // instead of its replies, so the replies may no longer be needed.
       results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
     this.#isLive = true;
@@ -130,7 +131,7 @@ export class KeyValueMachine implements StateMachine {
     this.keyspace.resetTime(previousTimeMs, timeMs);
   }
 
-  /** Returns the steps that the next `read` would spend on visiting items. Keeps the cursor. */
+  /** Estimates the steps that the next `read` will spend on items, without moving the cursor. */
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;
     const id = enterCommand(cursor);
@@ -198,8 +199,9 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * No client can trigger this check, because a bundle that `commandVersion` cannot read is refused
-   * before it enters the log.
+   * Throws IncompatibleError if the command is not a bundle, which means that another application
+   * wrote the log. A client cannot cause this error, because a bundle that `commandVersion` cannot
+   * read is refused before it enters the log.
    */
   #checkIsOwnData(batch: Batch, index: number): void {
     const [start, end] = [batch.start(index), batch.end(index)];
@@ -222,7 +224,7 @@ export class KeyValueMachine implements StateMachine {
     return noResult;
   }
 
-  /** Without this check, V8 would abort the process, and leave no advice. */
+  /** Throws an error with advice if the keys outgrow the heap, before V8 aborts the process. */
   #checkCapacity(usedBytes: number): void {
     if (usedBytes <= this.#capacityBytes) return;
     const heapMiB = Math.ceil(heapBytesFor(usedBytes) / 2 ** 20);

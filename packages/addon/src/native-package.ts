@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { DeviceUnavailableError } from '@rsl/core';
 
-/** The OS and CPU. There is no Node version, because one Node-API binary runs on Node 20 and up. */
+/** The OS and CPU. The Node version is omitted: one Node-API binary runs on Node 20 and later. */
 export const buildTarget = `${process.platform}-${process.arch}`;
 
 /** A package with C++ sources in its `native` folder. */
@@ -54,7 +54,7 @@ export function readNativePackage(folder: string): NativePackage {
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // In a source checkout, the build script may not exist yet, but `npm run build` does its job.
+    // In a source checkout, the build script may not exist yet. `npm run build` works there.
     buildCommandLine: existsSync(buildScript) ? `node ${buildScript}` : 'npm run build',
   };
 }

@@ -11,7 +11,10 @@ import { createRoutes } from './http/routes.ts';
 import { GroupMonitor } from './monitor/group-monitor.ts';
 import { createRegistry } from './prometheus/registry.ts';
 
-/** Handlers of one replica share a monitor. Two monitors would overwrite each other's metadata. */
+/**
+ * The monitor of each replica, shared by all its handlers. Two monitors would overwrite each
+ * other's reports to the replica's peers.
+ */
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /**

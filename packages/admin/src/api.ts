@@ -7,8 +7,8 @@ import type { Registry } from 'prom-client';
 import type { GroupOverview } from './overview.ts';
 
 /**
- * The node from `startNode`. If you use `startReplica` instead, pass `{ replica }` and the other
- * parts that you have. The handler omits the data and the actions of the missing parts.
+ * The node from `startNode`. If you use `startReplica` instead, pass `{ replica }` and any of the
+ * optional fields that you have. The handler omits data and actions that need a missing field.
  */
 export interface AdminTarget {
   readonly replica: Replica<unknown, unknown>;
@@ -59,7 +59,7 @@ export interface AdminHandler {
   (request: IncomingMessage, response: ServerResponse): void;
   /**
    * The `rsl_*` metrics. Register your own metrics here to serve them too, or merge this registry
-   * into yours. It omits the metrics of the process, which `/metrics` adds.
+   * into yours. The registry omits the process metrics, which `/metrics` serves in addition.
    */
   readonly registry: Registry;
   /** Resolves with the document that `/status` serves. Takes about a second without a quorum. */

@@ -26,7 +26,7 @@ export interface GroupOverview {
   readonly configuration: number;
   /** How many voters there are, how many a decision needs, and how many `self` reaches. */
   readonly quorum: { readonly voters: number; readonly needed: number; readonly reachable: number };
-  /** In order of ID. Before the group exists, these are the replicas that `self` waits for. */
+  /** The members by ascending ID. Before the group exists, the replicas that `self` waits for. */
   readonly members: readonly MemberOverview[];
 }
 
@@ -48,18 +48,19 @@ export interface MemberOverview {
   readonly id: number;
   /** A `non-member` has not been added yet, or has just been removed. */
   readonly role: 'voter' | 'observer' | 'non-member';
-  /** The address at which its peers reach it. */
+  /** The address at which peers reach the member. */
   readonly address?: string | undefined;
-  /** Whether it is connected to `self` and has replied recently. */
+  /** Whether the member is connected to `GroupOverview.self` and has replied recently. */
   readonly isReachable: boolean;
-  /** Why it is not reachable. */
+  /** Why the member is unreachable. */
   readonly lastError?: string | undefined;
   readonly applicationVersion?: number | undefined;
   readonly executedThrough?: number | undefined;
-  /** The number of decided slots that it has not executed. */
+  /** The number of decided slots that the member has not executed. */
   readonly lagSlots?: number | undefined;
   /**
-   * Present while the member is reachable but lags by seconds. Its catch-up began at `fromSlot`.
+   * The progress of catch-up, which began at `fromSlot`. Present while the member is reachable but
+   * several seconds behind.
    */
   readonly catchUp?: { readonly fromSlot: number; readonly targetSlot: number } | undefined;
   /**
@@ -74,15 +75,15 @@ export interface MemberOverview {
 /** What each member publishes about itself, once per second. */
 export interface MemberReport {
   readonly state: ReplicaState;
-  /** The release of its program. */
+  /** The release of the program that the member runs. */
   readonly version?: string | undefined;
   readonly startedAtMs: number;
-  /** The other members that it is connected to. */
+  /** The IDs of the other members that this member is connected to. */
   readonly connectedTo: readonly number[];
   readonly slots: SlotWindow;
-  /** The space that its log uses, and the space that is left for the log. */
+  /** The space that the member's log uses, and the space that is left for the log. */
   readonly disk: { readonly usedBytes: number; readonly freeBytes: number };
-  /** When its certificate or a trusted CA expires, whichever is first. Absent without TLS. */
+  /** The earliest expiry of the member's certificate and trusted CAs. Absent without TLS. */
   readonly certificateExpiresAtMs?: number | undefined;
   readonly newestSnapshot?: { readonly slot: number; readonly bytes: number } | undefined;
   readonly snapshotOperations: readonly SnapshotActivity[];
@@ -108,7 +109,7 @@ export interface SnapshotActivity {
   readonly bytesTotal?: number | undefined;
 }
 
-/** Percentiles of the durations in one second, in milliseconds. */
+/** Percentiles of the durations measured during one second. The values are in milliseconds. */
 export interface Percentiles {
   readonly p50: number;
   readonly p90: number;
@@ -117,7 +118,7 @@ export interface Percentiles {
 
 /** One member's measurements over about one second. A field without samples is absent. */
 export interface Measurements {
-  /** Executed commands. Every member executes every command, so do not add these up. */
+  /** The execution rate. Every member executes every command, so do not sum it across members. */
   readonly commandsPerSecond: number;
   /** The mean number of commands in a slot. */
   readonly batchCommands?: number | undefined;
@@ -131,7 +132,7 @@ export interface Measurements {
 export interface Sample {
   readonly atMs: number;
   readonly leader?: number | undefined;
-  /** By member ID. Members without a recent report are absent. */
+  /** The measurements by member ID. Members without a recent report are absent. */
   readonly members: Readonly<Record<number, Measurements>>;
 }
 
@@ -147,7 +148,7 @@ export interface TimelineEvent {
 /** The body of `GET /api/dashboard`. Only the dashboard of the same release may rely on it. */
 export interface DashboardData {
   readonly overview: GroupOverview;
-  /** The last five minutes, oldest first. With `?after=ATMS`, only the later samples. */
+  /** The last five minutes of samples, oldest first. `?after=T` selects those with `atMs` > T. */
   readonly samples: readonly Sample[];
   /** Up to 100 events, newest first. */
   readonly events: readonly TimelineEvent[];
@@ -160,7 +161,7 @@ export interface DashboardData {
 export interface ActionBodies {
   /** Without `to`, the leader picks another voter. */
   readonly 'transfer-leadership': { readonly to?: number | undefined };
-  /** Saves on the member that receives the request. */
+  /** Saves a snapshot on the member that receives the request. */
   readonly 'save-snapshot': Record<never, never>;
   /** Responds once the new member has caught up, or after a minute. */
   readonly 'add-member': {

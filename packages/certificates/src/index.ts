@@ -35,7 +35,7 @@ export interface CertificateRequest extends Validity {
 }
 
 export interface MemberRequest extends Validity {
-  /** Undefined makes the certificate valid in every group, as a shared transport may need. */
+  /** The group's name. Undefined means every group, for a transport that several groups share. */
   readonly group: string | undefined;
   readonly id: number;
   /** Defaults to `localhost`, `127.0.0.1` and `::1`. */
@@ -43,7 +43,7 @@ export interface MemberRequest extends Validity {
 }
 
 export interface ClientRequest extends Validity {
-  /** Undefined makes the certificate valid in every group. */
+  /** The group's name. Undefined makes the certificate valid in every group. */
   readonly group: string | undefined;
   readonly name: string;
   readonly role: 'read-only' | 'read-write' | 'admin';
@@ -129,7 +129,7 @@ export async function issueCertificate(
   return { ...toPem(keys.privateKey, certificate), ca: authority.cert };
 }
 
-/** `*` stands for every group, so it is escaped in the name of a group. */
+/** Encodes a group name for a URI. `*` means every group, so a literal `*` is escaped. */
 const encodeGroup = (group: string | undefined): string =>
   group === undefined ? '*' : encodeURIComponent(group).replaceAll('*', '%2A');
 

@@ -65,7 +65,7 @@ export interface ChangeResult {
 export interface GroupMember {
   readonly id: ReplicaId;
   readonly role: Member['role'] | 'non-member';
-  /** The ID of the replica's on-disk data. A replica that loses its data gets a new ID. */
+  /** The random ID of the replica's on-disk data. It changes if the replica loses its data. */
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
   /** The replica has reported having every slot up to this one. 0 if it has not reported. */

@@ -48,7 +48,7 @@ interface DeferredCall {
 }
 
 const defaultTimeoutMs = 60_000;
-/** If the replica started without a group, a call waits this long for it to get one. */
+/** How long a `change` call waits for a replica that started without a group to join one. */
 const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
@@ -59,7 +59,10 @@ export class ChangeService implements ApplicationLayer {
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
   #replica: ApplicationLayerContext | undefined;
   #latestView: { readonly view: GroupView; readonly atMs: number } | undefined;
-  /** Starts at random, so that no new ID matches a refusal the leader cached before our restart. */
+  /**
+   * The last request ID used. It starts at a random value, so that a request made after a restart
+   * does not match a refusal that the leader cached for an earlier request.
+   */
   #lastRequestId: ChangeRequestId;
   #stopLingerTimer: (() => void) | undefined;
 

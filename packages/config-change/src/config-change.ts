@@ -29,15 +29,17 @@ export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
 /** The reconfiguration layer of one replica, with the API to inspect and change its group. */
 export interface ConfigChange extends Layer {
   /**
-   * Applies `edit` to the latest configuration. Can be called on any member. A replica to be added
-   * must be running and reachable. It may start with an empty log. It can read the group's log only
-   * from this call on, and catches up before it votes.
-   * Commands pause only for about one round trip, when the new configuration takes over.
+   * Applies `edit` to the latest configuration. Can be called on any member. Commands pause only
+   * for about one round trip, when the new configuration takes over.
+   *
+   * A replica to be added must be running and reachable, and may have an empty log. This call gives
+   * the new replica access to the group's log, and the replica catches up before it votes.
    *
    * Resolves once every member has all slots that precede the new configuration, so that removed
-   * members can be shut down. Rejects with RSL_ILLEGAL_CHANGE, without changing anything, if the
-   * edit violates one of `changeRules`; with RSL_CHANGE_UNFINISHED if the change has not taken
-   * effect by the timeout; or with RSL_CLOSED.
+   * members can be shut down; see `ChangeResult.waitingFor` for exceptions. Rejects with:
+   * - RSL_ILLEGAL_CHANGE, without changing anything, if the edit violates one of `changeRules`.
+   * - RSL_CHANGE_UNFINISHED if the change has not taken effect by the timeout.
+   * - RSL_CLOSED if the replica is not running.
    */
   change(edit: MembersEdit, options?: ChangeCallOptions): Promise<ChangeResult>;
   /** This replica's view of the group, at most one second old. Undefined if it has no group. */

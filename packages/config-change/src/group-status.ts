@@ -6,7 +6,7 @@ import type { GroupView, PeerStatus } from './messages.ts';
 interface LocalState {
   readonly self: ReplicaId;
   readonly executedThrough: Slot;
-  /** How long ago the protocol reported the view. The ages in the view are older by this much. */
+  /** How long ago the protocol reported the view. Add it to each age in the view. */
   readonly viewAgeMs: number;
 }
 

@@ -7,7 +7,7 @@ import type { LaggingMember, MembersEdit } from './api.ts';
 
 /** The channel number that marks a network frame as a reconfiguration message. */
 export const changeChannel = 17;
-/** The name by which replicas report that they have this layer. */
+/** The name of the reconfiguration layer (plug-in), as replicas report it to their peers. */
 export const changeLayerName = 'config-change';
 
 /** Identifies a `change` call within one replica. */
@@ -31,7 +31,7 @@ type ChangeReply = { readonly requestId: ChangeRequestId } & (
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
-  /** The requested configuration. Its number is that of the configuration it replaces, plus 1. */
+  /** The requested configuration. Its number is one higher than that of its predecessor. */
   readonly target: Membership;
   readonly isForced: boolean; // If true, the leader does not wait for new members to catch up.
 }
@@ -39,11 +39,11 @@ export interface ChangeMessage {
 /** A message between replicas. */
 export type ConfigMessage =
   /**
-   * Sent only once the reported position is on disk. A receiver in a later configuration replies
-   * with `announce`; a receiver in an earlier one replies with its own `status`.
+   * Reports the sender's position, once that position is on disk. A receiver in a later
+   * configuration replies with `announce`. A receiver in an earlier one replies with `status`.
    */
   | ({ readonly kind: 'status' } & ReplicaPosition)
-  /** `membership` was decided in the slot before its `firstSlot`. The reply is `status`. */
+  /** Announces a configuration, decided in the slot before `firstSlot`. The reply is `status`. */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
    * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
@@ -52,13 +52,16 @@ export type ConfigMessage =
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
-  /** Tells a removed member that all members of configuration `number` have the earlier slots. */
+  /**
+   * Tells a removed member that its log is no longer needed: all members of configuration `number`
+   * have the slots of earlier configurations.
+   */
   | { readonly kind: 'handed-over'; readonly number: number }
   | ChangeMessage
   | ChangeReply
   /**
-   * Broadcast by the leader once per second during a change. The receiver admits the replicas that
-   * `target` adds. If `target` is the current configuration, the change was abandoned.
+   * Broadcast by the leader once per second during a change. The receiver lets the new replicas in
+   * `target` read its log. If `target` is the current configuration, the change was abandoned.
    */
   | ({ readonly kind: 'change-status' } & ActiveChange);
 

@@ -62,7 +62,7 @@ export function invariant(holds: () => boolean, contract: string, when?: () => b
   if (CONTRACTS) check('invariant', holds, contract, when);
 }
 
-/** Checks a table of postconditions on the value of `subject()`. Production skips that call. */
+/** Checks a table of postconditions on `subject()`. Production builds never call `subject`. */
 export function ensuresAll<T>(clauses: Clauses<T>, subject: () => T): void {
   if (CONTRACTS) checkAll('ensures', clauses, subject());
 }

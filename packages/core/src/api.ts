@@ -33,11 +33,13 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
   /**
-   * The replicas that this one trusts to tell it the group's configuration (membership), while it
-   * has none or cannot reach the members that it knows. A new replica without any trusts the first
-   * group that contacts it. If a member is not at its stored address, the replica also tries the
-   * one listed here, so a group can start again after its addresses have changed. To store the new
-   * addresses, use `change({ move })` of @rsl/config-change. The list never changes the members.
+   * The replicas to ask for the group's configuration (membership). This replica trusts them while
+   * it has no configuration or cannot reach the members that it knows. A new replica with no
+   * `peers` trusts the first group that contacts it. This list never changes the membership.
+   *
+   * If a member is not at its stored address, the replica also tries the address listed here, so a
+   * group can restart after its addresses have changed. To store the new addresses, use
+   * `change({ move })` from @rsl/config-change.
    */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<PrimaryLimits>;
@@ -49,22 +51,22 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * every replica. List only slots that no replica has executed, and list them on every replica.
    * Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
    *
-   * The replica records the slots in its log, so later starts skip them without this option. The
-   * exception is a slot more than `slotsInFlightMax` past the end of the log, which is forgotten.
-   * A slot that the replica's snapshot shows as executed is refused with RSL_INVALID_OPTION.
+   * The replica records the slots in its log, so later starts skip them without this option. It
+   * does not remember a slot that is more than `slotsInFlightMax` past the end of the log. A slot
+   * that the replica's snapshot shows as executed is refused with RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
   /** Slots to remove from the recorded skipped slots, to correct a mistake in `skip`. */
   readonly unskip?: readonly Slot[];
   /**
-   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each wraps those after it, and
-   * needs a distinct `channel` number. All members need the same layers, except while a rolling
-   * restart adds one; see docs/guide/upgrades.md.
+   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each layer wraps the layers
+   * listed after it, and needs a distinct `channel` number. All members need the same layers,
+   * except while a rolling restart adds a layer; see docs/guide/upgrades.md.
    */
   readonly layers?: readonly Layer[];
   /**
    * Keeps the group at or below this application version, so that an upgrade can be rolled back.
-   * Defaults to `stateMachine.version`: the group then moves up as soon as all voters support it.
+   * Defaults to `stateMachine.version`, which the group adopts as soon as all voters support it.
    */
   readonly groupVersionMax?: number;
   /**
@@ -89,8 +91,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 }
 
 /**
- * Leader leases. They are safe only if no clock drifts by more than `drift`, and every pause of a
- * machine shows on its wall clock. Read docs/decisions/0013-leases.md before enabling them.
+ * Leader leases. They are safe only if no clock drifts by more than `drift`, and wall clocks
+ * include any time that a machine was paused. Read docs/decisions/0013-leases.md before use.
  */
 export interface LeaseOptions {
   /**
@@ -116,8 +118,8 @@ export interface ProposeOptions extends CallOptions {
   /** Executes the command alone in its slot, instead of in a batch with others. Default: false. */
   readonly exclusive?: boolean;
   /**
-   * Like `exclusive`, and the leader that proposes the command proposes nothing after it in that
-   * term. The leader then transfers leadership, or begins a new term if no member takes over. Later
+   * Like `exclusive`, but also makes this command the last that the leader proposes in its term.
+   * The leader then transfers leadership, or begins a new term if no member takes over. Later
    * commands wait for the next term. Not available to remote clients. Default: false.
    */
   readonly last?: boolean;
@@ -125,7 +127,7 @@ export interface ProposeOptions extends CallOptions {
 
 /** Options for closing a replica. */
 export interface CloseOptions {
-  /** Whether a leader first transfers leadership. Defaults to true. `false` stops it at once. */
+  /** Whether a leader transfers leadership first (the default). If false, it stops at once. */
   readonly transfer?: boolean;
 }
 
@@ -155,9 +157,9 @@ export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 export interface PeerStatus {
   readonly id: ReplicaId;
   readonly addresses: Readonly<Record<string, string>>;
-  /** Whether this replica is connected to it. Always true for the replica itself. */
+  /** Whether this replica is connected to the peer. Always true in the replica's own entry. */
   readonly connected: boolean;
-  /** Why it is not connected, if known, such as `connection refused (ECONNREFUSED)`. */
+  /** Why the peer is not connected, if known, such as `connection refused (ECONNREFUSED)`. */
   readonly lastError?: string;
 }
 
@@ -167,7 +169,7 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
-  /** As of its last reply, so up to `statusIntervalMs` old. Undefined until it has replied. */
+  /** The member's election settings, up to `statusIntervalMs` old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
   /** Present only in the status of the leader. */
   readonly health?: MemberHealth;
@@ -178,30 +180,33 @@ export interface MemberStatus extends PeerStatus {
  * `executedThrough` and `votePayload`; its counts are 0.
  */
 export interface MemberHealth {
-  /** Lost connections and failed attempts since it was last connected, if the transport counts. */
+  /**
+   * The number of lost connections and failed connection attempts since the member was last
+   * connected. Not every transport counts them.
+   */
   readonly connectionFailures: number;
   /** The time since the last of those failures. */
   readonly lastFailureAgeMs: number | undefined;
   /** The bytes that wait in the leader's send queues for the member. */
   readonly queuedBytes: number;
-  /** Slots that the leader has sent to this voter, and has no vote for yet. */
+  /** The number of slots that the leader has sent to this voter and that still await its vote. */
   readonly slotsOutstanding: number;
-  /** The highest slot that this leader has sent it, and the time since the last proposal sent. */
+  /** The highest slot that the leader sent to the member, and the age of the last proposal sent. */
   readonly lastSend: { readonly slot: Slot; readonly ageMs: number } | undefined;
-  /** The highest slot that it has acknowledged to this leader, and the time since it did. */
+  /** The highest slot that the member acknowledged to the leader, and how long ago it did so. */
   readonly lastVote: { readonly slot: Slot; readonly ageMs: number } | undefined;
-  /** The last slot that it reported as executed. Undefined until it has replied. */
+  /** The last slot that the member reported as executed. Undefined until it has replied. */
   readonly executedThrough: Slot | undefined;
-  /** Its latest `setVotePayload` value, in decimal digits. Undefined until it has replied. */
+  /** The member's latest `setVotePayload` value, in decimal. Undefined until it has replied. */
   readonly votePayload: string | undefined;
 }
 
 /** A peer's last reply to the status requests that are sent every `statusIntervalMs`. */
 export interface PeerReport {
   readonly id: ReplicaId;
-  /** The time since the reply arrived. A quiescent group sends no requests. */
+  /** The time since the reply arrived. An idle group may suspend requests; see `quiesceAfterMs`. */
   readonly ageMs: number;
-  /** How long a later request has been waiting for its reply; 0 if none is. */
+  /** How long a later request has been waiting for its reply, or 0 if no request is waiting. */
   readonly unansweredMs: number;
   readonly executedThrough: Slot;
   /** The text that the peer passed to `setMetadata`. Only members receive it. */
@@ -211,18 +216,18 @@ export interface PeerReport {
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
-   * - `diverged`: `member` differs from a quorum. If `member` is this replica, no quorum agrees,
-   *   and this replica rejects reads and new commands with RSL_DIVERGED.
+   * - `diverged`: the results or state of `member` differ from a quorum's. If `member` is this
+   *   replica, no quorum agrees, and the replica rejects reads and new commands with RSL_DIVERGED.
    * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
-   * - `layers-differ`: `member` and this replica have different layers.
+   * - `layers-differ`: `member` and this replica have different `layers`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
-   * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
+   * - `unknown-members`: untrusted replicas claim to be this replica's group; see `peers`.
    * - `log-full`: this replica's log has less free space than its reserve for elections.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
-   * - `snapshot-space`: its snapshot store has no room for `alarmFreeSnapshots` more snapshots.
+   * - `snapshot-space`: the snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
   readonly kind:
     | 'diverged'
@@ -245,7 +250,7 @@ export interface Alarm {
 export interface ReplicaStatus {
   readonly group: string;
   readonly self: ReplicaId;
-  /** The random ID of this replica's log. The replica votes only if the configuration lists it. */
+  /** The random ID of this replica's log. To vote, the replica needs this ID in the membership. */
   readonly store: StoreId;
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
@@ -256,24 +261,27 @@ export interface ReplicaStatus {
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
   readonly reason: { readonly code: string; readonly message: string } | undefined;
-  /** Empty while all is well. */
+  /** The active alarms. Normally empty. */
   readonly alarms: readonly Alarm[];
   /** The versions and the size limit that the group runs with, as of `executedThrough`. */
   readonly settings: GroupSettings;
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
-  /** The cookie of `leader`, if it has one. A replica that is not a member yet sees none. */
+  /** The leader's `leaderCookie`, if it has one. Undefined until this replica is a member. */
   readonly leaderCookie: string | undefined;
-  /** Set while there is no leader because of vetoes or withheld votes. It names the members. */
+  /**
+   * Set while there is no leader because members are vetoed from leading or are withholding their
+   * votes; see `ElectionControls`. The text lists those members.
+   */
   readonly noLeaderReason: string | undefined;
-  /** This replica's election settings, including the answers of its hooks. */
+  /** This replica's election settings, including the values that its election hooks returned. */
   readonly election: ElectionStatus;
   readonly ballot: Ballot;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
-  /** The replicas from `peers` or `bootstrap` that this one dials until it has a configuration. */
+  /** The replicas from `peers` or `bootstrap`, dialed until this replica has a configuration. */
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
@@ -380,10 +388,10 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. If
- * one throws or rejects, the error is logged, except that for `error` and `stopped` it is an
- * uncaught exception. Each `leading` is followed by at most one `recovered` with the same ballot
- * and then, unless the replica stops, by `following`.
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. If a
+ * listener throws or rejects, its error is logged. An error from an `error` or `stopped` listener
+ * becomes an uncaught exception instead. Each `leading` is followed by at most one `recovered` with
+ * the same ballot and then, unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
   /** This replica became leader. It may not have executed all earlier slots yet. */
@@ -463,13 +471,14 @@ export interface SessionCommandRange {
   readonly firstSequence: number;
   /** The client has every result through this sequence number and won't resend those commands. */
   readonly acknowledged: number;
-  /** The range is one command, which executes alone in its slot. Defaults to false. */
+  /** If true, the range is one command that executes alone in its slot. Defaults to false. */
   readonly isExclusive?: boolean;
 }
 
 /**
- * The owner of an open session. `ended`: the session is not open and never will be. `unknown`: this
- * replica has not executed the slot that would have opened it.
+ * The result of looking up a session: its owner if it is open, or one of these values:
+ * - `ended`: the session is not open and never will be.
+ * - `unknown`: this replica has not executed the slot that would have opened the session.
  */
 export type SessionLookup = { readonly owner: string | undefined } | 'ended' | 'unknown';
 
@@ -485,14 +494,19 @@ export interface SessionRelay {
    * visible ASCII characters, is replicated with the session and returned by `lookUp`.
    */
   open(ttlMs: number, options?: CallOptions & { readonly owner?: string }): Promise<SessionId>;
-  /** Reads this replica's state. IDs are easy to guess, so check the owner before using one. */
+  /**
+   * Looks up a session in this replica's state. Session IDs are easy to guess, so check the owner
+   * before letting a client use a session.
+   */
   lookUp(session: SessionId): SessionLookup;
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
-   * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
-   * `results` receives all other errors, possibly before this method returns, and a rejected
-   * command does not affect the others. `not-executed` applies only to this copy of a command.
-   * `role`, `admin` by default, is checked against `StateMachine.commandRole`.
+   * the codec's `admitCommand` or `decodeCommand`. `role` defaults to `admin`, and is checked
+   * against `StateMachine.commandRole`.
+   *
+   * Throws only for an invalid range or timeout. `results` receives all other errors, possibly
+   * before this method returns. A rejected command does not affect the other commands. The outcome
+   * `not-executed` applies only to this attempt: another copy of a resent command may execute.
    */
   propose(
     range: SessionCommandRange,
@@ -542,7 +556,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: ProposeOptions): Promise<R>;
-  /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
+  /** Proposes encoded commands without a promise for each. If it throws, no command is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -564,9 +578,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   readonly executedThrough: Slot;
   /**
-   * Streams every executed slot once and in order, even slots without commands. A consumer can
-   * resume on any replica by passing `from`. A slow consumer does not slow the replica, which
-   * buffers only the newest `streamBytesMax` bytes of slots. Slots replayed at startup count too.
+   * Streams every executed slot once and in order, including slots without commands and slots
+   * replayed at startup. A consumer can resume on any replica by passing `from`. A slow consumer
+   * does not slow the replica, which buffers only the newest `streamBytesMax` bytes of slots.
    *
    * The stream fails with RSL_STREAM_BEHIND if its next slot is not buffered, RSL_CLOSED if the
    * replica stops, or RSL_OVERLOADED if more than `streamsMax` streams are waiting. It omits
@@ -580,21 +594,23 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * group exists, and either has these members or has changed its members since it was created. A
    * replica that is not among `members` never creates the group, but waits to learn of it.
    *
-   * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
-   * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   * Rejects with RSL_ALREADY_BOOTSTRAPPED if the group still has its first configuration and
+   * `members` contradicts it, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
    *
-   * A replica with an empty log trusts only `members` and `peers`, if they name another. So
-   * once a group has grown, list a member that would still have its log if this replica lost its
-   * own. If every listed replica is empty and no other answers, they create a new group.
+   * If `members` or `peers` lists any other replica, a replica with an empty log trusts only the
+   * listed replicas. If all their logs are empty and no other replica answers, they create a new
+   * group. Once a group has grown, therefore, list at least one member whose log would survive the
+   * loss of this replica's log.
    */
   bootstrap(
     members: readonly PeerAddress[],
     options?: CallOptions,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /**
-   * Sets replicated time back to the time of a quorum's clocks, after a majority of clocks was
-   * ahead. Correct the clocks first. The state machine's `timeReset` runs on every replica, and the
-   * call resolves once it has run on this one. Rejects with RSL_CLOCKS_DISAGREE, or like `propose`.
+   * Sets replicated time back to the time of a quorum's clocks. Use it after a majority of clocks
+   * ran ahead, and correct the clocks first. The state machine's `timeReset` runs on every replica,
+   * and the call resolves once it has run locally. Rejects with RSL_CLOCKS_DISAGREE, or with the
+   * errors of `propose`.
    */
   resetTime(options?: CallOptions): Promise<void>;
   /**
@@ -620,15 +636,16 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   setLeaderCookie(cookie: string | undefined): void;
   /**
-   * Sets a number from 0 to 2^64 − 1 that the leader shows in this member's `health`, such as its
-   * load. It is 0 after each start. It travels with every vote and every reply to a heartbeat; an
-   * observer reports it every `statusIntervalMs`. Throws RSL_INVALID_OPTION.
+   * Sets an application-defined number from 0 to 2^64 − 1, such as this member's load. The leader
+   * shows the number in this member's `health`. The number is 0 after each start. A voter sends it
+   * with every vote and heartbeat reply, and an observer every `statusIntervalMs`. Throws
+   * RSL_INVALID_OPTION.
    */
   setVotePayload(payload: bigint | number): void;
   /**
-   * Sets text that the members receive with this replica's status; see `peerReports`. It is neither
-   * stored nor replicated, and needs no quorum. @rsl/admin sets it too, so do not use both.
-   * Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
+   * Sets text that the members receive with this replica's status; see `peerReports`. The text is
+   * neither stored nor replicated, and needs no quorum. Do not call this if you use @rsl/admin,
+   * which overwrites the text. Throws RSL_INVALID_OPTION beyond 16 KiB of UTF-8.
    */
   setMetadata(metadata: string | undefined): void;
   /**
@@ -640,7 +657,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Returns bucket counts that only grow, as monitoring systems such as Prometheus need them. */
+  /** Returns bucket counts that are never reset, for monitoring systems such as Prometheus. */
   histograms(): ReplicaHistograms;
   /**
    * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
@@ -648,10 +665,11 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   readonly ended: AbortSignal;
   /**
-   * Rejects new calls at once. A leader then transfers leadership, which takes a few round trips,
-   * and at most two election timeouts or one second. Finally fails pending calls, flushes the log,
-   * and closes the log and transport. Idempotent, except that `transfer: false` ends the wait of an
-   * earlier call.
+   * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
+   * takes a few round trips. It gives up after two election timeouts or one second, whichever is
+   * shorter. The replica then fails pending calls, flushes the log, and closes the log and
+   * transport. Idempotent, except that `transfer: false` ends an earlier call's wait for a
+   * transfer.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */

@@ -25,14 +25,14 @@ export interface ExecutionProgress {
   readonly executedThrough: Slot;
   /** Replicated time: the highest timestamp that a leader put on any executed batch. */
   readonly timeMs: number;
-  /** Each batch records the ballot it was created in. This is the highest one executed so far. */
+  /** The highest ballot of any executed batch. Each batch records the ballot it was created in. */
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
   /** `nextExpiryInMs` is the time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
   readonly settings: GroupSettings;
-  /** The running checksums. They may end somewhat before `executedThrough`. */
+  /** The running checksums of executed slots. They may lag somewhat behind `executedThrough`. */
   readonly checksums: ChecksumHistory;
 }
 
@@ -51,7 +51,10 @@ export interface CommandSource {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[];
-  /** Requeues commands sent in lower ballots. Safe once a batch created in `ballot` executes. */
+  /**
+   * Requeues the commands that were sent in lower ballots. This is safe once a batch created in
+   * `ballot` has executed, because batches from lower ballots are ignored from then on.
+   */
   requeueFromOlderBallots(ballot: Ballot): void;
 }
 
@@ -60,7 +63,7 @@ export interface LeadershipListener {
   begin(ballot: Ballot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
   markRecovered(ballot: Ballot): void;
-  /** Does nothing if the replica is not leading. */
+  /** Ends the leadership. Does nothing if the replica is not leading. */
   end(): void;
 }
 
@@ -119,14 +122,17 @@ export interface EngineCalls {
     members: readonly PeerAddress[],
     timeoutMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** Changes the given values, which later messages then carry. */
+  /**
+   * Updates the given application-defined values, which are attached to later protocol messages.
+   */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
-   * Resolves when a leader asks this replica to take over. The engine holds that request back until
-   * the next such call, or for one heartbeat interval, so that the caller can update the policy.
+   * Resolves when a leader asks this replica to take over. So that the caller can update the
+   * election policy first, the engine delays the leader's request until `awaitHandover` is called
+   * again, but for at most one heartbeat interval.
    */
   awaitHandover(): Promise<void>;
 }
@@ -137,7 +143,7 @@ export interface Engine {
   wake(): void;
   /** True if this replica is the leader and is low on disk space. */
   readonly refusesCommands: boolean;
-  /** Rejects with RSL_CLOSED if the engine stops first. */
+  /** Runs one of the `EngineCalls`. Rejects with RSL_CLOSED if the engine stops first. */
   call<Name extends keyof EngineCalls>(
     name: Name,
     ...args: Parameters<EngineCalls[Name]>
@@ -145,15 +151,19 @@ export interface Engine {
   /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
   /**
-   * Records in the log that a layer has found a difference, or that the difference has ended. If
-   * the verdict is against this replica, the engine stops once the record is durable.
+   * Records in the log that a layer has found a divergence or, if `finding` is undefined, that the
+   * divergence is resolved. If this replica is the one at fault, the engine stops once the record
+   * is durable.
    */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
   status(): EngineStatus;
   /** Says which members are connected and why the others are not, for an error message. */
   describeConnections(): string;
   counters(): Record<string, number>; // Event counts since the replica started.
-  /** Returns undefined if both sides share a thread, as the application then has these metrics. */
+  /**
+   * Returns the engine's metrics. Returns undefined if both sides share a thread, because the
+   * application then already has them.
+   */
   metrics(reset: boolean): EngineMetrics | undefined;
   histograms(): EngineHistograms | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */

@@ -21,26 +21,26 @@ export interface DiagnosticSource {
 
 /** The context of the tracing channel `rsl:command`, which surrounds each `propose`. */
 export interface CommandMessage extends DiagnosticSource {
-  /** The command's name in `defineMachine`. Undefined for a command that has none. */
+  /** The command's name in `defineMachine`. Undefined if the command has no name. */
   readonly name: string | undefined;
   /** The argument of `propose`. Do not modify it. */
   readonly command: unknown;
-  /** One of these is set once the call has settled. */
+  /** Either `result` or `error` is set once the call has settled. */
   readonly result?: unknown;
   readonly error?: unknown;
 }
 
 /** The context of the tracing channel `rsl:read`: a replica's `barrier` or a client's `query`. */
 export interface ReadMessage extends DiagnosticSource {
-  /** The name of a client's query to a machine from `defineMachine`, and otherwise undefined. */
+  /** The query's name in `defineMachine`. Undefined for a barrier or a query without a name. */
   readonly name: string | undefined;
   readonly level: ReadLevel;
-  /** One of these is set once the call has settled. */
+  /** Either `result` or `error` is set once the call has settled. */
   readonly result?: unknown;
   readonly error?: unknown;
 }
 
-/** A message on `rsl:slot`: the replica has executed a slot, other than by replay at startup. */
+/** A message on `rsl:slot`: the replica has executed a slot. Not published during log replay. */
 export interface SlotMessage extends DiagnosticSource {
   readonly slot: Slot;
   /** The number of commands that were executed. */
@@ -55,7 +55,7 @@ export interface LeadershipMessage extends DiagnosticSource {
   readonly leader: ReplicaId | undefined;
   /** Undefined while following. */
   readonly ballot: Ballot | undefined;
-  /** While following: the leader's cookie, if it has one. */
+  /** The leader's `leaderCookie`, if any. Set only while following. */
   readonly cookie?: string | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface AlarmMessage extends DiagnosticSource {
   readonly isActive: boolean;
 }
 
-/** A message on `rsl:stop`. `error` is undefined after `close`. */
+/** A message on `rsl:stop`: the replica has stopped. `error` is undefined after a normal close. */
 export interface StopMessage extends DiagnosticSource {
   readonly error: RslError | undefined;
 }
@@ -135,7 +135,10 @@ export class ReplicaDiagnostics implements EventObserver {
     };
   }
 
-  /** Returns the alarms that began or ended. Both sides may raise the same alarm. */
+  /**
+   * Returns the alarms that began or ended. The engine and the application report their alarms
+   * separately, and an alarm stays active as long as either of them reports it.
+   */
   #updateAlarms({ alarms, side }: EventPayload<'alarms'>): readonly object[] {
     const previous = this.#alarms[side];
     const others = this.#alarms[side === 'engine' ? 'application' : 'engine'];

@@ -8,9 +8,9 @@ export interface LeaderCandidate {
 }
 
 /**
- * The options that control who leads. Both hooks run on the calling thread, once per heartbeat
- * interval, and may be asynchronous. The replica never waits for a hook: while one is slow, throws
- * or rejects, its last answer stands.
+ * The options that control who leads. The `canLead` and `acceptLeader` hooks run on the calling
+ * thread, once per heartbeat interval, and may be asynchronous. The replica never waits for a hook.
+ * If a hook is slow, throws or rejects, its previous answer remains in effect.
  */
 export interface ElectionOptions {
   /**
@@ -20,13 +20,14 @@ export interface ElectionOptions {
    */
   readonly priority?: number;
   /**
-   * While this is or returns false, the replica is vetoed: it votes, but never campaigns, and hands
-   * over if it leads. A hook vetoes until its first answer. Defaults to true.
+   * Whether this replica may lead, as a boolean or a hook. Defaults to true. While the answer is
+   * false, the replica is *vetoed*: it votes but never campaigns, and it hands over if it is the
+   * leader. With a hook, the replica is vetoed until the hook first answers.
    */
   readonly canLead?: boolean | (() => boolean | Promise<boolean>);
   /**
-   * Called for each voter, this replica included. While it returns false for one, this replica
-   * withholds its votes from that member, as with `withholdVotes`.
+   * Called for each voter, including this replica. While the hook returns false for a voter, this
+   * replica withholds its votes from that voter, as with `withholdVotes`.
    */
   readonly acceptLeader?: (candidate: LeaderCandidate) => boolean | Promise<boolean>;
 }
@@ -39,15 +40,18 @@ export interface ElectionControls {
   /** Replaces the `priority` option. */
   setPriority(priority: number): Promise<void>;
   /**
-   * Sets or lifts a veto. A `canLead` hook must agree too. A vetoed leader hands over, or steps
-   * down after two election timeouts if no other voter takes over.
+   * Allows this replica to lead, or vetoes it. If there is a `canLead` hook, the replica may lead
+   * only while the hook also returns true. A vetoed leader hands over, or steps down after two
+   * election timeouts if no other voter takes over.
    */
   setCanLead(canLead: boolean): Promise<void>;
   /**
-   * Withholds this replica's votes from the given members, or from all others, in addition to those
-   * that `acceptLeader` refuses. Replaces the previous list, so `[]` restores the votes. A leader
-   * that is left without a quorum steps down and cannot be elected again. One that still has a
-   * quorum keeps leading. Listing this replica itself vetoes it.
+   * Withholds this replica's votes from the given members, or from all other members. The list
+   * replaces the previous one, so `[]` restores the votes. Members that `acceptLeader` refuses get
+   * no votes either way. If the list includes this replica, the replica is vetoed.
+   *
+   * A leader that is left without a quorum steps down and cannot be elected again. A leader that
+   * still has a quorum keeps leading.
    */
   withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void>;
   /**

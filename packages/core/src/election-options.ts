@@ -12,7 +12,7 @@ const timeoutMsMax = 2 ** 31;
 const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
   typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 
-/** Returns the policy that the replica starts with. A `canLead` hook vetoes until it answers. */
+/** Returns the initial policy. If `canLead` is a hook, it counts as false until it answers. */
 export function resolveElectionPolicy(options: ElectionOptions, timings: Timings): ElectionPolicy {
   const { acceptLeader, canLead = true, priority = 0 } = options;
   if (typeof canLead !== 'function' && typeof canLead !== 'boolean')
@@ -41,7 +41,7 @@ export function checkFlag(name: string, value: unknown): boolean {
   throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
 }
 
-/** Returns a copy, so that the caller cannot change the list afterwards. */
+/** Validates the argument of `withholdVotes`. Returns a copy that the caller cannot modify. */
 export function checkWithheld(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
   const isList = Array.isArray(from) && from.length <= withheldMax;

@@ -1,4 +1,7 @@
-/** Delivers a replica's events asynchronously and in order, and makes a fatal stop noticeable. */
+/**
+ * Delivers a replica's events asynchronously and in order. A fatal error that no listener handles
+ * becomes an uncaught exception.
+ */
 import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm, ReplicaEvents } from './api.ts';
 import { ClosedError, type RslError } from './errors/errors.ts';
@@ -6,9 +9,12 @@ import type { Clock } from './ports/clock.ts';
 import { callListener } from './ports/guarded-logger.ts';
 import type { Logger } from './ports/logger.ts';
 
-/** The events that the engine and the application report. `error` is derived from `stopped`. */
+/**
+ * The events reported by the two sides of a replica: the engine, which runs the protocol, and the
+ * application, which runs the state machine. `error` is derived from `stopped`.
+ */
 export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
-  /** All active alarms of one side. Only a diagnostics channel receives these. */
+  /** All active alarms of one side. This event is published only on a diagnostics channel. */
   alarms: [event: { readonly side: 'application' | 'engine'; readonly alarms: readonly Alarm[] }];
 }
 
@@ -19,7 +25,10 @@ export type EmitEvent = <E extends EventName>(event: E, payload: EventPayload<E>
 /** An event with its payload, as a discriminated union. */
 export type ReportedEvent = { [E in EventName]: { kind: E; payload: EventPayload<E> } }[EventName];
 
-/** Returns a function to call after the current step, if the event is of interest. */
+/**
+ * Sees each event as it is reported. `prepare` may return a function, which is called later to
+ * publish the event.
+ */
 export interface EventObserver {
   prepare(event: ReportedEvent): (() => void) | undefined;
 }
@@ -60,7 +69,7 @@ export class ReplicaEventQueue {
     if (target?.wants(event) === true) this.#clock.defer(() => target.deliver(event, payload));
   };
 
-  /** Of the events before this call, only `stopped` is delivered. */
+  /** Starts delivering events to `target`. Earlier events are dropped, except for `stopped`. */
   attach(target: EventReceiver): void {
     this.#target = target;
     const stop = this.#stop;
@@ -108,7 +117,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     return this.close();
   }
 
-  // `once` and `prependOnceListener` call `on` and `prependListener`.
+  // `once` and `prependOnceListener` need no overrides: they call `on` and `prependListener`.
   override on(event: unknown, listener: Listener): this {
     super.on(event as 'stopped', listener);
     if (event === 'stopped') this.#repeatStop(listener);
@@ -150,8 +159,9 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   }
 
   /**
-   * Waits for the replica to close, because closing is when a diverged replica sets its snapshots
-   * aside. If the process ended first, every restart would load them and fail again.
+   * Emits `error` once the replica has closed, or after `closeMsMax`. A replica whose state has
+   * diverged marks its snapshots as unusable while it closes. If the error ended the process first,
+   * every restart would load those snapshots and fail again.
    */
   #raiseOnceClosed(error: RslError, closing: Promise<void>): void {
     const raise = (): void => {
@@ -166,8 +176,8 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
 }
 
 /**
- * For `error` and `stopped`, whose listeners may throw in order to end the process. An exception
- * becomes an uncaught exception, without unwinding the code that delivers events.
+ * Calls `emit`, and rethrows any exception on the next tick as an uncaught exception. Listeners for
+ * `error` and `stopped` can thus end the process by throwing, without interrupting the caller.
  */
 function runListeners(emit: () => unknown): void {
   try {

@@ -15,24 +15,27 @@ export interface PrimaryLimits {
   readonly commandBytesMax: number;
   /** The target size of a batch, which a command may exceed. Default: 256 KiB, at most 16 MiB. */
   readonly batchBytesMax: number;
-  /** The commands in one batch. Default: 8,192, at most 65,535. */
+  /** The number of commands in one batch. Default: 8,192, at most 65,535. */
   readonly batchCommandsMax: number;
   /** Pipeline depth: slots that are proposed and not yet decided. Default: 64, at most 4,096. */
   readonly slotsInFlightMax: number;
   /**
-   * Commands pending on this replica. A command counts until it and all older ones finish. Default:
-   * 262,144, at most 2^23.
+   * The number of commands pending on this replica. A command is pending until it and all older
+   * commands have finished. Default: 262,144, at most 2^23.
    */
   readonly pendingCommandsMax: number;
   /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */
   readonly pendingBytesMax: number;
   /** Reads pending on this replica. Default: 65,536, at most 2^23. */
   readonly pendingReadsMax: number;
-  /** Recent values kept to serve followers without the log. Default: 32 MiB, at most 2 GiB. */
+  /**
+   * The size of the cache of recent values, from which followers are served without reading the
+   * log. Default: 32 MiB, at most 2 GiB.
+   */
   readonly cacheBytesMax: number;
   /**
-   * Recent slots retained for `Replica.executed` streams. Each counts as its size + 256 bytes.
-   * Default: 16 MiB, at most 2 GiB.
+   * The total size of the recent slots retained for `Replica.executed` streams, including 256 bytes
+   * of overhead per slot. Default: 16 MiB, at most 2 GiB.
    */
   readonly streamBytesMax: number;
   /** `Replica.executed` streams that may wait for a slot at once. Default: 1,024, at most 2^20. */
@@ -43,7 +46,7 @@ export interface PrimaryLimits {
 
 /** The limits that follow from the primary limits. They cannot be set. */
 export interface DerivedLimits {
-  /** The size of the undecided values at which a leader stops proposing. */
+  /** A leader stops proposing when its undecided values reach this total size. */
   readonly undecidedBytesMax: number;
   /** How far past its first missing slot a follower may vote. */
   readonly voteAheadSlotsMax: number;
@@ -72,7 +75,10 @@ export interface DerivedLimits {
    * It is allocated at startup. Its size is rounded down to a power of two, and is at least 4 KiB.
    */
   readonly slotRingBytesMax: number;
-  /** With `isolation: 'thread'`: commands queued on the worker, whose buffer is twice this size. */
+  /**
+   * With `isolation: 'thread'`: the total size of the commands queued on the worker thread. The
+   * buffer that carries them is twice this size.
+   */
   readonly stagedBytesMax: number;
 }
 
@@ -95,13 +101,15 @@ export const defaultPrimaryLimits: PrimaryLimits = {
 
 /** The highest value of each primary limit. */
 export const highestLimits: PrimaryLimits = {
-  // A value is at most a batch plus a command. With a full log queue, that fits into one append.
+  // A value is at most a batch plus a command. These two limits ensure that the largest value and a
+  // full log queue together fit into one log append.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
-  // A batch counts its segments (runs of commands) in 16 bits, and a segment may hold one command.
+  // A batch stores its number of segments (runs of commands from one replica) in 16 bits. In the
+  // worst case, each command is a separate segment.
   batchCommandsMax: 65_535,
   slotsInFlightMax: 4_096,
-  // Pending calls, cached values and retained slots must stay below the 2^24 entries of a `Map`.
+  // Pending calls, cached values and retained slots must fit in a `Map` (at most 2^24 entries).
   pendingCommandsMax: 2 ** 23,
   pendingBytesMax: 2 ** 31,
   pendingReadsMax: 2 ** 23,
@@ -117,7 +125,10 @@ export const payloadBytesMaxOf = (limits: PrimaryLimits): number =>
 
 /** An allowance for the headers of a batch and its log record, which dominate in tiny slots. */
 const slotOverheadBytes = 256;
-/** A new leader must collect all undecided values and write them again before it can serve. */
+/**
+ * Caps the total size of undecided values to keep failover short. A new leader must collect these
+ * values and write them again before it can serve.
+ */
 const pipelineBytesMax = 16 * MiB;
 
 /** Adds the derived limits. The result is consistent for all primary limits in their ranges. */
@@ -125,16 +136,18 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   const { slotsInFlightMax } = primary;
   const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;
   const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, pipelineBytesMax);
-  // A follower allows for a leader with the default pipeline, even if its own is shorter.
-  const followedSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
-  // A frame fits the largest value that any limits allow. A replica can therefore exchange values
-  // with members that have higher limits, and those that it logged before its limits were lowered.
+  // The leader may use the default pipeline depth even if this replica's depth is lower.
+  const leaderPipelineSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
+  // A frame can hold the largest value that the highest limits allow. A replica can therefore
+  // exchange values with members that have higher limits. It can also send values that it logged
+  // before its own limits were lowered.
   const frameBytesMax = 2 * payloadBytesMaxOf(highestLimits) + frameOverheadBytes;
   return {
     ...primary,
     undecidedBytesMax,
-    // A follower that is missing one slot must not ignore the newest proposals, or it misses more.
-    voteAheadSlotsMax: 4 * followedSlots,
+    // Allow several pipelines. If a follower ignored new proposals while it fetched one missing
+    // slot, it would have to fetch those slots too.
+    voteAheadSlotsMax: 4 * leaderPipelineSlots,
     frameBytesMax,
     // An empty queue must accept any frame, with the transport's own headers.
     sendQueueBytesMax: frameBytesMax + frameOverheadBytes,
@@ -142,23 +155,27 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     forwardedBytesMax: 4 * undecidedBytesMax,
     // A frame holds up to one batch, so a single follower can fill the pipeline.
     forwardsInFlightMax: slotsInFlightMax,
-    // A follower must catch up faster than the group advances, but a reply delays later frames.
+    // Large enough for a follower to catch up faster than the group advances, but capped because a
+    // large reply delays the frames behind it.
     replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
-    // A leader sends at most `sendQueueBytesMax` that a follower has not made durable. That fits
-    // whatever the limits of the two are, so a slow disk delays 2a messages but does not drop them.
+    // A leader sends a follower at most `sendQueueBytesMax` bytes that the follower has not made
+    // durable. The log queue holds that much, whatever limits the two replicas have. A slow disk
+    // therefore delays 2a messages, but does not cause them to be dropped.
     logQueueBytesMax: 4 * pipelineBytesMax,
-    // A new leader votes again for all undecided values.
+    // A new leader needs space to write new votes for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
-    // A full pipeline can be decided at once. Both rings pass a larger record in parts.
+    // Holds a full pipeline, which can be decided all at once. The ring buffers between the threads
+    // split any record that is too large for them.
     slotRingBytesMax: undecidedBytesMax,
-    // Staged commands cannot be canceled, so only enough are staged to keep the pipeline busy.
+    // Commands queued on the worker cannot be canceled, so queue just enough to keep the pipeline
+    // busy.
     stagedBytesMax: Math.ceil(undecidedBytesMax / 4),
   };
 }
 
 /**
- * The frames and send queue of a client's connection. They are smaller than those between replicas,
- * because clients are many, and their frames hold only new commands and results.
+ * Returns the frame and send queue limits of a client connection. They are lower than between
+ * replicas, because there may be many clients, and their frames hold only new commands and results.
  */
 export function clientConnectionLimitsOf({
   commandBytesMax,
@@ -172,7 +189,7 @@ export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The default timings, in milliseconds of a monotonic clock. */
 export const defaultTimings = {
-  /** How often a replica with work checks its timers. An idle one sleeps until a deadline. */
+  /** How often a busy replica checks its timers. An idle replica sleeps until its next deadline. */
   tickMs: 10,
   heartbeatMs: 50,
   /** A follower campaigns after a random 100% to 200% of this time without leader contact. */
@@ -190,7 +207,7 @@ export const defaultTimings = {
   learnRetryMs: 200,
   /** How often members compare their checksums, clocks, versions and log positions. */
   statusIntervalMs: 500,
-  /** A member's wall clock counts as skewed if it is further than this from a quorum's. */
+  /** A member's wall clock is skewed if it differs from a quorum's clocks by more than this. */
   clockSkewMsMax: 500,
   /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,

@@ -33,7 +33,7 @@ import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** The `skip` option is a last resort for a few slots whose commands crash every replica. */
+/** The maximum length of `skip`, a last resort for slots whose commands crash every replica. */
 export const skippedSlotsMax = 1_024;
 
 export interface SkipOptions {
@@ -41,15 +41,15 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
 }
 
-/** The facts about the state machine and the layers that a replica reports to its peers. */
+/** The versions and layers (protocol plug-ins) that a replica supports and reports to its peers. */
 export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
   readonly layers: readonly string[];
-  /** Whether a layer truncates the log. This one is not reported. */
+  /** Whether a layer truncates the log. This field is not sent to peers. */
   readonly truncatesLog?: boolean;
-  /** The initial leader cookie. A replica sends it only while it campaigns or leads. */
+  /** The initial application-defined text that the replica sends while it campaigns or leads. */
   readonly leaderCookie?: string | undefined;
 }
 
@@ -97,7 +97,9 @@ export const proposeOptionNames: OptionNames<ProposeOptions> = {
 };
 export const proposeManyOptionNames = { timeoutMs: true };
 
-/** The default of per-call options. It needs neither an allocation nor a check. */
+/**
+ * The default for per-call options. A shared object avoids allocation and validation on each call.
+ */
 export const noOptions = Object.freeze({});
 
 export function checkCallOptions(options: unknown, known: object = callOptionNames): void {
@@ -178,9 +180,10 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   return { applicationVersion, groupVersionMax, layers: names, truncatesLog, leaderCookie };
 }
 
-/** Returns undefined for no cookie, which an empty string also means. */
+/** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */
 export function resolveLeaderCookie(cookie: unknown): string | undefined {
-  // Decoding replaces unpaired surrogates, so that the leader shows the same text as its followers.
+  // A round trip through UTF-8 replaces unpaired surrogates, so that the leader shows the same text
+  // as its followers.
   return encodeText('leaderCookie', cookie, leaderCookieBytesMax)?.toString();
 }
 
@@ -287,22 +290,23 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   return merged as { readonly [K in keyof T]: number };
 }
 
-const fromPipeline = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
-const fixedSize = 'it fits every command and batch, so set only commandBytesMax or batchBytesMax';
+const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
+const fixedSizeAdvice =
+  'it fits every command and batch, so set only commandBytesMax or batchBytesMax';
 
 /** What to do instead of setting each derived limit. */
 const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
-  undecidedBytesMax: fromPipeline,
+  undecidedBytesMax: pipelineAdvice,
   voteAheadSlotsMax: 'set slotsInFlightMax instead',
-  frameBytesMax: fixedSize,
-  sendQueueBytesMax: fixedSize,
-  forwardedBytesMax: fromPipeline,
+  frameBytesMax: fixedSizeAdvice,
+  sendQueueBytesMax: fixedSizeAdvice,
+  forwardedBytesMax: pipelineAdvice,
   forwardsInFlightMax: 'set slotsInFlightMax instead',
-  replyValueBytesMax: fromPipeline,
-  logQueueBytesMax: fixedSize,
-  logReserveBytes: fromPipeline,
-  slotRingBytesMax: fromPipeline,
-  stagedBytesMax: fromPipeline,
+  replyValueBytesMax: pipelineAdvice,
+  logQueueBytesMax: fixedSizeAdvice,
+  logReserveBytes: pipelineAdvice,
+  slotRingBytesMax: pipelineAdvice,
+  stagedBytesMax: pipelineAdvice,
 };
 
 /** The key under which `overrideLimits` of `@rsl/core/testing` passes derived limits. */
@@ -345,9 +349,9 @@ function checkTimings(timings: Timings): void {
 }
 
 /**
- * A lease must expire before any follower campaigns, or the lease would block the next election.
- * A lease must also last until the next heartbeat renews it, or it would keep lapsing.
- * Throws RSL_INVALID_OPTION if `lease` breaks either rule.
+ * Throws RSL_INVALID_OPTION unless `lease` follows two rules:
+ * - It must expire before any follower campaigns, or it would block the next election.
+ * - It must last until the next heartbeat renews it, or it would keep lapsing.
  */
 export function checkLease(lease: LeaseOptions, timings: Timings): void {
   checkOptionNames(lease, leaseOptionNames, 'lease.');

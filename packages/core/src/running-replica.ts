@@ -218,7 +218,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const outcome = engine.call('bootstrap', members, deadlineMs - this.#clock.nowMs());
     if (signal === undefined) return outcome;
     return new Promise((resolve, reject) => {
-      // The members may already have accepted the group, so the attempt runs until its deadline.
+      // An abort rejects the promise, but the attempt continues until its deadline, because the
+      // members may already have accepted the group.
       const message = 'bootstrap was aborted, but may still create the group';
       const onAbort = (): void =>
         reject(new OutcomeUnknownError(message, { cause: signal.reason }));
@@ -245,7 +246,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   setLeaderCookie(cookie: string | undefined): void {
     const leaderCookie = resolveLeaderCookie(cookie);
-    // The call fails only if the replica has stopped, and then it sends no more heartbeats.
+    // Ignore errors: the call fails only if the replica has stopped and sends no more heartbeats.
     this.#context.engine.call('setUserData', { leaderCookie }).catch(() => {});
   }
 
@@ -255,7 +256,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   setMetadata(metadata: string | undefined): void {
     const bytes = encodeText('metadata', metadata, metadataBytesMax);
-    // The call fails only if the replica has stopped, and then it sends no more replies.
+    // Ignore errors: the call fails only if the replica has stopped and no longer answers peers.
     this.#context.engine.call('setMetadata', bytes).catch(() => {});
   }
 
@@ -335,11 +336,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, close, engine } = this.#context;
     this.#election.close();
     const { ballot, state } = engine.status();
-    // A candidate that has begun phase 1 has deposed the leader, so it too must find a successor.
+    // Hand over leadership. A candidate does so too, because its phase 1 has deposed the leader.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
       const handover = engine.call('handOver');
       application.beginClosing();
-      // The call fails only if the engine stops first, which the `stopped` event reports.
+      // Ignore errors: the call fails only if the engine stops first, which the `stopped` event
+      // reports.
       await handover.catch(() => {});
     }
     engine.stop();

@@ -24,7 +24,7 @@ export interface RuntimeOptions<T extends Transport = Transport> {
   readonly log?: Factory<LogStore>;
   /** The default limits of each replica. */
   readonly limits?: Partial<PrimaryLimits>;
-  /** The logger of the transport, and the default of each replica. Defaults to `stderrLogger`. */
+  /** The transport's logger, and the default logger of each replica. Defaults to `stderrLogger`. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */
   readonly clock?: Clock;

@@ -2,7 +2,9 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { InvalidOptionError } from './errors/errors.ts';
 
-/** Returns the name that the user probably meant or, if none is similar, the valid names. */
+/**
+ * Returns a hint that suggests the most similar known name or, if none is close, lists them all.
+ */
 export function suggestName(name: string, known: readonly string[]): string {
   if (known.length === 0) return 'none are defined';
   const lowerCase = known.map((candidate) => candidate.toLowerCase());
@@ -15,7 +17,7 @@ export function suggestName(name: string, known: readonly string[]): string {
   return index < 0 ? `expected one of ${known.join(', ')}` : `did you mean ${known[index]}?`;
 }
 
-/** Lists every key of `T`, so that the compiler notices an option that is missing from the list. */
+/** An object with every key of `T`. Omitting an option from such an object is a compile error. */
 export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
 
 /**

@@ -65,7 +65,8 @@ export class FileLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // The position grows with each append. To detect a rollback, report it from before any append.
+    // Report the position from when the log was opened. Appends since then have advanced it, which
+    // could hide that the log was replaced by an older copy.
     return { ...this.info(), position: this.#positionAtOpen };
   }
 
@@ -91,8 +92,8 @@ export class FileLogStore implements LogStore {
 
   /**
    * Durably assigns a new random store ID, which makes this replica a new acceptor. Earlier appends
-   * complete first; later ones use the new ID. Discards the promised ballot and the votes that are
-   * not known to be decided, and keeps all other records.
+   * complete first, and later appends use the new ID. Discards the promised ballot and the votes
+   * that are not known to be decided, and keeps all other records.
    */
   changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
@@ -110,7 +111,7 @@ export class FileLogStore implements LogStore {
 
   info(): LogInfo {
     const { created, options, pool, diskMonitor } = this.#components;
-    diskMonitor.pollIfDue(pool.isVolumeShort);
+    diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     const { store, firstSlot, lastSlot, bytesUsed, position } = this.#state;
     return {
       store,

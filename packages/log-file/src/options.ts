@@ -33,8 +33,9 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `fileLog`, exceeding it stops the log, so `open` fails if it is below what the replica's limits
-   * need, which is at most 97 MiB. With `sharedFileLog`, exceeding it pauses all groups.
+   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it stops the
+   * log, so `open` fails unless the limit is at least the amount that the replica can queue. That
+   * amount is at most 97 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
@@ -47,8 +48,8 @@ export interface FileLogOptions {
   readonly syncMarkerDelayMs?: number;
   /**
    * Declares that the files were moved rather than copied, so the replica keeps its store ID (its
-   * identity as an acceptor) and its vote. Unsafe if a replica has voted with the original files or
-   * another copy since the move. Defaults to false.
+   * identity as an acceptor) and can still vote. Unsafe if a replica has voted with the original
+   * files or another copy since the move. Defaults to false.
    */
   readonly moved?: boolean;
 }
@@ -123,7 +124,8 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
 
 export function checkReserveFits(limits: Limits, options: ResolvedOptions): void {
   const { segmentBytes, storeBytesMax } = options;
-  // The oldest segment may be mostly truncated, and commands need more than the reserve.
+  // Require the reserve for elections, and as much again for commands. Add one segment, because the
+  // oldest segment may hold mostly truncated slots.
   const storeBytesMin = 2 * limits.logReserveBytes + segmentBytes;
   if (storeBytesMax < storeBytesMin) {
     const expected = `at least ${storeBytesMin} (a segment plus twice the reserve for elections)`;
@@ -131,7 +133,10 @@ export function checkReserveFits(limits: Limits, options: ResolvedOptions): void
   }
 }
 
-/** A replica appends up to `logQueueBytesMax`, or one value, which may be as large as a frame. */
+/**
+ * Throws if the options are too small for the replica's limits. `waitingBytesMax` must allow for a
+ * full log queue plus one value, which may be as large as `frameBytesMax`.
+ */
 export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
   checkReserveFits(limits, options);
   const { waitingBytesMax } = options;

@@ -120,7 +120,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     return state;
   }
 
-  /** Returns undefined if the area is corrupt. */
+  /** Returns the metadata that survives truncation, or undefined if it is corrupt. */
   Napi::Value readRetainedArea(const Napi::CallbackInfo& info) {
     auto area = Napi::Uint8Array::New(info.Env(), log().current().retainedLength);
     return log().readRetained(area.Data()) ? area : info.Env().Undefined();
@@ -138,7 +138,8 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
       change.retained = info[4].As<Napi::Uint8Array>().Data();
       change.retainedLength = static_cast<std::uint32_t>(toUint64(info[5]));
     }
-    // Must not throw, because it may run on another thread. The caller waits for it before `close`.
+    // `run` must not throw, because it may run on another thread. Its references stay valid,
+    // because the caller waits for the commit before calling `close`.
     const auto run = [&log = log(), &mapping = *mapping_, change] {
       return mapping.isIntact() ? guarded([&] { return log.commit(change); }) : Status::truncated;
     };
@@ -148,8 +149,9 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
   /**
-   * Copies whole records from [from, to), flags lost values, and returns the bytes copied. Returns
-   * minus the required size if the first record does not fit, or 0 if its header is corrupt.
+   * Copies whole records from [from, to), flags corrupt values, and returns the bytes copied. If
+   * the first record does not fit, returns its size as a negative number. If the first record's
+   * header is corrupt, returns 0.
    */
   Napi::Value scan(const Napi::CallbackInfo& info) {
     const std::uint64_t from = toUint64(info[0]), to = toUint64(info[1]);
@@ -170,7 +172,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     return Napi::Number::New(info.Env(), static_cast<double>(copied));
   }
 
-  /** Copies a record's value into an array of its exact length. Returns false if it is lost. */
+  /** Copies a record's value into an array of the same length. Returns false if it is corrupt. */
   Napi::Value read(const Napi::CallbackInfo& info) {
     const std::uint64_t at = toUint64(info[0]), tail = toUint64(info[1]);
     auto into = info[2].As<Napi::Uint8Array>();

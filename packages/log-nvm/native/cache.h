@@ -17,6 +17,7 @@ inline Flush bestFlush() {
 #if defined(__x86_64__)
   unsigned a = 0, b = 0, c = 0, d = 0;
   if (__get_cpuid_count(7, 0, &a, &b, &c, &d) == 0) return Flush::clflush;
+  // In CPUID leaf 7, bit 24 of EBX reports CLWB, and bit 23 reports CLFLUSHOPT.
   if ((b & (1u << 24)) != 0) return Flush::clwb;
   return (b & (1u << 23)) != 0 ? Flush::clflushopt : Flush::clflush;
 #else
@@ -34,7 +35,7 @@ __attribute__((target("clflushopt"))) inline void evict(char* line, const char* 
   for (; line < end; line += 64) _mm_clflushopt(line);
 }
 
-/** The range is durable after the next `drain`. */
+/** Flushes the cache lines of a range. The range is durable after the next `drain`. */
 inline void flushLines(Flush instruction, void* from, std::size_t length) {
   const auto address = reinterpret_cast<std::uintptr_t>(from);
   char* line = static_cast<char*>(from) - address % 64;

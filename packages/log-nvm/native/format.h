@@ -26,7 +26,7 @@ std::uint64_t checksumOf(const Part& part, std::uint64_t seed) {
 struct Superblock {
   std::uint64_t magic;
   std::uint64_t version;
-  /** Random, and seeds the other checksums, so that data from another log is never valid here. */
+  /** A random ID. It seeds the other checksums, so that data from another log is never valid. */
   std::uint64_t id;
   std::uint64_t ringBytes;
   std::uint64_t retainedBytes;
@@ -53,10 +53,13 @@ struct Superblock {
   }
 };
 
-/** The state of one commit. There are two headers, and the commit word selects one. */
+/**
+ * The log's state after one commit. The file has two headers, and an 8-byte *commit word* selects
+ * the current one.
+ */
 struct Header {
   std::uint64_t sequence;
-  /** Positions count every byte ever appended, so they only increase. */
+  /** The start and end of the records. These byte positions keep growing when the ring wraps. */
   std::uint64_t head;
   std::uint64_t tail;
   std::uint64_t firstSlot;

@@ -1,5 +1,5 @@
-// Turns SIGBUS into a return value. A store to a mapping raises it if the file was truncated or the
-// page is bad.
+// Turns SIGBUS into a return value. Writing to a memory-mapped file raises SIGBUS if the file was
+// truncated or the page is bad.
 #pragma once
 #include <csetjmp>
 #include <csignal>
@@ -10,8 +10,8 @@ namespace rsl {
 class Guard {
  public:
   /**
-   * Returns false if `run` raised SIGBUS. It is then abandoned with siglongjmp, so it must have no
-   * locals with destructors. Thread-safe.
+   * Calls `run`, and returns false if it raised SIGBUS. In that case siglongjmp exits `run`, so
+   * `run` must have no locals with destructors. Thread-safe.
    */
   template <class Run>
   static bool tryRun(Run& run) {
@@ -39,7 +39,8 @@ class Guard {
 
   static void onBusError(int signal, siginfo_t* info, void* context) {
     if (jumpTarget != nullptr) siglongjmp(*jumpTarget, 1);
-    // Not raised under a guard: defer to the previous handler. The default kills the process.
+    // The signal arose outside `tryRun`, so use the previous handler. The default handler kills the
+    // process.
     if ((previous.sa_flags & SA_SIGINFO) != 0)
       previous.sa_sigaction(signal, info, context);
     else if (previous.sa_handler == SIG_DFL || previous.sa_handler == SIG_IGN)

@@ -56,7 +56,10 @@ class Log {
  public:
   explicit Log(Device& device) : device_(device) {}
 
-  /** Formats a zeroed device as an empty log at `position`. `open` rejects a partial result. */
+  /**
+   * Formats a zeroed device as an empty log at `position`. `open` rejects a device that was only
+   * partly formatted.
+   */
   Status create(std::uint64_t id, std::uint64_t ringBytes, std::uint64_t retainedBytes,
                  std::uint64_t position = 0) {
     superblock_ = Superblock::of(id, ringBytes, retainedBytes);
@@ -76,19 +79,21 @@ class Log {
     const Status status = readSuperblock();
     if (status != Status::ok) return status;
     if (!readHeader()) return Status::corrupt;
-    // A killed process may have left either commit word in the cache only. The header that it
-    // selects is durable, and the caller is about to rely on it, so the words must be durable too.
+    // Rewrite the commit words, because a killed process may have left them only in the cache. The
+    // caller is about to rely on the header that they select. That header is already durable, but
+    // the words must be durable too.
     writeCommitWords(current_);
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
     return device_.fence() ? Status::ok : fail();
   }
 
-  /** Takes two fences, regardless of size. */
+  /** Applies `change` atomically and durably. Uses two fences, regardless of the size. */
   Status commit(const Change& change) {
     if (failed_) return Status::failed;
     const std::uint64_t tail = current_.tail + change.recordsBytes;
     if (!isValidChange(change, tail)) return Status::refused;
-    // Space that this commit frees cannot be used yet, because a crash would bring it back.
+    // Check against the old head. The records that this commit frees must not be overwritten yet,
+    // because recovery needs them if a crash interrupts the commit.
     if (tail - current_.head > superblock_.ringBytes) return Status::full;
     Header next = current_;
     next.sequence = sequence_ + 1;
@@ -162,9 +167,12 @@ class Log {
   }
 
   /**
-   * Normally both commit words select the same header. After a crash between the two stores, or if
-   * one word is corrupt or stale, the newer header wins if either word selects it, because a word
-   * is stored only after its commit is durable. The older header is never used as a fallback.
+   * Loads the header of the last commit. Returns false if it cannot be identified.
+   *
+   * Normally both commit words select the same header. They differ after a crash between the two
+   * stores, or if one word is corrupt or stale. The newer header is then used if either word
+   * selects it, because a word is stored only after its commit is durable. The older header is
+   * never used as a fallback.
    */
   bool readHeader() {
     Header headers[2];
@@ -204,7 +212,7 @@ class Log {
     return recordsFill(change.records, change.recordsBytes);
   }
 
-  /** Writes to the area that the committed header does not refer to. */
+  /** Writes `change.retained` to whichever of the two retained areas is not in use. */
   void writeRetained(const Change& change, Header& next) {
     next.retainedArea = 1 - current_.retainedArea;
     next.retainedLength = change.retainedLength;

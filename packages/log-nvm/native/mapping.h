@@ -1,5 +1,6 @@
-// A file as the log's device. It is written through a mapping but read with pread, so that reading
-// a bad page or a truncated file returns an error instead of raising SIGBUS.
+// Implements the log's `Device` with a file. The file is written through a memory mapping but read
+// with pread, so that reading a bad page or a truncated file returns an error instead of raising
+// SIGBUS.
 #pragma once
 #include <fcntl.h>
 #include <sys/file.h>
@@ -110,7 +111,7 @@ class Mapping {
     if (!succeeded) throw std::system_error(errno, std::generic_category(), call);
   }
 
-  /** Detects persistent memory by requesting MAP_SYNC, which succeeds only with DAX. */
+  /** Maps the file. Detects persistent memory by requesting MAP_SYNC, which requires DAX. */
   void map(bool assumePersistent) {
     const Flush best = bestFlush();
     void* memory = MAP_FAILED;

@@ -28,11 +28,18 @@ export type AppendCallback = (error?: RslError) => void;
 interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Set to change the store ID or to write the end marker. Called after earlier commits. */
+  /**
+   * Returns an identity record to write, with a new store ID or end marker. Called once all earlier
+   * commits have finished.
+   */
   readonly newIdentity?: () => NvmIdentity;
 }
 
-/** The end marker is written once the log has had no appends for this long. */
+/**
+ * The end marker is written once the log has had no appends for this long. The marker is a copy of
+ * the latest metadata, kept outside the ring so that the log can be repaired if it loses its last
+ * records.
+ */
 const idleMs = 100;
 
 /** A commit exceeds this size only if it consists of a single append. */
@@ -115,7 +122,7 @@ export class Committer {
     });
   }
 
-  /** Records the metadata as of the tail outside the ring, so that a lost tail can be repaired. */
+  /** Queues a commit that writes the end marker, unless the marker is already up to date. */
   #markEnd(): void {
     if (this.#state.isEndMarked || this.#failure !== undefined) return;
     const newIdentity = () => this.#state.identityWithEndMarker();
@@ -163,7 +170,8 @@ export class Committer {
     const shouldFreeSpace = isHalfFull && newHead.from > this.#state.head;
     if (bytes === 0 && !shouldFreeSpace && this.#durableFirstSlot === this.#state.firstSlot)
       this.#complete(count);
-    // Freed metadata, such as a promise, moves to the metadata area. If that is full, free nothing.
+    // Advancing the head moves freed metadata records, such as a promise, to the metadata area. If
+    // they do not fit there, commit without advancing the head.
     else if (!shouldFreeSpace || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
@@ -218,7 +226,10 @@ export class Committer {
     if (!isStarted) this.#complete(1, metadataAreaFullError(this.#path, metadataBytesMax));
   }
 
-  /** Commits `count` appends and `newHead`. Returns false instead if the metadata is too large. */
+  /**
+   * Commits `count` appends and advances the head to `newHead`. Returns false, without committing,
+   * if the metadata is too large.
+   */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
     if (area !== undefined && area.length > metadataBytesMax) return false;

@@ -24,7 +24,7 @@ export async function createLog(
       fs.linkSync(tempPath, file);
     });
   } catch (error) {
-    // The winner of a race deletes the losers' temporary files, so the losers end up here.
+    // The process that wins a race deletes the loser's temporary file, so the loser fails here.
     if (fs.existsSync(file)) return undefined;
     throw error;
   }

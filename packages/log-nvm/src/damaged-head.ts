@@ -1,7 +1,10 @@
 /**
- * Opens a corrupt NVM log by discarding its *head*: everything up to the end of the last damage.
- * That is safe if a snapshot covers every slot that has no record after the damage, and if the end
- * marker, which holds the promise and the other metadata, was written after the damaged records.
+ * Repairs a corrupt NVM log by discarding its *head*: everything up to the end of the last damaged
+ * record. This is safe if both conditions hold:
+ *
+ * - Every slot is either included in a snapshot or has a record after the damage.
+ * - The end marker, a separate copy of the promise and other metadata, was written after the
+ *   damaged records.
  */
 import type { LogRecord, OpenContext, Slot } from '@rsl/core/protocol';
 import type { Gap } from './identity.ts';
@@ -11,7 +14,7 @@ import { isSlotRecord, readRecord, recordBytesOf } from './record.ts';
 import { readRing } from './ring-state.ts';
 import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
 
-/** Takes one commit. Returns false, and changes nothing, if the log cannot do without its head. */
+/** Discards the head in one atomic commit. Returns false and changes nothing if that is unsafe. */
 export async function discardDamagedHead(
   path: string,
   native: NativeLog,
@@ -46,9 +49,12 @@ export async function discardDamagedHead(
 }
 
 /**
- * Finds the position after the last damage other than a slot's value, and the highest slot that a
- * readable record mentions. A value cannot pass for a header, because a header's checksum covers
- * its position and is seeded with the log's random ID.
+ * Returns the position at which the last damage ends, ignoring corrupt slot values. Also returns
+ * the highest slot that a readable record mentions.
+ *
+ * After damage, the scan searches for the next valid header. It cannot mistake part of a value for
+ * a header, because a header's checksum includes its position and is seeded with the log's random
+ * ID.
  */
 function surveyRing(
   native: NativeLog,

@@ -3,7 +3,7 @@ import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol'
 import type { FileId } from '@rsl/storage';
 import type { Successor } from '@rsl/storage/inspect';
 
-/** What the log must not forget if it loses the records before `position`. */
+/** A copy of the state that must survive if the log loses the records before `position`. */
 export interface EndMarker {
   readonly position: number;
   readonly votes: VoteBounds;
@@ -21,20 +21,23 @@ export interface Gap extends Pick<EndMarker, 'records'> {
 export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
-  readonly store: StoreId; // The random ID of this incarnation of the log.
+  readonly store: StoreId; // The log's random ID. A new ID makes the replica a new acceptor.
   /** The log position at which the store ID last changed. Earlier records belong to a former ID. */
   readonly lifeFrom: number;
-  /** Votes cast under a former store ID remain valid through this slot, as they were decided. */
+  /**
+   * The last slot whose votes from a former store ID remain valid. The slots up to this one were
+   * already decided when the ID changed.
+   */
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileId;
   /** Written when the log is idle or closes. Usable only while its position is the log's tail. */
   readonly end?: EndMarker | undefined;
-  /** In ascending order. */
+  /** The lost ranges, in ascending order. */
   readonly gaps?: readonly Gap[] | undefined;
   /** See `LogInfo.lostTail`. */
   readonly lostTail?: VoteBounds | undefined;
-  /** Describes the new group if disaster recovery replaced this one. The log then cannot open. */
+  /** The new group, if disaster recovery replaced this group. The log then cannot be opened. */
   readonly successor?: Successor;
 }
 
@@ -52,7 +55,7 @@ export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {
 
 type IdentityJson = Omit<NvmIdentity, 'origin'> & { origin: [string, string, string] };
 
-/** Does not validate, because the native addon has checked the checksum and format version. */
+/** Decodes without validating: the native addon has checked the checksum and format version. */
 export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
   const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
   const [device, inode, birthNs] = [BigInt(origin[0]), BigInt(origin[1]), BigInt(origin[2])];

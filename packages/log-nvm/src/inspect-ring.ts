@@ -1,4 +1,7 @@
-/** Reads an NVM log into the same report as a file log. The scan continues past any damage. */
+/**
+ * Inspects an NVM log and produces the same kind of report as for a file log. The scan continues
+ * past any damage.
+ */
 import { checkOptionNames } from '@rsl/core/internal';
 import type { LogRecord } from '@rsl/core/protocol';
 import { type ByteView, compareFileIds, DamageList } from '@rsl/storage';
@@ -18,7 +21,7 @@ export async function inspectRing(
   checkOptionNames(options, { visit: true, onProgress: true });
   const report = await new RingInspector(path, log, options, new Set()).run();
   const lostSlots = new Set(report.stores.flatMap(({ lost }) => lost.map(({ slot }) => slot)));
-  // An earlier record may hold an intact copy of a corrupt value.
+  // If any value is corrupt, scan again, because an earlier record may hold an intact copy.
   return lostSlots.size === 0 ? report : new RingInspector(path, log, {}, lostSlots).run();
 }
 
@@ -31,7 +34,7 @@ class RingInspector {
   readonly #damage = new DamageList();
   #batch: InspectedRecord[] = [];
   #batchCount = 0;
-  /** The start of the unreadable range that the scan is in, if it is in one. */
+  /** The start of the current unreadable range, or undefined while records are readable. */
   #unreadableFrom: number | undefined;
 
   constructor(path: string, log: NativeLog, options: InspectLogOptions, lostSlots: LostSlots) {
@@ -77,7 +80,7 @@ class RingInspector {
     if (isSlotRecord(header)) return this.#addValue(memory, header, position);
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
-    // A promise made under an earlier store ID is not binding.
+    // Skip promises from before the store ID changed, which made the replica a new acceptor.
     if (record.kind !== 'promise' || position >= this.#area.identity.lifeFrom)
       this.#addMetadata(record, position);
   }
@@ -92,7 +95,7 @@ class RingInspector {
     const { checksum, isValueCorrupt, length: bytes, slot } = header;
     const { formerThrough, lifeFrom } = this.#area.identity;
     const ballot = ballotOf(memory, header);
-    // A vote under an earlier store ID counts only if it was decided, and implies no promise.
+    // A vote under an earlier store ID is valid only if it was decided, and implies no promise.
     const isFormerVote = ballot !== undefined && position < lifeFrom;
     if (!isFormerVote || slot <= formerThrough)
       this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
@@ -107,7 +110,10 @@ class RingInspector {
     this.#batch.push({ record, offset, group: this.#area.identity.group, copied: false });
   }
 
-  /** The ring does not record where an append ends, so the visitor receives one chunk at a time. */
+  /**
+   * Passes the collected records to the visitor. They are grouped by the chunk that was read,
+   * because the ring does not record where an append ends.
+   */
   async #flush(offset: number): Promise<void> {
     const records = this.#batch;
     if (records.length === 0) return;

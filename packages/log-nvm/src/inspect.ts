@@ -16,7 +16,10 @@ export interface LockedNvmLog {
   inspectLog(options?: InspectLogOptions): Promise<LogReport>;
   /** Opens the decided prefix for `replay`. It can be read until the lock is released. */
   openDecidedLog(options?: DecidedLogOptions): Promise<DecidedLog>;
-  /** Treats the last votes as decided. Safe only if the group has lost its majority for good. */
+  /**
+   * Opens the log for disaster recovery, treating its last votes as decided. This is safe only if
+   * the group has permanently lost its majority.
+   */
   openSurvivorLog(options?: SurvivorLogOptions): Promise<SurvivorLog>;
   /** Throws RSL_WRONG_STORE if the log belongs to another group or replica, or was abandoned. */
   checkLogOwner(owner: { readonly group: string; readonly self: ReplicaId }): void;

@@ -19,7 +19,7 @@ import {
   writeKindAndValue,
 } from './record.ts';
 
-/** Typical contents take a few KiB, and even the largest valid membership fits. */
+/** The area's capacity. Typical contents take a few KiB, and the largest valid membership fits. */
 export const metadataBytesMax = 1024 * 1024;
 
 export function encodeMetadataArea(
@@ -30,7 +30,8 @@ export function encodeMetadataArea(
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
   writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
-  // The log is safe without its end marker: if it then loses its tail, it fails to open.
+  // If the contents are too large, omit the end marker, which is used to repair a damaged log. This
+  // is safe: without the marker, a log that loses its last records fails to open.
   if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
     return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;
@@ -60,7 +61,10 @@ export function readMetadataArea(log: NativeLog, path: string): MetadataArea {
   return area;
 }
 
-/** The addon has verified the checksum. Returns undefined if the contents are malformed. */
+/**
+ * Decodes the area, or returns undefined if it is malformed. The addon has already verified the
+ * checksum.
+ */
 function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
   const memory = byteViewOf(bytes);
   if (bytes.length === 0) return undefined;

@@ -31,8 +31,9 @@ export interface NativeLog {
     done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records in [from, to), marks any corrupt values, and returns the byte count.
-   * Returns −size if the first record does not fit, or 0 if the first record's header is corrupt.
+   * Copies whole records in [from, to), marks any corrupt values, and returns the byte count. If
+   * the first record does not fit, returns its size as a negative number. If the first record's
+   * header is corrupt, returns 0.
    */
   scan(from: number, to: number, into: Uint8Array): number;
   /** Copies the value of the record at `position`. Returns false if the record is corrupt. */

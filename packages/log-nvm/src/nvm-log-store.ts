@@ -63,7 +63,7 @@ export class NvmLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const tracker = trackBallots(visit);
-    // First replay the metadata, such as the promise, that was saved from records since freed.
+    // First replay the metadata, such as the promise, whose records are no longer in the ring.
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
     tracker.finish(this.#state.promise);
@@ -128,7 +128,10 @@ export class NvmLogStore implements LogStore {
     if (this.#closing === undefined) this.#committer.onTruncate();
   }
 
-  /** Makes this a new acceptor: picks a new store ID, and drops the promise and undecided votes. */
+  /**
+   * Makes the replica a new acceptor: picks a new store ID, and drops the promise and undecided
+   * votes.
+   */
   changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
@@ -144,7 +147,7 @@ export class NvmLogStore implements LogStore {
 
   info(): LogInfo {
     const { identity, firstSlot, lastSlot, tail, lostValues, ringBytes } = this.#state;
-    // Truncated records count as free space, so measure from as far as the head could advance.
+    // Exclude truncated records, even if the ring's head has not yet advanced past them.
     const bytesUsed = tail - this.#state.findFurthestHead().from;
     return {
       store: identity.store,

@@ -86,8 +86,9 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
         const chunks = gap === undefined ? readChunks(log, from, to) : paddingChunks(from, to);
         copyRecords(path, chunks, newLog, state);
       }
-      // `origin` is the file in which the log was created, and reveals a copied log. A copy must
-      // remain recognizable as one, because another replica may be voting with the original.
+      // `origin` identifies the log's original file, and a mismatch shows that the log is a copy.
+      // Point it at the new file only if the log is not a copy. A copy must stay detectable,
+      // because another replica may be voting with the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
@@ -99,7 +100,7 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
 
 const openFile = (path: string): NativeLog => openNativeLog(path, false);
 
-/** Fills the positions of a lost range, so that the records after it keep their positions. */
+/** Yields padding records for a lost range, so that later records keep their positions. */
 function* paddingChunks(from: number, to: number): Generator<RingChunk> {
   const chunkBytes = 1024 * 1024;
   for (let position = from; position < to; position += chunkBytes) {
@@ -131,7 +132,7 @@ function copyRecords(
 
 type LogCallback<T> = (log: NativeLog, state: CommittedState, area: MetadataArea) => T;
 
-/** Takes the log's lock. The caller must close the log. */
+/** Opens and locks the log. The caller must close it. */
 export function openExistingLog(path: string): NativeLog {
   let log: NativeLog;
   try {

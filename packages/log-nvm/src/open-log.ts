@@ -76,7 +76,7 @@ async function recoverState(
   if (bytes !== ringBytes && bytes !== defaultOptions.bytes) {
     context.logger.warn(
       { event: 'ignored-option', option: 'bytes', path, given: bytes, actual: ringBytes },
-      'ignoring the given size, because an existing log keeps its own; see growNvmLog',
+      'ignoring the given size, because an existing log keeps its size; see growNvmLog',
     );
   }
   const state = await readOrRepairRing(path, native, context);
@@ -91,7 +91,10 @@ async function recoverState(
   return { state, copied: 'no' };
 }
 
-/** Throws, and changes nothing, if the ring is corrupt and cannot be repaired safely. */
+/**
+ * Reads the ring buffer, repairing it if necessary. Throws and changes nothing if it is corrupt and
+ * cannot be repaired safely.
+ */
 async function readOrRepairRing(
   path: string,
   native: NativeLog,
@@ -111,8 +114,9 @@ async function readOrRepairRing(
 }
 
 /**
- * If the ring is unreadable from position `from` to its tail, durably replaces that range with a
- * gap that holds the records of the end marker. The marker must cover the whole range.
+ * Repairs a ring that is unreadable from position `from` to its tail, and returns whether it did.
+ * The range is durably replaced with the records of the end marker, which is a separate copy of the
+ * promise and other metadata. The marker must have been written at the current tail.
  */
 function repairLostTail(
   path: string,

@@ -22,8 +22,9 @@ export interface NvmLogOptions {
    */
   readonly assumePmem?: boolean;
   /**
-   * Declares that the file was moved here, so the replica remains a voter, which a copy would not.
-   * Unsafe if a replica has since voted with the original or another copy. Defaults to false.
+   * Declares that the file was moved here rather than copied. A replica stops voting if its log
+   * appears to be a copy, and this option prevents that. Unsafe if a replica has since voted with
+   * the original or another copy. Defaults to false.
    */
   readonly moved?: boolean;
 }

@@ -65,7 +65,10 @@ export function writePackedRecords(
   return next;
 }
 
-/** Writes a record's kind, length and value, and zeroes the rest. Returns the offset after it. */
+/**
+ * Writes a record's kind, length and value, and zeroes its other fields and padding. Returns the
+ * offset after the record.
+ */
 export function writeKindAndValue(
   target: ByteView,
   at: number,
@@ -82,7 +85,10 @@ export function writeKindAndValue(
   return next;
 }
 
-/** 'start' and 'lease' records have no slot or ballot, so they use those fields for their data. */
+/**
+ * Writes the header fields that depend on the record's kind. 'start' and 'lease' records have no
+ * slot or ballot, so they use those fields for their data.
+ */
 function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8Array): void {
   switch (record.kind) {
     case 'promise':
@@ -155,7 +161,10 @@ const readBallot = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + layout.proposerAt, true),
 });
 
-/** Returns undefined for an unknown kind or an unparsable value. The result may alias `memory`. */
+/**
+ * Decodes a record, or returns undefined for an unknown kind or an unparsable value. The result may
+ * alias `memory`.
+ */
 export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = header;

@@ -1,6 +1,6 @@
 /**
  * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. The
- * store ID identifies one incarnation of the log. With a new ID, the replica is a new acceptor.
+ * log has a random *store ID*. When that ID changes, the replica becomes a new acceptor.
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
@@ -66,8 +66,9 @@ export class RingState {
   }
 
   /**
-   * A decided record (no ballot) is always valid. A vote cast under an earlier store ID is valid
-   * only if its slot was already known to be decided when the ID changed.
+   * Returns whether a stored value still applies. A decided record (no ballot) always does. A vote
+   * cast under an earlier store ID applies only if its slot was already known to be decided when
+   * the ID changed.
    */
   isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
     const { lifeFrom: idChangePosition, formerThrough: decidedAtIdChange } = this.identity;
@@ -164,14 +165,18 @@ export class RingState {
     return { ...identity, store, origin, lifeFrom: this.tail, formerThrough };
   }
 
-  /** False if the log has records, and the identity record has no end marker for all of them. */
+  /**
+   * True if the end marker is up to date, or if nothing was ever appended. The end marker is a copy
+   * of the metadata, used to repair the log if it loses its last records.
+   */
   get isEndMarked(): boolean {
     return this.tail === (this.identity.end?.position ?? 0);
   }
 
   /** Returns the identity record with an end marker for the current tail. */
   identityWithEndMarker(): NvmIdentity {
-    // Without the lost values, `decided-through` could mark a surviving older vote as decided.
+    // Omit `decided-through`. If the log lost a slot's decided value, restoring that record could
+    // mark a surviving older vote as decided.
     const packed = packRecords(
       this.#metadata.records().filter(({ kind }) => kind !== 'decided-through'),
     );
@@ -195,7 +200,10 @@ export class RingState {
   }
 }
 
-/** Builds the state from the records in `range`. Throws at any damage except to a slot's value. */
+/**
+ * Builds the state from the records in `range`. Tolerates corrupt slot values, but throws on any
+ * other damage.
+ */
 export function readRing(
   path: string,
   native: NativeLog,

@@ -8,14 +8,17 @@ import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts'
 
 const chunkBytes = 1024 * 1024;
 
-/** Consecutive whole records. If `memory` is undefined, one cache line of corrupt data instead. */
+/** A run of whole records or, if `memory` is undefined, one cache line of corrupt data. */
 export interface RingChunk {
   readonly memory: ByteView | undefined;
   readonly bytes: number;
   readonly position: number;
 }
 
-/** All chunks share one buffer, which grows if `log.scan` returns minus the size that it needs. */
+/**
+ * Yields the ring's contents in [from, to). All chunks share one buffer. If a record does not fit,
+ * `log.scan` returns its size as a negative number, and the buffer is enlarged.
+ */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
   let memory = byteViewOf(new Uint8Array(chunkBytes));
   for (let position = from; position < to; ) {
@@ -33,7 +36,10 @@ export function* readChunks(log: NativeLog, from: number, to: number): Generator
   }
 }
 
-/** Splits the positions from `head` to `tail` into ranges that are either stored or a gap. */
+/**
+ * Splits the positions from `head` to `tail` into stored ranges and gaps. A gap is a range whose
+ * records were lost.
+ */
 export function* splitAtGaps(
   { head, tail }: RingRange,
   gaps: readonly Gap[] = [],
@@ -72,7 +78,10 @@ export function scanRing(
   }
 }
 
-/** The records get the gap's last position, so that they follow a change of store ID within it. */
+/**
+ * Visits the metadata records that replace a gap's lost records. They are reported at the gap's
+ * last position. If the log's store ID changed within the gap, they then belong to the new ID.
+ */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,
   visit: RecordVisitor,

@@ -59,7 +59,7 @@ function parseMemberAddress(option: string, address: unknown): Addresses {
     const { host, port } = parseHostPort(option, address);
     const text = formatAddress({ host, port });
     if (port !== 0 && host !== '0.0.0.0' && host !== '::') return { tcp: text, client: text };
-    const advice = 'give the address that they reach, and the address to bind as `listen`';
+    const advice = 'list an address that they can reach, and pass the bind address as `listen`';
     throw new InvalidOptionError(option, `other nodes cannot connect to ${text}; ${advice}`);
   }
   const entries = Object.entries(address);

@@ -60,7 +60,7 @@ export type SharedReplicaOptions = Omit<
   'group' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
 >;
 
-/** Options for `snapshots()` from @rsl/snapshot, in which the store is optional. */
+/** The options of `snapshots()` from @rsl/snapshot, except that `store` is optional. */
 export interface NodeSnapshotOptions extends Omit<SnapshotsOptions, 'store'> {
   /** Options for the files in `dataDir/snapshots`, or another store. */
   readonly store?: FileSnapshotsOptions | Factory<SnapshotStore>;
@@ -90,7 +90,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly members: MemberAddresses;
   /**
    * The directory of this node's log and snapshots, created if it is missing. May be omitted only
-   * if both the log and the snapshot store are replaced.
+   * if you pass both a custom log and a custom snapshot store.
    */
   readonly dataDir?: string;
   /** The group's name, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
@@ -98,24 +98,25 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
   readonly listen?: string;
   /**
-   * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. It
-   * cannot apply to a replaced `transport` or `clients`, and is rejected together with them. Then
-   * secure the remaining side with `clients: { tls }` or `transport: { tls }`.
+   * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`.
+   * This option is rejected if `transport` or `clients` is a custom factory. With a custom
+   * transport, use `clients: { tls }` to secure the clients. With a custom listener, use
+   * `transport: { tls }` to secure the peers.
    */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a peer to the address to connect to. Defaults to DNS alone. */
+  /** Maps a peer's address to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
   /**
    * Whether this node creates the group if none exists. By default, only the node with the lowest
-   * ID in `members` does, after it has given an existing group a second to contact it. With `true`,
-   * this node does so without that delay. With `false`, it never does.
+   * ID in `members` creates it, after waiting one second in case an existing group makes contact.
+   * With `true`, this node creates the group without that delay. With `false`, it never does.
    */
   readonly bootstrap?: boolean;
   /**
-   * Whether this node, while it leads, restores the vote of a member that has lost its data, once
-   * that member has caught up. Defaults to true. Otherwise call `members.renew`.
+   * Whether this node, while it leads, lets a member that has lost its data vote again once that
+   * member has caught up. Defaults to true. If false, call `members.renew` yourself.
    */
   readonly renewsLostStores?: boolean;
   /**
@@ -129,18 +130,20 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly transport?:
     | Omit<TcpOptions, 'allowPlaintext' | 'listen' | 'resolve'>
     | Factory<Transport>;
-  /** Options for the connections of `connect`, another listener, or `false` to serve no clients. */
+  /** Options for serving clients over TCP, a custom listener, or `false` to serve no clients. */
   readonly clients?: Omit<TcpListenerOptions, 'allowPlaintext'> | Factory<ClientListener> | false;
   /**
-   * The contents of a users file, or the result of `createUsers`. Clients then need a password or a
-   * certificate that names a role. Without `users` and `tls`, every client is an admin.
+   * The contents of a users file, or the result of `createUsers`. Clients then need either a
+   * password or a certificate that specifies a role. If neither `users` nor `tls` is set, every
+   * client is an admin.
    */
   readonly users?: string | Uint8Array | Users;
   /** Options for snapshots, or the result of `snapshots()`. */
   readonly snapshots?: NodeSnapshotOptions | Snapshots;
   /**
-   * A node that fails writes a JSON file with the error, its status and the state of the process,
-   * but without environment variables, arguments, keys or application data. `false` turns this off.
+   * Options for failure reports, or `false` to disable them. A node that fails writes a JSON file
+   * with the error, the node's status and the state of the process. The file contains no
+   * environment variables, arguments, keys or application data.
    */
   readonly reports?: ReportOptions | false;
 }
@@ -189,22 +192,28 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   /** The underlying replica, for everything else, such as `proposeMany` and `barrier`. */
   readonly replica: Replica<CommandOf<M>, CommandResultOf<M>>;
   /**
-   * Replaces this node's users with the contents of a users file, and disconnects those that were
-   * removed or changed. Throws RSL_INVALID_OPTION, and changes nothing, if the file is invalid or
-   * the node was started without `users`.
+   * Replaces this node's users with the contents of a users file, and disconnects the clients of
+   * removed or changed users. Throws RSL_INVALID_OPTION and changes nothing if the file is invalid
+   * or the node was started without `users`.
    */
   reloadUsers(contents: string | Uint8Array): void;
   /** Opens a session, which lasts until it is closed or this node stops. */
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
-  /** Makes `to`, or else any other voter, the leader; see `Replica.transferLeadership`. */
+  /**
+   * Transfers leadership to `to`, or to any other voter if `to` is omitted; see
+   * `Replica.transferLeadership`.
+   */
   transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
-  /** Resolves once this node leads; see `Replica.campaign`. */
+  /** Starts an election, and resolves once this node leads; see `Replica.campaign`. */
   campaign(options?: CallOptions): Promise<void>;
   /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
   setLeaderCookie(cookie: string | undefined): void;
-  /** Sets the number that the leader shows for this node; see `Replica.setVotePayload`. */
+  /**
+   * Sets an application-defined number that the leader's status shows for this node; see
+   * `Replica.setVotePayload`.
+   */
   setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the node has stopped. */
   status(): ReplicaStatus;

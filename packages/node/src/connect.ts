@@ -36,14 +36,17 @@ export interface ConnectOptions<M extends Machine = Machine>
   readonly group?: string;
   /** The classes whose instances appear in arguments or results, as in the machine's definition. */
   readonly classes?: Classes;
-  /** Supplies both the type and the classes. The client never creates the machine's state. */
+  /**
+   * The machine's definition, which supplies the types of the calls and the `classes`. The client
+   * never creates the machine's state.
+   */
   readonly machine?: M;
   /**
-   * Connects over TLS, and only to members of `group`, as in `{ key, cert, ca }`. With a password,
-   * `{ ca }` is enough.
+   * TLS options, as in `{ key, cert, ca }`. The client then connects only to members of `group`. If
+   * it authenticates with a password, `{ ca }` is enough.
    */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a node to the address to connect to. Defaults to DNS alone. */
+  /** Maps a node's address to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
   /** Options for the TCP connection, or another connector. */
   readonly transport?: TcpClientOptions | ClientConnector;

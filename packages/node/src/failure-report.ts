@@ -1,6 +1,6 @@
 /**
- * Writes a diagnostic report when a node fails. A report is meant to be shared, so it is built from
- * lists of what it may contain: no environment variables, arguments, options or application data.
+ * Writes a diagnostic report when a node fails. A report is meant to be shared, so allowlists
+ * select its contents. It has no environment variables, arguments, options or application data.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -11,7 +11,10 @@ import type { NodeOptions, ReportOptions } from './api.ts';
 
 type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
 
-/** These errors say all there is to say, and `dataDir` may belong to another process. */
+/**
+ * No report is written for these errors. Their messages are sufficient, and `dataDir` may belong to
+ * another process.
+ */
 const unreportedCodes = new Set([
   'RSL_INVALID_OPTION',
   'RSL_LISTEN_FAILED',
@@ -22,8 +25,8 @@ const unreportedCodes = new Set([
 ]);
 
 /**
- * Only the library writes the messages of these errors. The message of any other error may quote
- * text from the application.
+ * The errors whose messages a report may include, because only the library writes them. The message
+ * of any other error may quote text from the application.
  */
 const safeMessageCodes = new Set([
   'RSL_CONTRACT_VIOLATION',
@@ -68,7 +71,7 @@ export class FailureReporter {
   readonly #source: { readonly group: string; readonly id: number };
   readonly #logger: Logger;
 
-  /** Opens nothing. Throws RSL_INVALID_OPTION. */
+  /** Validates the `reports` option, without any I/O. Throws RSL_INVALID_OPTION. */
   constructor({ dataDir, id, reports = {} }: NodeOptions, group: string, logger: Logger) {
     const { directory = dataDir && join(dataDir, 'reports'), keep = 5 } =
       checkReportOptions(reports);
@@ -78,14 +81,17 @@ export class FailureReporter {
     this.#logger = logger;
   }
 
-  /** `ended` aborts before any `error` or `stopped` listener runs, which may end the process. */
+  /**
+   * Writes a report if `replica` fails. Uses the `ended` signal because it aborts before the
+   * `error` and `stopped` listeners run, and those listeners may end the process.
+   */
   watch(replica: ReportedReplica): void {
     replica.ended.addEventListener('abort', () => {
       if (replica.status().reason !== undefined) this.write(replica.ended.reason, replica);
     });
   }
 
-  /** Synchronous, because the process may be about to exit. Never throws. */
+  /** Writes a report synchronously, because the process may be about to exit. Never throws. */
   write(error: unknown, replica?: ReportedReplica): void {
     const directory = this.#directory;
     if (directory === undefined || (error instanceof RslError && unreportedCodes.has(error.code)))
@@ -102,7 +108,7 @@ export class FailureReporter {
       const prefix = `failure-${this.#source.id}-`;
       const file = join(directory, `${prefix}${time.replaceAll(':', '')}.json`);
       mkdirSync(directory, { recursive: true, mode: 0o700 });
-      // Delete first, so that a full disk may have room for the new report.
+      // Delete old reports first, to make room in case the disk is full.
       const older = readdirSync(directory).filter(
         (name) => name.startsWith(prefix) && name.endsWith('Z.json'),
       );
@@ -137,17 +143,20 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
   throw new InvalidOptionError('reports.keep', `expected 1 to 1000, got ${describe(keep)}`);
 }
 
-/** `mayBeSafe` is false below an error that may have come from the application. */
+/**
+ * Describes an error and its causes, omitting messages that may contain application data. Once a
+ * message is omitted, `mayBeSafe` is false for all of that error's causes.
+ */
 function describeError(error: unknown, mayBeSafe: boolean, causesLeft: number): object {
   if (!(error instanceof Error)) return { type: typeof error };
   const { cause, message, name } = error;
-  const isOurs = error instanceof RslError;
-  const isSafe = mayBeSafe && (isOurs ? safeMessageCodes.has(error.code) : 'syscall' in error);
+  const isRslError = error instanceof RslError;
+  const isSafe = mayBeSafe && (isRslError ? safeMessageCodes.has(error.code) : 'syscall' in error);
   const { code, slot } = error as { readonly code?: unknown; readonly slot?: unknown };
   return {
     name: /^\w{0,60}(Error|Violation)$/.test(name) ? name : undefined,
-    code: isOurs || isSafe ? code : undefined,
-    slot: isOurs ? slot : undefined,
+    code: isRslError || isSafe ? code : undefined,
+    slot: isRslError ? slot : undefined,
     message: isSafe ? message : '(omitted, since it may contain application data; see the log)',
     stack: stackFramesOf(error),
     cause:
@@ -157,7 +166,7 @@ function describeError(error: unknown, mayBeSafe: boolean, causesLeft: number): 
   };
 }
 
-/** A stack starts with the message, whose lines may look like frames. */
+/** Returns the stack frames. Skips the message, because its lines may look like frames. */
 function stackFramesOf({ message, stack = '' }: Error): string[] {
   const start = stack.indexOf(message);
   if (start < 0) return [];
@@ -175,12 +184,12 @@ function describeReplica(replica: ReportedReplica): object {
   return { status, metrics, limits: replica.limits };
 }
 
-/** The application sets these fields, which appear in several places of the status. */
+/** A JSON replacer that omits the status fields that the application sets, at any depth. */
 const omitUserData = (key: string, value: unknown): unknown =>
   key === 'leaderCookie' || key === 'votePayload' ? undefined : value;
 
 function describeProcess(): object {
-  // Otherwise the report looks up the host name of every open socket, which can take seconds.
+  // Exclude network details, because looking up the host name of every socket can take seconds.
   const settings = process.report as { excludeNetwork?: boolean | undefined };
   const { excludeNetwork } = settings;
   settings.excludeNetwork = true;

@@ -1,7 +1,8 @@
 /**
- * Gets a node into its group in the background: creates the group at the first start, and logs what
- * the node is waiting for. Joining an existing group needs no help here, because a replica without
- * a group keeps asking the listed members for theirs, and they answer once it is being added.
+ * Creates the group in the background at the first start, and logs what the node is waiting for.
+ *
+ * The replica joins an existing group by itself: it keeps asking the listed members for their
+ * configuration, and they answer once a membership change is adding it.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
@@ -13,7 +14,7 @@ export const reconnectDelayMsMax = 500;
 const contactWaitMs = 2 * reconnectDelayMsMax;
 const attemptTimeoutMs = 5_000;
 const retryDelayMs = 200;
-/** The delay between reports doubles from the minimum to the maximum. */
+/** The delay between "waiting" warnings doubles from the minimum to the maximum. */
 const reportDelayMsMin = 3_000;
 const reportDelayMsMax = 60_000;
 
@@ -39,8 +40,9 @@ export class GroupFinder {
 
   start(): void {
     const { bootstrap, members } = this.#options;
-    // Only one node proposes the group. A node accepts one proposal in its lifetime, so proposals
-    // from nodes with different lists, such as a fourth node that starts early, could block it.
+    // Only one node proposes the group, because each node accepts only one proposal in its
+    // lifetime. Competing proposals with different member lists, such as one from a fourth node
+    // that starts early, could prevent the group from ever forming.
     if (bootstrap ?? members[0]?.id === this.#replica.id) this.#run(this.#createGroup());
     this.#run(this.#reportWhileWaiting());
   }
@@ -75,7 +77,8 @@ export class GroupFinder {
         return;
       } catch (error) {
         if (!(error instanceof RslError)) throw error;
-        // A refusal is normal if the group exists. This node learns of it once it is admitted.
+        // A refusal is normal if the group already exists. This node learns of the group once the
+        // members accept it as a peer.
         this.#refusal = error.code === 'RSL_BOOTSTRAP_INCOMPLETE' ? undefined : error;
       }
       await this.#sleep(retryDelayMs);

@@ -17,9 +17,9 @@ export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
 export type BackupSource = Pick<offline.RestoreBackupOptions, 'backup'>;
 
 /**
- * Fills `dataDir` with your own data, from which a new group starts. All initial members need the
- * same snapshot, so create it once, and pass its `location` to `restoreBackup` for the others.
- * See `createSnapshot` in @rsl/snapshot/offline for the options and errors.
+ * Writes a snapshot of your own data to `dataDir`, as the initial state of a new group. All initial
+ * members need the same snapshot, so create it once, and pass its `location` to `restoreBackup` for
+ * the other members. See `createSnapshot` in @rsl/snapshot/offline for the options and errors.
  */
 export async function createSnapshot<S>(
   options: NewNode & offline.NewContent<S>,
@@ -36,7 +36,7 @@ export async function restoreBackup(
   return offline.restoreBackup({ ...rest, ...(await targetOf(options)) });
 }
 
-/** Like `restoreBackup`, but changes the state with `edit` or `transform` on the way. */
+/** Like `restoreBackup`, but applies `edit` or `transform` to the copied state. */
 export async function rewriteSnapshot<S>(
   options: NewNode & BackupSource & offline.ContentChange<S>,
 ): Promise<offline.RestoredBackup> {

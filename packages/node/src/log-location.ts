@@ -1,6 +1,7 @@
 /**
- * Remembers in `dataDir` where a node's log is. If the `log` option were changed without a
- * migration, the node would otherwise start with an empty log, as if it had lost its disk.
+ * Records in `dataDir` where a node's log is, to detect a `log` option that was changed without a
+ * migration. Without this check, the node would start with an empty log, as if it had lost its
+ * disk.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
@@ -13,7 +14,10 @@ const unknownLocation = 'a custom store';
 
 const fileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
 
-/** A path within `dataDir` is relative, so that it stays valid if the directory is moved. */
+/**
+ * Returns the location to record. A path within `dataDir` is made relative, so that it stays valid
+ * if the directory is moved.
+ */
 function locationOf(dataDir: string, { location = unknownLocation }: Factory<LogStore>): string {
   const prefix = resolve(dataDir) + sep;
   return location.startsWith(prefix) ? location.slice(prefix.length) : location;
@@ -44,7 +48,7 @@ export async function checkLogLocation(
 
 async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promise<boolean> {
   const { location = '' } = factory;
-  // Opening the store would create it.
+  // Do not open a store that does not exist, because that would create it.
   if (isAbsolute(location) && !existsSync(location)) return true;
   let log: LogStore | undefined;
   let recordCount = 0;
@@ -53,7 +57,7 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
     await log.recover(() => void (recordCount += 1));
     return recordCount === 0;
   } catch (error) {
-    // The replica may be able to repair the log with a snapshot.
+    // Treat a corrupt log as not empty. The replica may be able to repair it with a snapshot.
     if ((error as { code?: unknown }).code === 'RSL_LOG_CORRUPT') return false;
     throw error;
   } finally {
@@ -61,7 +65,7 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
   }
 }
 
-/** Writes nothing for a node that has only ever used the default log. */
+/** Records the location of `log`. Writes nothing if the node has only ever used the default log. */
 export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void {
   const location = locationOf(dataDir, log);
   const file = fileOf(dataDir);

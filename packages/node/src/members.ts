@@ -46,8 +46,9 @@ export interface MembersChangeResult {
   /** The number of the configuration (the set of members) that the group has now. */
   readonly configuration: number;
   /**
-   * Members that have not caught up, usually because they are down. Until they have, keep the
-   * removed members running. A change that removes a member waits for them until its timeout.
+   * The members that have not caught up, usually because they are down. Keep any removed members
+   * running until this list is empty. A change that removes a member waits, up to its timeout, for
+   * all members to catch up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -83,14 +84,17 @@ export interface Members {
   ): Promise<MembersChangeResult>;
   /** Changes the addresses of members. Succeeds without a change if they already have them. */
   move(members: MemberAddresses, options?: ChangeCallOptions): Promise<MembersChangeResult>;
-  /** Restores the votes of members whose data was lost, copied or rolled back. */
+  /** Lets members vote again after their data was lost, copied or rolled back. */
   renew(
     ids: ReplicaId | readonly ReplicaId[],
     options?: ChangeCallOptions,
   ): Promise<MembersChangeResult>;
   /** Makes several changes at once, as in `{ remove: 3, add: { 4: 'db4:7001' } }`. */
   change(change: MembersChange, options?: AddOptions): Promise<MembersChangeResult>;
-  /** The underlying layer. Its `group` has each member's progress and any change in progress. */
+  /**
+   * The underlying @rsl/config-change instance. Its `group` property reports each member's progress
+   * and any pending change.
+   */
   readonly layer: ConfigChange;
 }
 
@@ -149,8 +153,10 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
 }
 
 /**
- * The other change may also be one that has just timed out, which the leader drops a bit later. A
- * non-member that has passed the barrier is usually being added or renewed by another change.
+ * True if another change probably caused `error`, so that a retry may succeed. This includes a
+ * change that has just timed out, which the leader drops shortly afterwards. `from-member` means
+ * that this node is not a member. If its read barrier succeeded anyway, another change is usually
+ * adding or renewing it.
  */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&
@@ -177,7 +183,10 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   };
 }
 
-/** Skips additions and moves that are already done, since every node may run the same program. */
+/**
+ * Applies `edit`, but skips additions and moves that have already taken effect. Every node may run
+ * the same program and request the same change.
+ */
 async function applyEdit(
   replica: MembersReplica,
   layer: ConfigChange,

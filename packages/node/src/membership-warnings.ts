@@ -21,7 +21,8 @@ export function logMembershipProblems(
     const member = members.find(({ id }) => id === self);
     if (member === undefined) {
       if (wasMember) return; // The node was removed, and will stop.
-      // If no change is adding the node, the group refuses it, and the replica raises an alarm.
+      // No warning is needed. If no change is adding this node, the group refuses it, and the
+      // replica raises an alarm.
       return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;
@@ -49,15 +50,19 @@ export function logMembershipProblems(
 const learnTimeoutMs = 2_000;
 
 /**
- * Gives a node time to learn of the changes that were made while it was down, before its options
- * are compared with the configuration. Without a quorum, the stored configuration has to do.
+ * Waits briefly for the node to learn of membership changes that were made while it was down. Call
+ * this before comparing the options with the configuration. Without a quorum, the wait times out
+ * and the node keeps its stored configuration.
  */
 export async function learnConfiguration(replica: Pick<Replica, 'barrier'>): Promise<void> {
   await replica.barrier('linearizable', { timeoutMs: learnTimeoutMs }).catch(() => {});
 }
 
-/** Warns if a member restarts with a list whose other IDs are not those of its group. */
-export async function warnOfOtherMembers(
+/**
+ * Warns if this node is a member, and the `members` option lists different peers than the group's
+ * configuration.
+ */
+export async function warnOfMemberListMismatch(
   replica: Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>,
   listed: readonly PeerAddress[],
   logger: Logger,

@@ -19,13 +19,16 @@ import { hasMethod, withOptionPrefix } from './options.ts';
 export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
-  /** The clients' address is also that of a replaced transport, which may bind it first. */
+  /** True if clients share an address with a custom transport, which may bind it first. */
   readonly mayClientPortBeTaken?: boolean;
-  /** The ports that have TLS. They all have the same options. */
+  /** The transports and listeners that use TLS. They all have the same TLS options. */
   readonly tlsPorts: readonly TlsControl[];
 }
 
-/** `own` is this node's entry in `members`. Opens nothing. Throws RSL_INVALID_OPTION. */
+/**
+ * Creates the transport and listener factories, without opening them. `own` is this node's entry in
+ * `members`. Throws RSL_INVALID_OPTION.
+ */
 export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefined): Network {
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
@@ -39,7 +42,10 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
     if (clients === false) return undefined;
     if (hasMethod(clients, 'open')) return clients as Factory<ClientListener>;
     if (address === undefined) return undefined;
-    const settings = { ...(clients as TcpListenerOptions), ...secure(options, tls, address) };
+    const settings = {
+      ...(clients as TcpListenerOptions),
+      ...securityOptionsFor(options, tls, address),
+    };
     const listener = withOptionPrefix('clients', () => tcpListener(address, settings));
     if (tls !== undefined) tlsPorts.push(listener);
     return listener;
@@ -56,7 +62,8 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   const settings = resolveTcpOptions(options, tls, listen ?? peerAddress);
   const transport = withOptionPrefix('transport', () => tcp(settings));
   if (tls !== undefined) tlsPorts.push(transport);
-  // Even if the port is shared, this call checks the options for clients under their own name.
+  // Create the listener even if peers and clients share a port and it goes unused. This validates
+  // its options, and reports errors under the name `clients`.
   const listener = listenerAt(hasOwnClientPort ? clientAddress : settings.listen);
   if (!needsDefaultListener || hasOwnClientPort) return { transport, clients: listener, tlsPorts };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
@@ -64,8 +71,9 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
 }
 
 /**
- * Returns the TLS options of the sides (peers and clients) that are not replaced. The top-level
- * `tls` promises that all traffic is encrypted, so it is refused if a side is replaced.
+ * Returns the TLS options for the built-in transport and client listener. The top-level `tls`
+ * option promises that all traffic is encrypted, so it is rejected if `transport` or `clients` is a
+ * custom factory.
  */
 function resolveTls(options: NodeOptions): TlsOptions | undefined {
   const sides = ['transport', 'clients'] as const;
@@ -92,7 +100,7 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
   return options.tls;
 }
 
-/** Combines the ports of a node, or the connector of a client. */
+/** Returns a single `TlsControl` for all of a node's TLS ports, or for a client's connector. */
 export function controlTls(ports: readonly TlsControl[]): TlsControl {
   return {
     async reloadTls(changes) {
@@ -125,12 +133,15 @@ function resolveTcpOptions(
     ...given,
     listen,
     resolve: options.resolve,
-    ...secure(options, tls, listen),
+    ...securityOptionsFor(options, tls, listen),
   };
 }
 
-/** Returns the options that make it safe to listen on `address`. */
-function secure(
+/**
+ * Returns the TLS or plaintext options for listening on `address`. Throws if a non-loopback address
+ * has neither `tls` nor `allowPlaintext`.
+ */
+function securityOptionsFor(
   { allowPlaintext = false }: NodeOptions,
   tls: TlsOptions | undefined,
   address: string,

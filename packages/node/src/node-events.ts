@@ -1,6 +1,7 @@
 /**
- * The event emitter of a node. A node may already lead when `startNode` resolves, or after any
- * later `await`, so events that report a lasting condition also reach listeners that come late.
+ * The event emitter of a node. Some events, such as `leading`, report a lasting condition that may
+ * begin before the caller can add a listener. These events are also delivered to listeners that are
+ * added later, while the condition still holds.
  */
 import { EventEmitter } from 'node:events';
 import type { Leadership, Logger, ReplicaEvents } from '@rsl/core';
@@ -13,13 +14,16 @@ type Listener = Parameters<EventEmitter['on']>[1] & { readonly listener?: object
 
 interface Condition {
   readonly args: unknown[];
-  /** Aborts when the condition ends. Undefined if it lasts for good. */
+  /** Aborts when the condition ends. Undefined if the condition is permanent. */
   readonly signal: AbortSignal | undefined;
-  /** The functions that have received the event, and do not receive it again if added again. */
+  /** The listeners that have received the event. Adding one again does not repeat the event. */
   readonly notified: WeakSet<object>;
   /** The listeners that were added late and have not been called yet. */
   readonly late: Set<Listener>;
-  /** Listeners that are added by a listener of the same event wait for the next occurrence. */
+  /**
+   * True while the event's listeners run. A listener that is added during that time waits for the
+   * event's next occurrence.
+   */
   isEmitting: boolean;
 }
 
@@ -48,8 +52,9 @@ export class NodeEventEmitter extends EventEmitter {
   }
 
   /**
-   * A replica ends the process if it fails and has no listener for `error` or `stopped`. So the
-   * node listens for each of these only while it has a listener itself.
+   * Subscribes to the replica's `error` and `stopped` events only while the node has a listener for
+   * them. A failed replica ends the process if neither event has a listener, and a permanent
+   * subscription would prevent that.
    */
   #updateStopForwarders(): this {
     for (const event of ['error', 'stopped'] as const) {
@@ -79,7 +84,10 @@ export class NodeEventEmitter extends EventEmitter {
     else for (const listener of this.rawListeners(event)) this.#call(event, listener, args);
   }
 
-  /** Logs a listener that fails. One for `stopped` may throw in order to end the process. */
+  /**
+   * Calls a listener, and logs any error that it throws. Errors from `stopped` listeners propagate
+   * instead, so that those listeners can end the process.
+   */
   #call(event: EventName, listener: object, args: unknown[]): void {
     if (event === 'stopped') Reflect.apply(listener as Listener, this, args);
     else callListener(this.#logger, this, event, listener, args);
@@ -121,7 +129,7 @@ export class NodeEventEmitter extends EventEmitter {
     if (condition === undefined || condition.isEmitting) return this;
     if (condition.notified.has(listener.listener ?? listener)) return this;
     condition.late.add(listener);
-    // Not a microtask, so that a loop around `await once(node, 'leading')` cannot block all I/O.
+    // With a microtask here, a loop around `await once(node, 'leading')` could block all I/O.
     setImmediate(() => this.#notifyLateListeners());
     return this;
   }

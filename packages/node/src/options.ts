@@ -84,10 +84,13 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   return members;
 }
 
-/** `rdma` is allowed so that one list serves a group that is switching its transport. */
+/**
+ * The address names that are valid with the default transport. `rdma` is included so that a group
+ * can use one member list while it switches transports.
+ */
 const addressNames = { tcp: true, client: true, rdma: true };
 
-/** With the default transport, a member without a TCP address could never be reached. */
+/** Throws if a member has an unknown address name, or no TCP address for the default transport. */
 function checkTcpMember({ addresses, id }: PeerAddress): void {
   checkOptionNames(addresses, addressNames, `members.${id}.`);
   if (addresses.tcp !== undefined) return;
@@ -109,12 +112,12 @@ export const hasMethod = (value: unknown, name: string): boolean =>
 
 export interface ResolvedMachine {
   readonly stateMachine: StateMachine;
-  /** The same object, if it was created from a definition. */
+  /** The same object as `stateMachine` if it came from `defineMachine`, otherwise undefined. */
   readonly instance: MachineInstance | undefined;
 }
 
 export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
-  // A state machine may well be iterable, so `isRecord` does not apply.
+  // Do not use `hasMethod` here. It rejects iterables, and a state machine may be iterable.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
   if (!hasMethod(machine, 'create')) {
@@ -129,8 +132,8 @@ export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger)
 }
 
 /**
- * Runs `create`. If it rejects one of its own options, the error names it as part of `option`,
- * except for `tls` and `resolve`, which the user passes at the top level.
+ * Runs `create`, and prefixes the option name in any InvalidOptionError with `option`, as in
+ * `log.sync`. `tls` and `resolve` get no prefix, because the user passes them at the top level.
  */
 export function withOptionPrefix<T>(option: string, create: () => T): T {
   try {

@@ -1,7 +1,8 @@
 /**
  * Stores a node's new address in the group's configuration after the operator has corrected the
- * `members` option. A list that is merely outdated must not undo a deliberate `members.move`, so
- * the node remembers its earlier starts in `dataDir`, and acts only on an entry that has changed.
+ * `members` option. An outdated `members` option must not undo a deliberate `members.move`. The
+ * node therefore records its address options in `dataDir`, and acts only if they have changed since
+ * the previous start.
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -14,25 +15,27 @@ import { learnConfiguration } from './membership-warnings.ts';
 
 const retryDelayMsMin = 200;
 const retryDelayMsMax = 2_000;
-/** Members that move at the same time take turns, so the first failures are normal. */
+/** Only one membership change runs at a time, so some failures are normal if several nodes move. */
 const attemptsBeforeWarning = 30;
 const formerAddressesMax = 16;
 
-/** What the operator has told one start of a node about its own address. */
+/** The address options with which a node was started. */
 export interface OwnAddress {
   /** The node's entry in `members`. Empty if it has none. */
   readonly listed: Addresses;
-  /** The address at which it accepts peers. */
+  /** The address on which the node listens for peers. */
   readonly listen: string;
 }
 
 /** The content of the file `address.json`. */
 export interface AddressHistory extends OwnAddress {
-  /** The peer addresses that earlier starts have listed. */
+  /** The peer addresses that `members` listed for this node at earlier starts. */
   readonly former: readonly string[];
 }
 
-/** Whether the node's entry is a correction of `stored`, as opposed to an outdated address. */
+/**
+ * True if the node's entry in `members` corrects the `stored` address, rather than being outdated.
+ */
 function isCorrection(
   { listed, listen }: OwnAddress,
   stored: Addresses,
@@ -43,13 +46,15 @@ function isCorrection(
   const isSameEntry = !wasListed || haveSameAddresses(history.listed, listed);
   if (history !== undefined && isSameEntry && history.listen === listen) return false;
   if (listen === address || address === peerAddressOf(stored)) return true;
-  // The node binds another address, so nothing shows that it can be reached at the listed one.
+  // The node does not bind the listed address, so it may be unreachable there. Treat the entry as
+  // outdated if the node binds the stored address, or if an earlier start listed the same address.
   return listen !== peerAddressOf(stored) && history?.former.includes(address) !== true;
 }
 
 /**
- * A node without an entry follows `listen` only if the group knows it by its previous `listen`.
- * Any other stored address, such as a host name or a proxy, was chosen deliberately.
+ * Returns the addresses for a node that has no entry in `members`. Each stored address that equals
+ * the previous `listen` option is replaced with the current one. Any other stored address, such as
+ * a host name or a proxy, was chosen deliberately and is kept.
  */
 function followListen(stored: Addresses, listen: string, previous: string | undefined): Addresses {
   const entries = Object.entries(stored).filter(([, address]) => address === previous);
@@ -57,8 +62,8 @@ function followListen(stored: Addresses, listen: string, previous: string | unde
 }
 
 /**
- * Returns the addresses that should replace `stored`, or undefined to keep it. `others` has the
- * addresses of the other members, from the list if it names them.
+ * Returns the addresses that should replace `stored`, or undefined for no change. `others` holds
+ * the other members' addresses, taken from the `members` option where available.
  */
 export function chooseOwnAddresses(
   own: OwnAddress,
@@ -111,7 +116,7 @@ export class OwnAddressUpdater {
     this.#file = options.dataDir && resolve(options.dataDir, 'address.json');
   }
 
-  /** Any change is made in the background. */
+  /** Starts to check this node's stored address, and to update it if needed, in the background. */
   start(): void {
     this.#history = readHistory(this.#file);
     const isFirstStart = this.#history === undefined;
@@ -125,9 +130,10 @@ export class OwnAddressUpdater {
   async #run(isFirstStart: boolean): Promise<void> {
     while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
     const { addresses: stored, store } = this.#member;
-    // A new member gets its address from `add`. One that has lost its data may be a new machine.
-    const isCandidate = !isFirstStart || store !== this.#replica.status().store;
-    if (isCandidate && this.#file !== undefined) {
+    // At its first start, a new member keeps the address that `members.add` gave it. A member that
+    // has lost its data (its `store` differs) may be on a new machine, so it may need to move.
+    const mayHaveMoved = !isFirstStart || store !== this.#replica.status().store;
+    if (mayHaveMoved && this.#file !== undefined) {
       const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
@@ -161,8 +167,9 @@ export class OwnAddressUpdater {
   }
 
   /**
-   * Retries until there is a quorum. Gives way if someone else changes the address meanwhile, which
-   * `members.move` would not do: it waits for a change in progress, and then overwrites it.
+   * Stores `addresses`, retrying until there is a quorum. Gives up if someone else changes this
+   * node's address in the meantime. `members.move` is not used, because it would wait for that
+   * other change and then overwrite it.
    */
   async #move(stored: Addresses, addresses: Addresses): Promise<void> {
     const { id } = this.#replica;
@@ -173,7 +180,8 @@ export class OwnAddressUpdater {
         await this.#replica.barrier('linearizable');
         const member = this.#member;
         if (member === undefined || !haveSameAddresses(member.addresses, stored)) return;
-        // A member that has lost its data may request no change until it has been renewed.
+        // A member that has lost its data cannot request a change until the configuration lists its
+        // new `store`.
         if (member.store === this.#replica.status().store) {
           await this.#layer.change({ move: [{ id, addresses }] });
           return logger.info(fields, 'stored the new address of this member');
@@ -192,7 +200,10 @@ export class OwnAddressUpdater {
     return sleep(delayMs, undefined, { signal: this.#replica.ended });
   }
 
-  /** Synchronous, so that it cannot outlast `close`. It writes only after a change. */
+  /**
+   * Writes `address.json` if its content has changed. The write is synchronous, so that it cannot
+   * continue after the node has closed.
+   */
   #record(): void {
     const addresses = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
     const text = JSON.stringify({
@@ -214,7 +225,7 @@ export class OwnAddressUpdater {
   }
 }
 
-/** A missing or damaged file counts as a first start, which changes no address of a member. */
+/** Reads `address.json`. Returns undefined, as at a first start, if it is missing or damaged. */
 function readHistory(file: string | undefined): AddressHistory | undefined {
   if (file === undefined) return undefined;
   try {

@@ -1,4 +1,7 @@
-/** Implements the public `RslNode` interface on top of a replica and its layers. */
+/**
+ * Implements the public `RslNode` interface on top of a replica, its snapshots and its membership
+ * changes.
+ */
 import type { ConfigChange } from '@rsl/config-change';
 import type {
   CallOptions,
@@ -22,7 +25,10 @@ import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
-/** A byte-level state machine has other types of commands, but the node only passes them on. */
+/**
+ * A node's replica, typed for a machine from `defineMachine`. A byte-level state machine has a
+ * different command type, which is harmless because the node only forwards commands.
+ */
 export type NodeReplica = Replica<Invocation, unknown>;
 
 export interface NodeParts {

@@ -8,7 +8,7 @@ import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
-import { logMembershipProblems, warnOfOtherMembers } from './membership-warnings.ts';
+import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
 import { controlTls, type Network, resolveNetwork } from './network.ts';
 import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
@@ -18,11 +18,15 @@ import { resolveStorage } from './storage.ts';
 /**
  * Starts one member of a group: restores its state from `dataDir`, and listens for peers and
  * clients. It does not wait for the other members. The node creates or rejoins the group in the
- * background, and commands and queries wait for that for up to their timeout.
+ * background. Commands and queries wait for the group, up to their timeout.
  *
- * Rejects with RSL_INVALID_OPTION before anything is created, with RSL_WRONG_STORE if `dataDir`
- * belongs to another ID or group or `log` was changed without `migrateLog`, with RSL_STORAGE_LOCKED
- * if `dataDir` is in use, or with RSL_LISTEN_FAILED. A failed start leaves nothing open.
+ * A failed start leaves nothing open. It rejects with:
+ *
+ * - RSL_INVALID_OPTION, before anything is created.
+ * - RSL_WRONG_STORE if `dataDir` belongs to another ID or group, or if `log` was changed without
+ *   `migrateLog`.
+ * - RSL_STORAGE_LOCKED if `dataDir` is in use.
+ * - RSL_LISTEN_FAILED if the node cannot listen on its address.
  */
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
@@ -59,13 +63,13 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   });
   reporter.watch(replica);
   const tls = controlTls(network.tlsPorts);
-  // Subscribe before the next await, so that no event of the replica is missed.
+  // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
   const node = new RunningNode(parts);
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
   logMembershipProblems(replica, { bootstrapsAlone }, logger);
-  void warnOfOtherMembers(replica, members, logger);
+  void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
@@ -77,7 +81,10 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   return node;
 }
 
-/** The caller cannot listen for `error` yet, so a fatal error during `finish` fails the start. */
+/**
+ * Runs `finish`. If it fails, or the node emits `error` meanwhile, closes the node and rejects. The
+ * caller of `startNode` cannot listen for `error` yet.
+ */
 async function finishStart(node: RunningNode, finish: () => Promise<void>): Promise<void> {
   let failure: RslError | undefined;
   const onError = (error: RslError): void => {

@@ -13,7 +13,7 @@ export interface Storage {
   readonly snapshots: Snapshots;
 }
 
-/** Opens nothing. Throws RSL_INVALID_OPTION. */
+/** Selects the log and the snapshot store, without opening them. Throws RSL_INVALID_OPTION. */
 export function resolveStorage(options: NodeOptions): Storage {
   return { log: resolveLog(options, 'log'), snapshots: resolveSnapshots(options) };
 }

@@ -36,14 +36,18 @@ export const simulateMachine = <M extends Machine>(
   options: SimulateMachineOptions<NoInfer<M>>,
 ): Promise<MachineReport<M>> => simulateMachineWithLayers(machine, options, createLayers);
 
-/** Saves often and retains no older slots, so that even a short outage needs a peer's snapshot. */
+/**
+ * Configures a simulated replica to save snapshots often and to retain no log slots before them.
+ * After even a short outage, a replica then needs a peer's snapshot to catch up.
+ */
 const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
   const keep = 2;
   snapshotDisk.snapshotsMax = keep;
   const layer = snapshots({
     store: memorySnapshots(snapshotDisk, ioDelay),
     keep,
-    // Replicas that restore at different slots reveal data that a snapshot omits.
+    // Save at different slots on each replica, so that their states diverge if a snapshot omits
+    // data.
     everySlots: 10 + 3 * id,
     retainSlots: 0,
     retainBytes: 0,

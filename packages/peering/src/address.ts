@@ -23,7 +23,7 @@ export function formatAddress({ host, port }: HostPort): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** Of all host names, only `localhost` counts as loopback, since others could resolve anywhere. */
+/** True for a loopback IP address or `localhost`. Any other host name could resolve anywhere. */
 export function isLoopback(host: string): boolean {
   if (isIP(host) === 0) return host.toLowerCase() === 'localhost';
   const v4 = host.toLowerCase().replace(/^::ffff:/, '');

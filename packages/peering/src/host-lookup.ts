@@ -1,7 +1,8 @@
 /**
- * Resolves host names in a helper process. `dns.lookup` cannot be cancelled: while a name server is
- * silent, it occupies the thread pool that the log and snapshots need, and the process cannot exit.
- * The helper calls `dns.lookup` too, so /etc/hosts, search domains and NSS apply as usual.
+ * Resolves host names in a helper process, because `dns.lookup` cannot be cancelled. If a name
+ * server does not respond, the lookup occupies the thread pool that the log and snapshots need, and
+ * keeps the process from exiting. The helper itself calls `dns.lookup`, so /etc/hosts, search
+ * domains and NSS apply as usual.
  */
 import type { ChildProcess } from 'node:child_process';
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
@@ -12,8 +13,9 @@ import { startHelperProcess } from '@rsl/core/internal';
 const silenceMsMax = 30_000;
 
 /**
- * The helper kills itself, because a normal exit would wait for its lookups. It sends an answer
- * without a question once its thread pool runs, which a limit on processes or memory can prevent.
+ * The helper's source code. It exits with SIGKILL, because a normal exit would wait for pending
+ * lookups. It signals that it is ready by sending an empty key once its thread pool has run a task.
+ * A limit on processes or memory can keep that pool from starting.
  */
 const helperScript = `
 const dns = require('node:dns');
@@ -40,18 +42,24 @@ class Resolver {
   /** The lookups in progress. Callers share them, so that retries do not pile up in the helper. */
   readonly #lookups = new Map<string, Set<Waiter>>();
   #hasStarted = false;
-  /** After a failed start, the next helper has to wait. Undefined until this one has ended. */
+  /**
+   * The earliest time at which a new helper may start, or undefined while this helper runs. There
+   * is a delay only if this helper failed to start.
+   */
   replaceAtMs: number | undefined;
 
   constructor(helper: ChildProcess) {
     this.#helper = helper;
     this.#timer = setTimeout(() => this.#close({ hasFailed: false }), silenceMsMax).unref();
     helper.on('message', (answer: Answer) => this.#onAnswer(answer));
-    // Not `exit`, which could come too late: only the channel keeps this process alive.
+    // Listen for `disconnect` rather than `exit`. Only the IPC channel keeps this process alive, so
+    // the process could end before `exit` is emitted.
     helper.once('disconnect', () => this.#close({ hasFailed: !this.#hasStarted }));
   }
 
-  /** Returns a function that cancels the call. */
+  /**
+   * Passes the result of the lookup `key` to `waiter`. Returns a function that cancels the call.
+   */
   resolve(key: string, waiter: Waiter): () => void {
     let waiters = this.#lookups.get(key);
     if (waiters === undefined) {
@@ -67,13 +75,13 @@ class Resolver {
     };
   }
 
-  /** Resolves once the helper has exited, or at once if a caller still waits for it. */
+  /** Ends the helper and waits for it to exit. Does nothing if a caller is waiting for a lookup. */
   async closeIfUnused(): Promise<void> {
     const helper = this.#helper;
     if (this.#hasWaiters || helper.exitCode !== null || helper.signalCode !== null) return;
     this.#close({ hasFailed: false });
     helper.ref();
-    // Not `once` of node:events, which would reject if a last message cannot be sent.
+    // Avoid `once` from node:events, which would reject if a pending message fails to send.
     await new Promise((resolve) => helper.once('exit', resolve));
   }
 
@@ -95,7 +103,7 @@ class Resolver {
     return [...this.#lookups.values()].some(({ size }) => size > 0);
   }
 
-  /** Only a caller that still waits keeps this process alive. */
+  /** Keeps this process alive only while a caller is waiting for a lookup. */
   #updateRef(): void {
     if (this.#hasWaiters) this.#helper.channel?.ref();
     else this.#helper.channel?.unref();
@@ -129,7 +137,10 @@ function openResolver(): Resolver | undefined {
  */
 export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.closeIfUnused();
 
-/** The application may have replaced `dns.lookup`, even before this module was loaded. */
+/**
+ * True if the application has replaced `dns.lookup`. This inspects the function's source, because
+ * it may have been replaced before this module was loaded.
+ */
 const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 
 /** Like `dns.lookup`, but returns a function that cancels the call. */
@@ -138,7 +149,7 @@ export function lookUpHost(
   options: LookupOptions,
   callback: Parameters<LookupFunction>[2],
 ): () => void {
-  // No name server is asked for `localhost`.
+  // Skip the helper for `localhost`, which needs no name server.
   const isDirect = host.toLowerCase() === 'localhost' || isLookupReplaced();
   const active = isDirect ? undefined : openResolver();
   if (active === undefined) {

@@ -36,7 +36,10 @@ export interface StateDifference {
   readonly others: readonly ReplicaId[];
 }
 
-/** Replaces the sender's earlier digests, because a restart may have changed its state. */
+/**
+ * Announces the sender's digests. The receiver replaces the digests that it stored for the sender,
+ * because a restart may have changed the sender's state.
+ */
 export interface DigestsMessage {
   readonly kind: 'digests';
   /** The sender's latest digests, oldest first. */
@@ -80,7 +83,7 @@ export type SnapshotMessage =
   | { readonly kind: 'done'; readonly digest: string }
   | DigestsMessage;
 
-/** How a fetch on demand ended. `none`: no peer has a newer snapshot. */
+/** The result of `fetchNow`. `none` means that no peer has a newer snapshot. */
 export type FetchOutcome =
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }
   | { readonly kind: 'none' }
@@ -121,7 +124,7 @@ export type SnapshotRequest =
   | { readonly kind: 'commit' }
   /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** A peer needs a snapshot that covers `neededSlot`. The slot has executed but is not saved. */
+  /** Asks for a save: a peer needs `neededSlot`, which has executed but is in no snapshot yet. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
   /** The log is filling up. See `SpacePressure` for the levels. */
   | {
@@ -130,13 +133,16 @@ export type SnapshotRequest =
       /** False if a new snapshot would free too little of the log. */
       readonly shouldSave: boolean;
     }
-  /** The log is to be truncated past the older snapshots. Response: `verified`, or none. */
+  /**
+   * Verifies the newest snapshot before a log truncation that would make the older snapshots
+   * unusable. Response: `verified`, or none.
+   */
   | { readonly kind: 'verify-newest' }
-  /** Sent when a difference is found, and whenever it changes. No response. */
+  /** Reports that states differ between members. Sent again if the details change. No response. */
   | ({ readonly kind: 'diverged' } & StateDifference)
   /** The verdict is still `unknown`, and no more digests are expected. No response. */
   | { readonly kind: 'verdict-overdue' }
-  /** No member is known to differ any more. No response. */
+  /** No member's state is known to differ from this replica's any more. No response. */
   | { readonly kind: 'divergence-ended' }
   /** Logs a warning: for `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
@@ -161,7 +167,10 @@ export type SnapshotResponse =
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** This snapshot was just read and found intact. */
   | { readonly kind: 'verified'; readonly digest: string }
-  /** Sent after each new list of snapshots, and during a save that has written `draftBytes`. */
+  /**
+   * Reports disk usage. Sent after each new list of snapshots, and during a save. `draftBytes` is
+   * the amount that the current save has written.
+   */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
   /** A `saveNow` call has succeeded, in a store that may share its volume with the log. */
   | { readonly kind: 'saved-on-request' }
@@ -169,7 +178,7 @@ export type SnapshotResponse =
   | { readonly kind: 'store-full' }
   /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */
   | { readonly kind: 'fetch-requested' }
-  /** The digest for `slot` is being computed. 0 if the computation ended without a result. */
+  /** The digest for `slot` is being computed. `slot` is 0 if hashing ended without a result. */
   | { readonly kind: 'hashing'; readonly slot: Slot }
   /** The digest of this replica's state, at a slot where members compare their states. */
   | ({ readonly kind: 'state-digest' } & StateDigest)

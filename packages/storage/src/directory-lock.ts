@@ -77,7 +77,7 @@ function highestLockNumber(directory: string): number {
   return Math.max(0, ...numbers);
 }
 
-/** Returns false if another process won the race. */
+/** Creates a hard link. Returns false if another process won the race for the lock. */
 function tryLink(from: string, to: string): boolean {
   try {
     fs.linkSync(from, to);
@@ -111,7 +111,10 @@ export async function findLockHolder(directory: string): Promise<string | undefi
   }
 }
 
-/** Resolves without a description if the holder is dead or its socket has been deleted. */
+/**
+ * Connects to a lock socket and describes the process that holds the lock. There is no description
+ * if that process is dead or its socket has been deleted.
+ */
 function probeHolder(address: string): Promise<{ description?: string; cause?: unknown }> {
   return new Promise((resolve) => {
     let reply = '';
@@ -153,7 +156,7 @@ function listen(directory: string, address: string): Promise<net.Server> {
   });
 }
 
-/** A path that is too long for a socket address is reached through /proc/self/fd. */
+/** Returns the address of socket `name`. Uses /proc/self/fd if the full path is too long. */
 function socketPath(directory: string, fd: number, name: string): string {
   const fullPath = path.join(directory, name);
   if (Buffer.byteLength(fullPath) <= addressBytesMax) return fullPath;
@@ -167,7 +170,10 @@ function removeStaleLocks(directory: string, ownNumber: number): void {
   }
 }
 
-/** `rmSync` would stat the socket, which makes Node's next import ignore symbolic links. */
+/**
+ * Deletes a socket file, if it exists. Avoids `rmSync`, which would stat the socket. After a stat
+ * of a socket, Node's next import does not resolve symbolic links.
+ */
 function removeSocket(file: string): void {
   try {
     fs.unlinkSync(file);
@@ -176,7 +182,7 @@ function removeSocket(file: string): void {
   }
 }
 
-/** Does not delete `lock.<n>`, so that the next holder takes n + 1 and no number is reused. */
+/** Releases the lock. `lock.<n>` stays, so the next holder uses n + 1 and no number is reused. */
 async function release(server: net.Server, fd: number): Promise<void> {
   await closeServer(server);
   fs.closeSync(fd);

@@ -1,13 +1,14 @@
 /**
- * Encodes the value of a `divergence` record: two little-endian 64-bit slots and one byte for what
- * differs. A record that clears the difference has no value.
+ * Encodes the value of a `divergence` log record, which stores a difference found between replicas.
+ * The value is two little-endian 64-bit slot numbers, followed by one byte that says what differs.
+ * A record that clears the difference has an empty value.
  */
 import type { LogRecord } from '@rsl/core/protocol';
 import { getUint53, setUint53 } from './byte-view.ts';
 
 type DivergenceRecord = Extract<LogRecord, { kind: 'divergence' }>;
 
-/** The order is part of the format. */
+/** What can differ. The index is stored on disk, so do not reorder the entries. */
 const subjects = ['values', 'outcomes', 'state'] as const;
 const valueBytes = 17;
 

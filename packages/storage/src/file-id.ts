@@ -10,20 +10,26 @@ export interface FileId {
 }
 
 /**
- * Whether a file was copied. `no`: it was not. `files`: it was, as the inode or birth time differs.
- * `device`: unknown, as only the device number differs, which a reboot can also cause.
+ * Whether a file was copied:
+ * - `no`: the file is the original.
+ * - `files`: the file is a copy. Its inode or birth time differs.
+ * - `device`: the file may be a copy. Only its device number differs, which a reboot can also
+ *   cause.
  */
 export type CopyStatus = 'no' | 'device' | 'files';
 
 export const unknownFileId: FileId = { device: 0n, inode: 0n, birthNs: 0n };
 
-/** If the file system has no birth times, Node substitutes ctime, which we treat as unknown. */
+/**
+ * Returns the ID of an open file. A birth time that equals the ctime is treated as unknown, because
+ * Node substitutes the ctime on file systems without birth times.
+ */
 export function statFileId(fd: number): FileId {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };
 }
 
-/** Ignores any field that is unknown in either ID. */
+/** Determines whether a file was copied. Ignores any field that is unknown in either ID. */
 export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
   if (differ(recorded.inode, actual.inode) || birthsDiffer(recorded.birthNs, actual.birthNs))
     return 'files';
@@ -34,13 +40,16 @@ const differ = (a: bigint, b: bigint): boolean => a !== 0n && b !== 0n && a !== 
 
 const nsPerMs = 1_000_000n;
 
-/** Deno rounds birth times down to milliseconds. A change of runtime must not look like a copy. */
+/**
+ * Returns true if two birth times differ. Compares whole milliseconds if either time looks rounded:
+ * Deno rounds birth times down, and switching runtimes must not make a file look like a copy.
+ */
 function birthsDiffer(a: bigint, b: bigint): boolean {
   const isRounded = a % nsPerMs === 0n || b % nsPerMs === 0n;
   return isRounded ? differ(a / nsPerMs, b / nsPerMs) : differ(a, b);
 }
 
-/** For a log that is opened with the `moved` option, but whose files are the original ones. */
+/** Warns that the `moved` option is set although the log's files are the originals. */
 export function warnNotMoved(logger: Logger, path: string): void {
   logger.warn(
     { event: 'ignored-option', option: 'moved', path },

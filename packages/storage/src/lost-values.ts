@@ -21,7 +21,7 @@ export class LostValues {
     return this.#bySlot.size;
   }
 
-  /** `ballot` is undefined for a decided value. */
+  /** Records a lost value. `ballot` is the vote's ballot, or undefined for a decided value. */
   markLost(slot: Slot, ballot: Ballot | undefined): void {
     const state = this.#bySlot.get(slot) ?? {};
     this.#bySlot.set(slot, state);
@@ -43,7 +43,10 @@ export class LostValues {
     return state !== undefined && isDamaged(state);
   }
 
-  /** Maps each damaged slot (≥ `firstSlot`) to its highest vote's ballot, or to `zeroBallot`. */
+  /**
+   * Maps each damaged slot from `firstSlot` on to the ballot of its highest vote, or to
+   * `zeroBallot` if it has no vote.
+   */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
@@ -67,9 +70,12 @@ export class LostValues {
 }
 
 /**
- * An intact vote cannot replace a lost decided value: the vote may be for another value, which the
- * log's `decided-through` record would then present as decided. A lost vote can be replaced by a
- * vote in the same ballot (which has the same value) or in a higher one (which supersedes it).
+ * Returns true if no intact value can replace the slot's lost value.
+ *
+ * An intact vote cannot replace a lost decided value. The vote may be for a different value, and
+ * the log's `decided-through` record would make that value appear decided. A lost vote can be
+ * replaced by a vote in the same ballot (which has the same value) or in a higher ballot (which
+ * supersedes it).
  */
 function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: SlotState): boolean {
   if (isDecidedIntact) return false;

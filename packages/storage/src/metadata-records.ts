@@ -25,7 +25,10 @@ export class MetadataRecords {
     return this.#decidedThrough?.slot ?? 0;
   }
 
-  /** Call this for votes too: a vote implies a promise, which must outlive the vote's record. */
+  /**
+   * Raises the promised ballot to at least `ballot`. Call this for votes too: a vote implies a
+   * promise, which must outlive the vote's record.
+   */
   raisePromise(ballot: Ballot): void {
     if (this.#promise === undefined || compareBallots(ballot, this.#promise) > 0) {
       this.#promise = ballot;

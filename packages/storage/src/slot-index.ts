@@ -23,7 +23,7 @@ export interface SlotIndexEntry extends ValueLocation {
 }
 
 const noBallot = 0x7fff_ffff;
-/** In place of a ballot: the entry only reserves room for a slot that has no value yet. */
+/** A special ballot index that marks an entry as a placeholder for a slot with no value yet. */
 const vacant = noBallot - 1;
 const relocatedBit = 0x8000_0000;
 const capacityMin = 16;
@@ -34,7 +34,10 @@ export class SlotIndex {
   #end = 0;
   #vacantCount = 0;
   #slots = new Float64Array(capacityMin);
-  /** Five per slot: segment, offset, length, checksum, and `#ballots` index plus `relocatedBit`. */
+  /**
+   * Five 32-bit words per slot: segment, offset, length, checksum and ballot. The ballot word is an
+   * index into `#ballots`, with `relocatedBit` set for a relocated value.
+   */
   #words = new Uint32Array(5 * capacityMin);
   #ballots: Ballot[] = [];
 
@@ -48,7 +51,7 @@ export class SlotIndex {
     return isStored ? this.#entryAt(i) : undefined;
   }
 
-  /** Returns the entry that was replaced, if any. */
+  /** Stores an entry. Returns the slot's previous entry, if any. */
   put(value: SlotIndexEntry): SlotIndexEntry | undefined {
     let i = this.#search(value.slot);
     if (i === this.#end || this.#slots[i] !== value.slot) i = this.#reserve(i, value.slot);
@@ -136,9 +139,12 @@ export class SlotIndex {
   }
 
   /**
-   * Inserts a vacant entry for `slot` at index `i`, and returns its index, which a resize may have
-   * changed. A replica that catches up fills a long gap below its newest votes. To avoid moving
-   * those votes for each slot, the next missing slots get entries too, at most one per value.
+   * Inserts a vacant entry for `slot` at index `i`. Returns the entry's index, which differs from
+   * `i` if a resize moved the entries.
+   *
+   * A replica that is catching up fills a long gap below its newest votes. To avoid shifting those
+   * votes for each slot, this method also reserves entries for the next missing slots, as long as
+   * vacant entries do not outnumber stored values.
    */
   #reserve(i: number, slot: Slot): number {
     const entriesBefore = i - this.#start;

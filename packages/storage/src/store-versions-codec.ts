@@ -1,6 +1,7 @@
 /**
- * Encodes store versions as UTF-8 JSON. Replicas persist one per peer, to detect a rollback of the
- * peer's log. It holds that log's ID and position, the peer's start count, and a per-start nonce.
+ * Encodes store versions as UTF-8 JSON. A store version holds the ID and position of a peer's log,
+ * the peer's start count, and a nonce chosen at each start. A replica persists one version per
+ * peer, to detect when the peer's log is replaced by an older copy.
  */
 import type { StoreVersion } from '@rsl/core/protocol';
 

@@ -1,14 +1,17 @@
-/** Tracks upper bounds on a log's votes, by which the log can describe a tail that it has lost. */
+/**
+ * Tracks the highest slot and ballot among a log's votes. If the end of the log is lost, these
+ * bounds show which votes may be missing.
+ */
 import type { Ballot, Slot, VoteBounds } from '@rsl/core/protocol';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
 
 export class VoteTracker {
-  /** See `LogInfo.lostTail`. */
+  /** Bounds on the votes that were lost from the end of the log. See `LogInfo.lostTail`. */
   lostTail: VoteBounds | undefined;
   #through: Slot = 0;
   #ballot: Ballot = zeroBallot;
 
-  /** Covers every vote, including those of an earlier lost tail. */
+  /** Upper bounds on all votes, including lost votes. */
   get bounds(): VoteBounds {
     return { through: this.#through, ballot: this.#ballot };
   }
@@ -18,7 +21,10 @@ export class VoteTracker {
     this.#ballot = higherBallot(this.#ballot, ballot);
   }
 
-  /** Must be called in log order. The bounds of a later loss include those of an earlier one. */
+  /**
+   * Records that votes within `bounds` were lost. Must be called in log order. Only the latest
+   * bounds are kept, because they include any earlier loss.
+   */
   addLostTail(bounds: VoteBounds): void {
     this.lostTail = bounds;
     this.addVote(bounds.through, bounds.ballot);

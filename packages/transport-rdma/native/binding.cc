@@ -1,5 +1,6 @@
-// Exposes an endpoint to JavaScript as the class `Network`. Events are delivered in batches, with
-// one call per wake-up of the event loop.
+// Exposes an RDMA endpoint to JavaScript as the class `Network`. Each connection is called a lane
+// and is identified by a number. Events are delivered in batches, with one call per wake-up of the
+// event loop.
 #include <arpa/inet.h>
 #include <napi.h>
 
@@ -15,7 +16,7 @@ namespace {
 using rsl::Endpoint;
 using rsl::Event;
 
-/** The largest batch. Each event is four numbers. */
+/** The maximum number of events in one call to JavaScript. Each event is four numbers. */
 constexpr size_t events_per_call = 1024;
 
 /** Parses an IP address. JavaScript has already resolved host names. */
@@ -48,7 +49,7 @@ std::vector<uint8_t> to_bytes(const Napi::Value &value) {
 
 uint32_t to_uint32(const Napi::Value &value) { return value.As<Napi::Number>().Uint32Value(); }
 
-/** An empty host leaves `listen` unset. */
+/** Converts the JavaScript options to `Settings`. An empty host leaves `listen` unset. */
 rsl::Settings parse_settings(const Napi::Env &env, const Napi::Object &options) {
   const auto number = [&options](const char *name) { return to_uint32(options.Get(name)); };
   const std::string host = options.Get("host").As<Napi::String>();
@@ -175,7 +176,7 @@ class Network : public Napi::ObjectWrap<Network> {
     watcher_->schedule_work();
   }
 
-  /** release(lane, offset): frees the slot of a retained message. */
+  /** release(lane, offset): frees the receive buffer of a message that JavaScript retained. */
   void release(const Napi::CallbackInfo &info) {
     endpoint().release(to_uint32(info[0]), to_uint32(info[1]));
     watcher_->schedule_work();
@@ -187,7 +188,7 @@ class Network : public Napi::ObjectWrap<Network> {
     watcher_->schedule_work();
   }
 
-  /** privateData(lane): returns the peer's private data, or an empty buffer if it is closed. */
+  /** privateData(lane): returns the peer's private data, or an empty buffer for a closed lane. */
   Napi::Value private_data(const Napi::CallbackInfo &info) {
     const std::vector<uint8_t> *data = endpoint().private_data(to_uint32(info[0]));
     if (data == nullptr) return Napi::Buffer<uint8_t>::New(info.Env(), 0);
@@ -252,6 +253,7 @@ class Network : public Napi::ObjectWrap<Network> {
     napi_value error = nullptr;
     if (status != napi_ok && napi_get_and_clear_last_exception(env, &error) == napi_ok)
       napi_fatal_exception(env, error);
+    // Copy the kinds back, because JavaScript may have changed kMessage to kRetained.
     for (size_t i = 0; i < count; i++) events[i].kind = event_data_[i * 4];
   }
 

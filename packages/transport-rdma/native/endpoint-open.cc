@@ -22,8 +22,8 @@ void set_nonblocking(int descriptor) {
 
 Endpoint::Endpoint(const Settings &settings)
     : settings_(settings), verbs_(settings.library_folder), lanes_(settings.lanes_max) {
-  // Keeps registered memory valid across fork(). The result is ignored: the call fails for a second
-  // transport, when the first has already made it.
+  // Keep registered memory valid across fork(). Ignore the result, because the call fails if
+  // another transport in this process has already made it.
   verbs_.ibv_fork_init();
   listen();
   open_device();
@@ -67,7 +67,8 @@ void Endpoint::open_device() {
   if (domain_ == nullptr) fail("ibv_alloc_pd");
   cq_channel_ = {verbs_.ibv_create_comp_channel(device),
                  [this](ibv_comp_channel *object) {
-                   // After a device removal, neither the queue nor its channel can be destroyed.
+                   // After a device removal, neither the completion queue nor its channel can be
+                   // destroyed. Close the descriptor directly in that case.
                    const int descriptor = object->fd;
                    if (verbs_.ibv_destroy_comp_channel(object) != 0) ::close(descriptor);
                  }};

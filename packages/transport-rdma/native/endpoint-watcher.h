@@ -17,7 +17,7 @@ class EndpointWatcher {
  public:
   std::unique_ptr<Endpoint> endpoint;
 
-  /** Throws Error. */
+  /** Opens an endpoint and starts watching it. Throws rsl::Error on failure. */
   EndpointWatcher(napi_env env, const Settings &settings, std::function<void()> on_events)
       : endpoint(std::make_unique<Endpoint>(settings)), on_events_(std::move(on_events)) {
     napi_get_uv_event_loop(env, &loop_);
@@ -37,14 +37,14 @@ class EndpointWatcher {
       self.endpoint->on_cq_readable();
       self.on_events_();
     });
-    // A worker thread may exit without closing its transport.
+    // Close on exit, because a worker thread may exit without closing its transport.
     const auto on_exit = [](napi_async_cleanup_hook_handle, void *self) {
       static_cast<EndpointWatcher *>(self)->close();
     };
     napi_add_async_cleanup_hook(env, on_exit, this, &hook_);
   }
 
-  /** Runs again in the next event loop turn, without waiting for I/O, while work remains. */
+  /** If the endpoint has work left, polls it in the next event loop iteration, even without I/O. */
   void schedule_work() {
     if (endpoint == nullptr) return;
     if (!endpoint->has_work()) {
@@ -58,7 +58,7 @@ class EndpointWatcher {
     });
   }
 
-  /** Closes every lane. Idempotent. */
+  /** Closes the endpoint and all its connections. Idempotent. */
   void close() {
     if (endpoint == nullptr) return;
     uv_poll_stop(cm_poll_);

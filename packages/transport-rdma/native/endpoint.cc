@@ -1,4 +1,5 @@
-// Connection management and completion handling for an open endpoint.
+// Connection management and completion handling for an open endpoint. A lane is one connection. Its
+// token is a numeric ID that changes whenever the `Lane` object is reused.
 #include "endpoint.h"
 
 #include <arpa/inet.h>
@@ -12,10 +13,13 @@ namespace {
 constexpr int resolve_ms = 2000;
 constexpr size_t events_max = 1024;
 constexpr uint32_t index_mask = 0xffff;
-/** Retry 0.64 ms after a receiver-not-ready error. The default is 655 ms. */
+/** Code 12 means retry 0.64 ms after a receiver-not-ready error. The default is 655 ms. */
 constexpr uint8_t receiver_not_ready_timer = 12;
 
-/** Stores the token instead of a pointer, so that late events for a closed lane match nothing. */
+/**
+ * Returns the context value for a lane's `rdma_cm_id`. The value is the lane's token rather than a
+ * pointer, so that late events for a closed lane match no lane.
+ */
 void *context_of(const Lane &lane) { return reinterpret_cast<void *>(uintptr_t{lane.token}); }
 
 rdma_conn_param make_parameters(const std::vector<uint8_t> &private_data, uint8_t retries) {
@@ -23,7 +27,7 @@ rdma_conn_param make_parameters(const std::vector<uint8_t> &private_data, uint8_
   parameters.private_data = private_data.data();
   parameters.private_data_len = static_cast<uint8_t>(private_data.size());
   parameters.retry_count = retries;
-  // 7 means retry forever. Credits guarantee that a slot becomes available.
+  // 7 means retry forever. Flow control guarantees that a receive buffer becomes available.
   parameters.rnr_retry_count = 7;
   return parameters;
 }
@@ -190,7 +194,7 @@ void Endpoint::on_cm_event(rdma_cm_event *event) {
     on_lane_event(*lane, type, status, std::move(private_data));
 }
 
-/** The endpoint is unusable from here on, and has to be replaced. */
+/** Closes all lanes and reports the removal. The endpoint is now unusable and must be replaced. */
 void Endpoint::on_device_removed() {
   device_removed_ = true;
   // Close every lane here, because the kernel sends no event for requests not yet accepted.
@@ -322,7 +326,7 @@ void Endpoint::fail_lane(Lane &lane, CloseReason reason, int status) {
 }
 
 void Endpoint::close(Lane &lane) {
-  // Without a queue pair, this is either an unanswered connect request or an abandoned dial.
+  // A lane without a queue pair is an unanswered connect request or an abandoned dial.
   if (lane.id->qp != nullptr) verbs_.rdma_disconnect(lane.id);
   else if (!lane.is_outbound) verbs_.rdma_reject(lane.id, nullptr, 0);
   lane.closed = true;
@@ -339,7 +343,7 @@ void Endpoint::reap() {
     lane.reset();
   }
   closed_lanes_ = 0;
-  // Drain their completions before the lanes are reused, or the completion queue could overrun.
+  // Drain the closed lanes' completions before reuse, or the completion queue could overrun.
   if (completions_ != nullptr) poll();
 }
 

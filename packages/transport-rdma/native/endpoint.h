@@ -1,9 +1,11 @@
-// All lanes of one transport on one device, with their shared slab, completion queue and connection
-// manager. It produces a list of events. It never blocks, starts a thread or calls JavaScript.
+// An endpoint holds all of a transport's connections (lanes) on one RDMA device. The lanes share a
+// completion queue, a connection manager and the slab, a block of registered memory that is divided
+// into message buffers (slots). The endpoint produces a list of events. It never blocks, starts a
+// thread or calls JavaScript.
 //
-// The device's asynchronous event descriptor is not read: librdmacm opens each device once per
-// process, so those events do not belong to one endpoint. The same failures also show up as error
-// completions, connection manager events or timeouts.
+// The endpoint does not read the device's asynchronous events. librdmacm opens each device once per
+// process, so all endpoints would share those events. The failures that they report also show up as
+// error completions, connection manager events or timeouts.
 #pragma once
 
 #include <netinet/in.h>
@@ -76,9 +78,9 @@ class Endpoint {
   std::shared_ptr<uint8_t> slab() const { return slab_; }
   size_t slab_bytes() const { return settings_.layout.lane_bytes() * lanes_.size(); }
 
-  // Called from JavaScript. Calls with the token of a closed lane are ignored.
+  // Called from JavaScript. `token` is a lane's ID. Calls for a closed lane are ignored.
 
-  /** Starts connecting; kEstablished or kClosed follows. Throws Error. */
+  /** Starts connecting and returns the token. kEstablished or kClosed follows. Throws Error. */
   uint32_t dial(const sockaddr_storage &to, std::vector<uint8_t> private_data);
   /** Accepts a kConnectRequest. */
   void accept(uint32_t token, const std::vector<uint8_t> &private_data);
@@ -148,7 +150,7 @@ class Endpoint {
   /** The number of lanes waiting for `reap`. */
   uint32_t closed_lanes_ = 0;
   bool has_more_ = false;
-  /** The next completion will make the descriptor readable. */
+  /** True if the next completion will make `cq_descriptor()` readable. */
   bool armed_ = true;
   std::chrono::steady_clock::time_point spin_until_;
 };

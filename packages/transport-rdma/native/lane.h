@@ -1,5 +1,6 @@
-// One queue pair, with registered send and receive slots. Credit-based flow control guarantees that
-// the receiver has a slot posted for every message.
+// A lane is one RDMA connection: a queue pair with registered send and receive buffers, called
+// slots. Credit-based flow control guarantees that the receiver has a slot posted for every
+// message.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +15,10 @@ namespace rsl {
 /** The first byte of a message. */
 enum class Kind : uint8_t { data = 1, credit = 2, end = 3 };
 
-/** Kind u8, zero u8, returned credits u16 little-endian. Only `data` has a payload. */
+/**
+ * A message header: the kind (u8), a zero byte, and the number of credits returned (little-endian
+ * u16). Only `data` messages have a payload.
+ */
 struct Header {
   static constexpr uint32_t bytes = 4;
   Kind kind;
@@ -27,7 +31,10 @@ struct Header {
     to[3] = static_cast<uint8_t>(credits >> 8);
   }
 
-  /** Returns false if malformed. This is the only native code that parses a peer's bytes. */
+  /**
+   * Parses a header, or returns false if it is malformed. No other native code parses a peer's
+   * bytes.
+   */
   static bool read(const uint8_t *from, uint32_t length, Header &header) {
     if (length < bytes || from[1] != 0 || from[0] < 1 || from[0] > 3) return false;
     header.kind = static_cast<Kind>(from[0]);
@@ -42,9 +49,15 @@ struct Layout {
   /** How many data messages the peer may send before we return credits. */
   uint32_t credits;
 
-  /** Extra slots: two credit messages (each returns at least half the credits) and one end. */
+  /**
+   * The number of receive slots: one per credit, one for the end message, and two for credit
+   * messages. Two are enough because each credit message returns at least half the credits.
+   */
   uint32_t receives() const { return credits + 3; }
-  /** Only every eighth send is signaled, so seven finished sends may still hold their slots. */
+  /**
+   * The number of send slots. Only every eighth send generates a completion, so up to seven
+   * finished sends may still hold their slots.
+   */
   uint32_t sends() const { return credits + spare_sends + signal_every; }
   size_t lane_bytes() const { return size_t{slot_bytes} * (receives() + sends()); }
 
@@ -71,12 +84,15 @@ enum class ReceiveResult { data, nothing, end, violation, broken };
 class Lane {
  public:
   rdma_cm_id *id = nullptr;
-  /** The lane's index in the low 16 bits and a generation above, to detect stale events. */
+  /**
+   * The lane's ID: its index in the low 16 bits, and a generation number in the high 16 bits. The
+   * generation changes on reuse, so that stale events can be detected.
+   */
   uint32_t token = 0;
   /** The lane is unusable, but its resources have not been freed yet. */
   bool closed = false;
   bool is_outbound = false;
-  /** The peer's private data. While we are dialing, it holds our own. */
+  /** The private data that the peer sent when connecting. While we dial, the data that we send. */
   std::vector<uint8_t> private_data;
 
   void init(uint32_t index, uint8_t *memory, uint32_t lkey, const Layout &layout, Counts &counts) {
@@ -161,7 +177,7 @@ class Lane {
     if (header.credits > credits_max_ - credits_) return ReceiveResult::violation;
     credits_ += header.credits;
     if (header.kind == Kind::credit) {
-      // Valid even after the peer's end of stream, since the peer is still reading.
+      // Credit messages are valid even after the peer's end of stream, as the peer still reads.
       if (header.credits == 0) return ReceiveResult::violation;
       return post_receive(slot) ? ReceiveResult::nothing : ReceiveResult::broken;
     }
@@ -183,14 +199,17 @@ class Lane {
     return post_receive(slot);
   }
 
-  /** Sends a credit message once half the credits are owed. Fewer piggyback on other messages. */
+  /**
+   * Sends a credit message once we owe the peer at least half its credits. Smaller amounts are
+   * returned in the headers of other messages. Returns false if sending fails.
+   */
   bool return_credits() {
     if (owed_ * 2 < layout_.credits || free_sends() == 0) return true;
     counts_->credit_messages += 1;
     return post(Kind::credit, 0);
   }
 
-  /** Completes a signaled send and all earlier ones. Returns true if it was our end message. */
+  /** Completes send `number` and all earlier sends. Returns true if `number` is our end message. */
   bool on_send_complete(uint32_t number) {
     const uint64_t done = (number + 1 - tail_) & number_mask;
     if (done <= head_ - tail_) tail_ += done;
@@ -251,10 +270,10 @@ class Lane {
   uint32_t credits_ = 0;
   uint32_t credits_max_ = 0;
   uint32_t payload_max_ = 0;
-  /** Credits not yet returned to the peer, and received messages not yet released. */
+  /** `owed_` counts credits not yet returned. `held_` counts received messages not yet released. */
   uint32_t owed_ = 0;
   uint32_t held_ = 0;
-  /** Counts of sends posted and known to be complete. The send slots form a ring. */
+  /** `head_` counts posted sends, and `tail_` completed sends. The send slots form a ring. */
   uint64_t head_ = 0;
   uint64_t tail_ = 0;
   bool send_blocked_ = false;

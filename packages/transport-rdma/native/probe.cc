@@ -51,7 +51,7 @@ std::vector<Port> list_ports(const Verbs &verbs, ibv_device *device) {
       if (verbs.ibv_query_gid(context.get(), number, index, &entry) != 0) continue;
       const std::string address = gid_to_address(entry);
       const auto &all = port.addresses;
-      // An address is listed once per RoCE version.
+      // Skip duplicates: the GID table lists each address once per RoCE version.
       const bool is_new = std::find(all.begin(), all.end(), address) == all.end();
       if (!address.empty() && is_new) port.addresses.push_back(address);
     }

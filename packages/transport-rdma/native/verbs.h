@@ -15,7 +15,7 @@
 
 namespace rsl {
 
-/** JavaScript uses `code` to suggest a remedy. */
+/** An error with a `code`, which JavaScript uses to suggest a remedy. */
 struct Error : std::runtime_error {
   Error(const char *code, const std::string &message) : std::runtime_error(message), code(code) {}
   const char *code;
@@ -41,7 +41,7 @@ struct Verbs {
   RSL_RDMACM(RSL_MEMBER)
 #undef RSL_MEMBER
 
-  /** An empty `folder` means the loader's search path. */
+  /** Loads the libraries from `folder`, or from the loader's search path if `folder` is empty. */
   explicit Verbs(const std::string &folder) {
     void *ibverbs = load(folder, "libibverbs.so.1");
     void *rdmacm = load(folder, "librdmacm.so.1");
@@ -56,7 +56,7 @@ struct Verbs {
  private:
   static void *load(const std::string &folder, const std::string &name) {
     const std::string path = folder.empty() ? name : folder + "/" + name;
-    // Never closed: providers keep threads and state that outlive a transport.
+    // Never unload the library: device providers keep threads and state that outlive a transport.
     void *library = dlopen(path.c_str(), RTLD_NOW);
     if (library == nullptr) throw Error("no-library", "cannot load " + name + ": " + dlerror());
     return library;

@@ -1,6 +1,7 @@
 /**
- * Runs the RDMA handshake on a lane (queue pair): exchanges the number (`credits`) and size
- * (`slotBytes`) of the receive buffers, verifies the shared key, and starts encryption (sealing).
+ * Runs the handshake on an RDMA connection, which is called a lane. Each side sends a hello message
+ * with the number (`credits`) and size (`slotBytes`) of its receive buffers. Depending on the
+ * security mode, the sides then verify the shared key and start encrypting ("sealing") messages.
  */
 import { FrameError } from '@rsl/core';
 import {

@@ -34,7 +34,7 @@ export function createHello(credits: number, slotBytes: number, security: Securi
   return { credits, slotBytes, security, bytes };
 }
 
-/** Throws FrameError. Ignores trailing bytes, because RDMA pads the private data. */
+/** Decodes a hello, or throws FrameError. Ignores trailing bytes, as RDMA pads private data. */
 export function decodeHello(data: Buffer): RdmaHello {
   if (data.length < helloBytes || data.compare(magic, 0, 4, 0, 4) !== 0) {
     throw new FrameError('handshake: the peer is not an RSL transport');
@@ -65,7 +65,7 @@ export function computeProof(
   return mac.digest();
 }
 
-/** Throws FrameError. */
+/** Throws FrameError unless the peer's proof equals `expected`. */
 export function verifyProof(proof: Uint8Array, expected: Buffer): void {
   if (proof.length !== proofBytes || !timingSafeEqual(proof, expected)) {
     throw new FrameError('handshake: the peer has a different sharedKey');

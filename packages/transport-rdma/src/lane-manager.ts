@@ -28,7 +28,7 @@ export class LaneManager {
   /** The counter values at the time the device was released; undefined while it is open. */
   #finalCounters: Readonly<Record<string, number>> | undefined;
 
-  /** Throws RSL_LISTEN_FAILED or RSL_DEVICE_UNAVAILABLE. */
+  /** Opens the device and listens. Throws RSL_LISTEN_FAILED or RSL_DEVICE_UNAVAILABLE. */
   constructor(
     addon: RdmaAddon,
     { host, port }: HostPort,
@@ -101,7 +101,10 @@ export class LaneManager {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** An event is four numbers. Overwriting its kind with `retained` keeps a message's buffer. */
+  /**
+   * Handles the event in the four numbers at `offset`. If the socket keeps a message for later,
+   * sets the event's kind to `retained`, which tells the addon not to reuse the message's buffer.
+   */
   #dispatchEvent(events: Uint32Array, offset: number): void {
     const [kind = 0, lane = 0, arg1 = 0, arg2 = 0] = events.subarray(offset, offset + 4);
     if (kind === eventKinds.connectRequest) {
@@ -130,7 +133,7 @@ function createCloseError(reason: number, status: number): Error {
   return new Error(`${closeReasons[reason] ?? 'unknown'} (status ${status})`);
 }
 
-/** Returns the error to throw. Unless the address is in use, looks for a missing prerequisite. */
+/** Converts a failure to open into an RSL error that identifies any missing prerequisite. */
 function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, error: unknown): Error {
   const address = formatAddress(options);
   const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';

@@ -4,7 +4,10 @@
 export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
-  /** Holds all slots. A slot is reused after its event, unless the kind is set to `retained`. */
+  /**
+   * The memory of all slots. A message's slot is reused after the event callback returns, unless
+   * the callback sets the event's kind to `retained`.
+   */
   readonly slab: ArrayBuffer;
   readonly port: number;
   /** Starts connecting and returns the lane number. On failure, throws an Error with a `code`. */

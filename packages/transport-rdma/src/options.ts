@@ -26,7 +26,7 @@ export interface RdmaOptions {
   readonly credits?: number;
   /** Bytes per RDMA message buffer. Larger protocol messages are split. Defaults to 4096. */
   readonly slotBytes?: number;
-  /** Maximum open lanes. The buffers of all lanes are pinned at startup. Defaults to 24. */
+  /** Maximum open lanes. The buffers of all lanes are locked in RAM at startup. Defaults to 24. */
   readonly lanesMax?: number;
   /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. Defaults to 14. */
   readonly ackTimeout?: number;
@@ -41,15 +41,21 @@ export interface RdmaOptions {
   readonly libraryFolder?: string;
   /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
   readonly connectionsMax?: number;
-  /** Maximum inbound connections in their handshake. A new one evicts an old one. Defaults to 8. */
+  /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
   readonly handshakesMax?: number;
-  /** Time allowed for a handshake, and for a peer that no group lists to stay. Defaults to 5000. */
+  /**
+   * Time allowed for a handshake. Also limits how long a peer may stay connected while no group
+   * lists it as a known peer. Defaults to 5000.
+   */
   readonly handshakeTimeoutMs?: number;
   /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
   /** Close a connection that is silent for this long. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** If a new process claims a peer's ID, how long the old one has to respond. Defaults to 1500. */
+  /**
+   * How long a connected peer has to answer a ping when a second process claims the same ID.
+   * Defaults to 1500.
+   */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -83,7 +89,7 @@ export interface RdmaSettings {
   readonly rawOptions: RdmaOptions;
 }
 
-/** Throws RSL_INVALID_OPTION. */
+/** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
 export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected { listen: '10.9.0.1:7001', sharedKey: '…' }");

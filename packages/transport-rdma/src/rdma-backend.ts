@@ -75,7 +75,10 @@ export class RdmaBackend implements TransportBackend {
   }
 }
 
-/** Resolves the host name on every call, so that a replica can move to another machine. */
+/**
+ * Looks up `host`, and returns a function that cancels the lookup. The result is not cached, so
+ * that a replica can move to another machine.
+ */
 function resolveHost(
   host: string,
   callback: (error: Error | null, host: string) => void,

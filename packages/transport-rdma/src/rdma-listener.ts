@@ -25,8 +25,7 @@ export interface RdmaDeps {
   readonly authenticator: Authenticator;
 }
 
-/** The lanes that one peer needs. */
-const linkLanes = 2;
+const lanesPerPeer = 2;
 
 export class RdmaListener implements PeerListener {
   readonly #deps: RdmaDeps;
@@ -34,7 +33,7 @@ export class RdmaListener implements PeerListener {
   readonly #handshakes: PendingHandshakes<Handshake>;
   readonly #handler: PeerHandler;
   readonly #backoff: Backoff;
-  /** After a device removal, all dials fail until `#listenAgain` replaces this manager. */
+  /** Manages the open device. After a device removal, dials fail until `#listenAgain` succeeds. */
   #laneManager: LaneManager | undefined;
   /** The address that was first bound. Peers know its port, so `#listenAgain` must reuse it. */
   #address: HostPort | undefined;
@@ -136,10 +135,14 @@ export class RdmaListener implements PeerListener {
     }
   }
 
-  /** The addon rejects a request if no lane is free, so connections must be evicted in advance. */
+  /**
+   * If too few lanes are free for another peer, closes a pending handshake or the connection of an
+   * unknown peer. This must happen in advance, because the addon rejects connect requests when no
+   * lane is free.
+   */
   #keepLanesFree(): void {
-    if (this.#deps.settings.numericOptions.lanesMax - this.lanes.openCount >= linkLanes) return;
-    if (!this.#handshakes.evict(linkLanes)) this.#handler.evict(linkLanes);
+    if (this.#deps.settings.numericOptions.lanesMax - this.lanes.openCount >= lanesPerPeer) return;
+    if (!this.#handshakes.evict(lanesPerPeer)) this.#handler.evict(lanesPerPeer);
   }
 
   get #addressText(): string {

@@ -15,13 +15,13 @@ interface PendingWrite {
 
 /** Consumes a socket's data. Implemented by `Connection`. */
 export interface SocketReader {
-  /** The bytes are valid only during the call. */
+  /** Handles received bytes, which are valid only during the call. */
   receive(bytes: Uint8Array): void;
   /** Called when the peer violates the protocol. The reader must close the socket. */
   reportViolation(error: FrameError): void;
 }
 
-/** The ciphers of an encrypted connection. To seal is to encrypt, and to open is to decrypt. */
+/** The ciphers of an encrypted connection. `sealer` encrypts and `unsealer` decrypts. */
 export interface SealState {
   readonly sealer: Sealer;
   readonly unsealer: Unsealer;
@@ -36,7 +36,10 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   reader: SocketReader | undefined;
   /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
   acceptHandler: () => void = () => {};
-  /** If set, receives the next message. Throws FrameError unless it proves the peer has the key. */
+  /**
+   * If set, the next message goes to this handler instead of `reader`. The handler throws
+   * FrameError unless the message proves that the peer has the shared key.
+   */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   seal: SealState | undefined;
   readonly #network: NativeNetwork;
@@ -125,7 +128,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#send();
   }
 
-  /** Returns 'retained' if the message was queued, in which case its buffer must not be reused. */
+  /** Delivers or queues a message. Returns 'retained' if queued: its buffer must not be reused. */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
     if (this.#paused || this.#retained.length > 0) {
@@ -141,7 +144,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     else this.#markEnded('remote');
   }
 
-  /** The peer has received everything up to our end of stream. */
+  /** Called when the peer has received everything up to our end of stream. */
   onFinish(): void {
     this.#markEnded('local');
   }

@@ -41,7 +41,7 @@ export class Unsealer {
     this.#key = key;
   }
 
-  /** Throws FrameError. */
+  /** Decrypts the next message. Throws FrameError if it is too short or fails authentication. */
   unseal(sealed: Uint8Array): Uint8Array {
     const end = sealed.length - authTagBytes;
     if (end <= 0) throw new FrameError(`sealed message is too short (${sealed.length} bytes)`);

@@ -15,8 +15,9 @@ export const formatAddress: (address: HostPort) => string = peering.formatAddres
 /** Whether `host` is a loopback IP address or `localhost`. Other names are not resolved. */
 export const isLoopback: (host: string) => boolean = peering.isLoopback;
 /**
- * Calls `connect` with a `lookup` option for the socket that it returns. Unlike Node's own lookup,
- * this one ends when the socket closes, so a silent name server cannot delay the process's exit.
+ * Calls `connect` and returns the socket that it creates. `connect` receives a DNS lookup function
+ * to use as the socket's `lookup` option. Unlike Node's default lookup, it is canceled when the
+ * socket closes, so an unresponsive name server cannot delay the process's exit.
  */
 export const withHostLookup: <S extends Socket>(connect: (lookup: LookupFunction) => S) => S =
   peering.withHostLookup;

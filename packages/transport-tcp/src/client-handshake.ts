@@ -37,7 +37,7 @@ const refusalDescriptions = {
 export function describeClientRefusal(reason: ClientRefusalReason): DialFailure {
   if (reason === 'peer-port' || reason === 'not-serving' || reason === 'too-many-connections')
     return { reason, description: refusalDescriptions[reason] };
-  // A failure of the hook may be temporary, so the client keeps trying.
+  // The `authorize` hook may fail temporarily. Report that as 'closed', so that the client retries.
   const description = `refused this client: ${describeTlsRefusal(reason)}`;
   return { reason: reason === 'authorize-failed' ? 'closed' : 'tls', description };
 }

@@ -18,21 +18,28 @@ export interface TcpClientOptions {
   /** Close a connection that is silent for this long. Defaults to 5000. */
   readonly deadAfterMs?: number;
   /**
-   * Maximum bytes per message. If the two ends differ, the lower limit applies. On a listener, it
-   * defaults to 8 MiB, or to what the largest command needs. On a client: 32 MiB + 64 KiB.
+   * Maximum bytes per message. If the two ends differ, the lower limit applies. On a listener, the
+   * default is 8 MiB, or more if the maximum command size requires it. On a client, the default is
+   * 32 MiB + 64 KiB.
    */
   readonly frameBytesMax?: number;
-  /** Maximum bytes queued per connection. Default: 16 MiB or more; about 32 MiB on a client. */
+  /**
+   * Maximum bytes queued per connection. Defaults to at least 16 MiB on a listener, and to about 32
+   * MiB on a client.
+   */
   readonly sendQueueBytesMax?: number;
 }
 
 /** Options for {@link tcpListener}. */
 export interface TcpListenerOptions extends TcpClientOptions {
-  /** Accepts clients over TLS. `key` and `cert` must be those of a member. */
+  /** Accepts clients over TLS. `key` and `cert` must belong to a member of the group. */
   readonly tls?: TlsOptions | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
-  /** Maximum open connections. A new one replaces one that has not logged in. Default: 1024. */
+  /**
+   * Maximum open connections. At the limit, a new connection replaces a connection that has not
+   * logged in, if there is one. Defaults to 1024.
+   */
   readonly connectionsMax?: number;
 }
 
@@ -40,11 +47,11 @@ export interface TcpListenerOptions extends TcpClientOptions {
 export interface TcpConnectorOptions extends TcpClientOptions {
   /** Connects over TLS, and only to members of the client's group. */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a replica to the address to connect to. Defaults to DNS alone. */
+  /** Maps the address of a replica to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
   /** Defaults to the system clock. */
   readonly clock?: Clock;
-  /** Defaults to a logger that discards everything. */
+  /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
 }
 
@@ -74,7 +81,7 @@ export interface ListenerSettings {
 
 export type ResolvedListenerSettings = { readonly [K in keyof typeof listenerRanges]: number };
 
-/** Throws RSL_INVALID_OPTION. `prefix` is put before an option's name in the error. */
+/** Validates the options, or throws RSL_INVALID_OPTION with `prefix` before the option's name. */
 export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): ListenerSettings {
   const { connectionsMax } = parseNumericOptions(
     listenerRanges,
@@ -98,7 +105,7 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
   return { connectionsMax, resolve };
 }
 
-/** Throws RSL_INVALID_OPTION. */
+/** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
 export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSettings {
   return validateSettings(
     parseNumericOptions(connectorRanges, options, ['clock', 'logger', 'resolve', 'tls']),

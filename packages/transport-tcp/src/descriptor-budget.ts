@@ -1,10 +1,10 @@
 /**
  * Keeps inbound connections from using the file descriptors that logs, snapshots and peers need.
  *
- * The kernel always assigns the lowest free descriptor, so the number of an accepted socket shows
- * that all lower numbers are in use. Clients may not keep the highest numbers, the *reserve*. This
- * covers every listener, group and thread of the process, and the application's own files, without
- * counting any of them.
+ * The highest descriptor numbers below the process's limit form the *reserve*. A client whose
+ * socket gets one of these numbers is refused. The kernel always assigns the lowest free
+ * descriptor, so a high number shows that all lower numbers are in use. The check therefore
+ * accounts for every file and socket in the process, on any thread, without counting them.
  */
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { devNull } from 'node:os';
@@ -20,23 +20,26 @@ export interface InboundSocket {
   destroy(): unknown;
 }
 
-/** A connection that is not yet known to be a member or a client with access. */
+/** A connection that is not yet known to come from a member or an authorized client. */
 interface Stranger {
   readonly descriptor: number;
   readonly socket: InboundSocket;
-  /** Includes the local port, so that a flood on one port displaces no connection on another. */
+  /**
+   * The remote host plus the local port. Eviction groups connections by this key, so that a flood
+   * on one port does not evict the host's connections to another port.
+   */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
   isAdmitted: (() => boolean) | undefined;
 }
 
-/** An operator can change the limit of a running process. */
-const limitAgeMsMax = 1_000;
+/** How long to cache `limit` and `isExhausted`. An operator can change the limit at run time. */
+const cacheAgeMsMax = 1_000;
 
 /** Shares the process's limit on open files among its listeners. Use {@link descriptorBudget}. */
 export class DescriptorBudget {
   readonly #readLimit: (previous: number | undefined) => number | undefined;
-  /** By descriptor, oldest first. */
+  /** The sockets that can be evicted, by descriptor, oldest first. */
   readonly #strangers = new Map<number, Stranger>();
   #limit: number | undefined;
   #limitReadAtMs = -Infinity;
@@ -50,50 +53,59 @@ export class DescriptorBudget {
   /** The process's limit on open files, or Infinity if it has none. */
   get limit(): number {
     const nowMs = performance.now();
-    if (nowMs - this.#limitReadAtMs >= limitAgeMsMax) {
+    if (nowMs - this.#limitReadAtMs >= cacheAgeMsMax) {
       this.#limitReadAtMs = nowMs;
       this.#limit = this.#readLimit(this.#limit);
     }
     return this.#limit ?? Infinity;
   }
 
-  /** A quarter of the limit, from 128 to 16,384 descriptors, but at most half of the limit. */
+  /**
+   * The number of descriptors that clients may not use. It is a quarter of the limit, clamped to
+   * between 128 and 16,384, and never more than half of the limit.
+   */
   get reserve(): number {
     const { limit } = this;
     return Math.floor(Math.min(limit / 2, 16_384, Math.max(128, limit / 4)));
   }
 
   /**
-   * True if no descriptor was free within the last second. Node then closes new connections without
-   * any event, so a listener that wants to log the cause has to ask.
+   * True if no descriptor was free at the last check, which is at most a second old. Without a free
+   * descriptor, Node closes new connections and emits no event, so a listener must poll this
+   * property to log the cause.
    */
   get isExhausted(): boolean {
     const nowMs = performance.now();
-    if (nowMs - this.#probedAtMs >= limitAgeMsMax) {
+    if (nowMs - this.#probedAtMs >= cacheAgeMsMax) {
       this.#probedAtMs = nowMs;
       this.#isExhausted = !hasFreeDescriptor();
     }
     return this.#isExhausted;
   }
 
-  /** True if the socket holds a descriptor of the reserve, so that a client must be refused. */
+  /** True if the socket uses a reserved descriptor. A client on such a socket must be refused. */
   isInReserve(socket: InboundSocket): boolean {
     return descriptorOf(socket) >= this.limit - this.reserve;
   }
 
   /**
-   * Tracks a socket from when it is accepted until `admit`. When descriptors are scarce, such
-   * sockets may number half of the reserve. Beyond that, the busiest host loses its oldest, whose
-   * `onEvicted` is called. Refusing the newest instead would let idle sockets keep a peer out.
-   * Once half of the reserve is in use, they may number only an eighth, because the sockets of
-   * another thread, or the application's files, may have taken that half.
+   * Tracks a newly accepted socket, which can be evicted until `admit` is called. `onEvicted` is
+   * called if that happens.
+   *
+   * When descriptors are scarce, at most `reserve / 2` tracked sockets may stay open. Once half of
+   * the reserve is in use, the limit drops to `reserve / 8`, because another thread's sockets or
+   * the application's files may be using that half.
+   *
+   * Above the limit, the host with the most sockets loses its oldest socket. Refusing the newest
+   * socket instead would let idle sockets keep a peer from connecting.
    */
   track(socket: InboundSocket, onEvicted: () => void): void {
     const descriptor = descriptorOf(socket);
     if (descriptor < 0) return;
     const remoteAddress = `${socket.remoteAddress} ${socket.localPort}`;
     const stranger = { descriptor, socket, remoteAddress, onEvicted, isAdmitted: undefined };
-    // The `close` event of the descriptor's previous socket may still be pending.
+    // Remove any stale entry: the previous socket with this descriptor may not have emitted `close`
+    // yet.
     this.#strangers.delete(descriptor);
     this.#strangers.set(descriptor, stranger);
     socket.once('close', () => {
@@ -104,7 +116,7 @@ export class DescriptorBudget {
     else if (descriptor >= limit - reserve - reserve / 2) this.#evictDownTo(reserve / 2);
   }
 
-  /** Protects a tracked socket from eviction: now, or from when `isAdmitted` returns true. */
+  /** Protects a tracked socket from eviction. With `isAdmitted`, only once that returns true. */
   admit(socket: InboundSocket, isAdmitted?: () => boolean): void {
     const stranger = this.#strangers.get(descriptorOf(socket));
     if (stranger === undefined) return;
@@ -130,7 +142,7 @@ export class DescriptorBudget {
 /** The budget that all TCP listeners use. A listener for another protocol can use it too. */
 export const descriptorBudget: DescriptorBudget = new DescriptorBudget();
 
-/** Returns −1 for a closed socket, for a stream that is not a socket, and on Windows. */
+/** Returns the file descriptor, or −1 for a closed socket, a non-socket stream, or on Windows. */
 const descriptorOf = (socket: object): number =>
   (socket as { readonly _handle?: { readonly fd?: number } | null })['_handle']?.fd ?? -1;
 
@@ -144,7 +156,10 @@ function hasFreeDescriptor(): boolean {
   }
 }
 
-/** Node raises the soft limit to the hard limit when it starts, so `ulimit -n` may show less. */
+/**
+ * Reads the soft limit on open files. It may be higher than `ulimit -n` shows, because Node raises
+ * the soft limit to the hard limit at startup.
+ */
 function readOpenFilesLimit(previous: number | undefined): number | undefined {
   if (process.platform !== 'linux') return previous ?? readLimitFromReport();
   try {
@@ -156,7 +171,7 @@ function readOpenFilesLimit(previous: number | undefined): number | undefined {
   }
 }
 
-/** A diagnostic report is slow to create, so it is the fallback and is read only once. */
+/** Reads the limit from a diagnostic report. This is slow, so it is only a one-time fallback. */
 function readLimitFromReport(): number {
   const report = process.report as typeof process.report & { excludeNetwork?: boolean };
   const { excludeNetwork = false } = report;

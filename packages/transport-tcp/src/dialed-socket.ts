@@ -1,6 +1,6 @@
 /**
- * An outbound socket that takes several steps to open: the `resolve` hook, TCP, and TLS. It exists
- * from the first step on, so that the timeout and the closing of its connection cover them all.
+ * An outbound socket that takes several steps to open: the `resolve` hook, TCP, and TLS. The object
+ * exists from the first step, so its owner can time it out or close it during any step.
  */
 import { EventEmitter } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -32,12 +32,15 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   security: TlsSession | undefined;
   dialPhase: DialPhase = 'connecting';
   readonly #onBytes: (bytes: Uint8Array) => void;
-  /** Fixed at the start, because the caller may rely on it to send a password. */
+  /**
+   * Whether to use TLS. A later TLS reload must not change this, because the caller may already
+   * have decided that it is safe to send a password.
+   */
   readonly #isTls: boolean;
   #socket: Socket | undefined;
   #isClosed = false;
 
-  /** The bytes passed to `onBytes` are valid only during the call. */
+  /** Starts connecting. The bytes passed to `onBytes` are valid only during the call. */
   constructor(target: DialTarget, onBytes: (bytes: Uint8Array) => void) {
     super();
     this.#onBytes = onBytes;
@@ -101,8 +104,9 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     const onread = {
       buffer: new Uint8Array(receiveBufferBytes),
       callback: (length: number, buffer: Uint8Array) => {
-        // Nothing counts before the certificate is verified, and no replica speaks first.
-        if (this.dialPhase !== 'connected') this.#fail(new DialError('not-rsl', spokeFirst));
+        // Reject data that arrives before the certificate is verified. A real replica sends nothing
+        // until it has received our handshake.
+        if (this.dialPhase !== 'connected') this.#fail(new DialError('not-rsl', earlyDataMessage));
         else this.#onBytes(length === buffer.length ? buffer : buffer.subarray(0, length));
         return true;
       },
@@ -130,7 +134,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   #onOpen(session: TlsSession | undefined): void {
-    // The mode may have changed since a plaintext dial began.
+    // Check the TLS mode again: it may have changed to `tls-only` during a plaintext dial.
     const problem = session?.checkConnection();
     if (problem !== undefined) return this.#fail(new DialError('closed', problem.detail));
     this.security = session;
@@ -138,7 +142,10 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     this.emit('connect');
   }
 
-  /** Lets go of the socket, which still has to send the reason before it closes. */
+  /**
+   * Fails the dial after we refused the other end's certificate. Detaches the socket instead of
+   * destroying it, because it still has to send the reason for the refusal.
+   */
   #onRefused(error: Error): void {
     this.#socket = undefined;
     this.#fail(error);
@@ -157,4 +164,4 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 }
 
-const spokeFirst = 'not an RSL server: it sent data before the handshake';
+const earlyDataMessage = 'not an RSL server: it sent data before the handshake';

@@ -168,7 +168,10 @@ function transportFactory(
   };
 }
 
-/** Whatever `open` returns must close `security` when it closes. */
+/**
+ * Opens `source` and passes the resulting `Security` to `open`. Closes it if `open` fails.
+ * Otherwise, the object that `open` returns is responsible for closing it.
+ */
 async function openWithSecurity<T>(
   source: SecuritySource,
   context: ProcessContext,

@@ -19,18 +19,21 @@ export interface TcpOptions {
   readonly listen: string;
   /** Encrypts and authenticates all connections, as in `{ key, cert, ca }`. */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a peer to the address to connect to. Defaults to DNS alone. */
+  /** Maps the address of a peer to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
   /**
-   * Maximum inbound connections across all groups. A peer process uses two. At the limit, a new
-   * connection evicts one that no listed peer uses. Defaults to 256.
+   * Maximum inbound connections across all groups. Each peer process uses two. At the limit, a new
+   * connection replaces a connection from an unknown peer. Defaults to 256.
    */
   readonly connectionsMax?: number;
-  /** Maximum inbound connections in their handshake. A new one evicts another. Defaults to 64. */
+  /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 64. */
   readonly handshakesMax?: number;
-  /** Time allowed for a handshake, and for a peer that no group lists to stay. Defaults to 5000. */
+  /**
+   * Time allowed for a handshake. Also limits how long a peer may stay connected while no group
+   * lists it as a known peer. Defaults to 5000.
+   */
   readonly handshakeTimeoutMs?: number;
   /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
@@ -44,7 +47,10 @@ export interface TcpOptions {
   readonly reconnectDelayMsMax?: number;
 }
 
-/** Options for {@link tcpEndpoint}. Except for `tls`, the inherited ones apply to peers. */
+/**
+ * Options for {@link tcpEndpoint}. The inherited options configure peer connections. `tls` also
+ * applies to clients.
+ */
 export interface TcpEndpointOptions extends TcpOptions {
   /** The limits and timeouts of client connections. */
   readonly clients?: Omit<TcpListenerOptions, 'tls'>;
@@ -54,7 +60,10 @@ export interface TcpEndpointOptions extends TcpOptions {
 export interface TcpSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
-  /** Recreates the transport on a worker. It lacks `tls` and `resolve`, which get there later. */
+  /**
+   * The options for recreating the transport on a worker thread. They omit `tls` and `resolve`,
+   * which the worker accesses through `SecurityOptions`.
+   */
   readonly rawOptions: TcpOptions;
 }
 
@@ -76,7 +85,10 @@ export function parseTcpOptions(
   return { settings, listen, rawOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 
-/** Requires loopback without `tls` or `allowPlaintext`. `factoryName` is for the advice. */
+/**
+ * Parses `listen`, which must be a loopback address unless `tls` or `allowPlaintext` is set.
+ * `factoryName` appears in the error message.
+ */
 export function parseListenAddress(
   { listen, allowPlaintext, tls }: TcpOptions,
   factoryName: string,

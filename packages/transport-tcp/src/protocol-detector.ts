@@ -7,7 +7,7 @@ import type { ClientIdentity } from '@rsl/core';
 import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 
-/** The group for which a port with TLS has checked a client, and who the client is. */
+/** A client's identity in `group`, as determined by a port that has the `tls` option. */
 export interface CheckedClient {
   readonly group: string;
   readonly identity: ClientIdentity | undefined;
@@ -34,6 +34,7 @@ export interface Refusal {
   readonly reply: Uint8Array;
   /** What to log instead of `reason`. */
   readonly detail?: string;
+  /** Set if the refusal has already been logged. */
   readonly isLogged?: true;
 }
 
@@ -48,19 +49,23 @@ export const clientHelloBytes = 16;
 /** A refused stream is closed once it has sent this much, which is more than any handshake. */
 const discardedBytesMax = 4_096;
 
-/** Returns undefined if more bytes are needed. */
+/** Identifies the protocol from a stream's first bytes. Returns undefined if more are needed. */
 function detectProtocol(bytes: Buffer): Protocol | undefined {
   const magic = bytes.toString('latin1', 0, magicBytes);
   if (magic === 'RSLT') return 'peer';
-  // A client is routed only with its whole hello, so that a stalled one takes no client's place.
+  // Wait for the client's whole first message, so that a stalled client does not count toward the
+  // limit on client connections.
   if (magic === 'RSLC') return bytes.length < clientHelloBytes ? undefined : 'client';
   return 'RSL'.startsWith(magic) ? undefined : 'unknown';
 }
 
 /**
- * Holds at most `streamsMax` streams, and 15 bytes of each, for at most `handshakeTimeoutMs`. At
- * the limit it closes the oldest stream of the busiest host. A peer sends its first bytes at once,
- * so silent connections cannot keep it out, as they could if the newest stream were closed.
+ * Holds streams until their protocol is known: at most `streamsMax` streams, with up to 15 bytes
+ * each, for at most `handshakeTimeoutMs`.
+ *
+ * At the limit, the host with the most streams loses its oldest stream. Closing the newest stream
+ * instead would let idle connections lock peers out. A peer sends its first bytes immediately, so
+ * its stream does not stay here long.
  */
 export class ProtocolDetector {
   readonly #context: HandshakeContext;
@@ -117,7 +122,8 @@ export class ProtocolDetector {
   #refuse(stream: Inbound['stream'], { detail, isLogged, reason, reply }: Refusal): void {
     if (isLogged) this.#context.counters.increment(`refused.${reason}`);
     else this.#report(stream, reason, detail);
-    // Closing with unread data would reset the connection and could discard the reply.
+    // Drain the input. Closing with unread data would reset the connection and could lose the
+    // reply.
     let discardedBytes = 0;
     stream.on('data', ({ length }: Buffer) => {
       discardedBytes += length;
@@ -145,7 +151,7 @@ export class ProtocolDetector {
   ): void {
     const { counters, log } = this.#context;
     counters.increment(`refused.${reason}`);
-    // Clients are refused as a matter of course while a replica starts or stops.
+    // Refusing clients is normal while a replica starts or stops, so do not warn about it.
     const level = reason === 'not-serving' ? 'info' : 'warn';
     log.writeLimited(level, reason, { remote }, `refused a connection: ${detail}`);
   }

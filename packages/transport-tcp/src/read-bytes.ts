@@ -2,8 +2,9 @@
  * Reads accepted sockets into one reused buffer. By default, Node allocates a buffer for each read,
  * which costs more than the read itself and makes V8 collect garbage more often.
  *
- * Node has the `onread` option for this, but only for sockets that it dials. This file sets the
- * same internal fields on an accepted socket. A stream without those fields keeps `data` events.
+ * Node's `onread` option reuses a buffer, but only for outbound sockets. This file sets the
+ * internal fields behind that option on an accepted socket. A stream without those fields falls
+ * back to `data` events.
  */
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
@@ -12,7 +13,10 @@ import type { Readable } from 'node:stream';
 let buffer: Uint8Array | undefined;
 const bufferBytes = 256 * 1024;
 
-/** Other runtimes imitate Node's fields, but may have several reads in progress, as may Windows. */
+/**
+ * True if only one read is in progress at a time, which makes sharing the buffer safe. Deno, Bun
+ * and Node on Windows have the same internal fields, but may run several reads at once.
+ */
 const readsSynchronously =
   !('deno' in process.versions || 'bun' in process.versions) && process.platform !== 'win32';
 
@@ -20,12 +24,13 @@ type OnBytes = (bytes: Uint8Array) => void;
 
 /**
  * Passes all input to `onBytes`, whose argument is valid only during the call. The stream must have
- * no other `data` listener. After `pause`, at most one more read of `bytesMax` is delivered.
+ * no other `data` listener. After `pause`, at most one more read is delivered, of up to `bytesMax`
+ * bytes.
  */
 export function readBytes(stream: Readable, onBytes: OnBytes, bytesMax = bufferBytes): void {
   let canSwitch = readsSynchronously && stream.constructor === Socket;
   stream.on('data', (chunk: Buffer) => {
-    // Switch only once the stream has delivered all that it holds, so that the order is kept.
+    // To keep the bytes in order, switch to the shared buffer only when no data is still buffered.
     if (canSwitch && stream.readableLength === 0) {
       canSwitch = false;
       useSharedBuffer(stream, onBytes, bytesMax);
@@ -49,7 +54,8 @@ function useSharedBuffer(socket: Readable, onBytes: OnBytes, bytesMax: number): 
   Reflect.set(socket, bufferKey, view);
   Reflect.set(socket, callbackKey, (length: number, bytes: Uint8Array): boolean => {
     onBytes(bytes.subarray(0, length));
-    // The stream calls `read` to refill its buffer, which restarts reading even after a `pause`.
+    // Return false to stop reading while paused. `pause` alone is not enough, because the stream
+    // restarts reading to refill its own buffer.
     return !socket.isPaused();
   });
   handle.useUserBuffer(view);

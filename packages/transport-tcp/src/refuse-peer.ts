@@ -1,4 +1,4 @@
-/** Builds the reply to a peer (another replica) that is refused before its hello is read. */
+/** Builds the reply to a peer (another replica) that is refused before its handshake is read. */
 import { encodeHandshake, protocolVersion, refusalReasons } from '@rsl/peering';
 import type { Refusal } from './protocol-detector.ts';
 

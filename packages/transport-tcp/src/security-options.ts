@@ -1,6 +1,7 @@
 /**
- * Holds the options `tls` and `resolve` of one factory, on the thread that created it. Everything
- * that the factory opens, on any thread, gets its TLS settings from here and runs the hooks here.
+ * Holds the `tls` and `resolve` options of one factory, on the thread that created the factory. The
+ * factory's transports and listeners get their TLS settings from this thread, even if they run on a
+ * worker. The user's `authorize` and `resolve` hooks always run on this thread.
  */
 import { randomUUID } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
@@ -35,7 +36,7 @@ export interface SecuritySource {
   open(environment: TlsEnvironment): Security | Promise<Security>;
 }
 
-/** How a worker thread reaches a `SecurityOptions`. It contains no key. */
+/** The channel through which a worker thread reaches a `SecurityOptions`. Contains no secrets. */
 export interface SecuritySpec {
   readonly channel: string;
 }
@@ -51,9 +52,12 @@ interface WorkerMethods {
   reload(settings: TlsSettings): Promise<void>;
 }
 
-/** Less than the default handshake timeout, so that the error names the hook. */
+/** Shorter than the default handshake timeout, so that a slow hook is reported as the cause. */
 const hookTimeoutMs = 3_000;
-/** A worker answers a reload after it has renewed its connections, unless it has crashed. */
+/**
+ * How long to wait for a worker to confirm a TLS reload, in case it has crashed. The timeout is
+ * long because the worker first reopens its connections.
+ */
 const workerTimeoutMs = 300_000;
 
 export class SecurityOptions implements SecuritySource {
@@ -66,7 +70,7 @@ export class SecurityOptions implements SecuritySource {
   readonly #subscribers = new Set<WorkerMethods>();
   #tls: { readonly options: TlsOptions; readonly settings: TlsSettings } | undefined;
 
-  /** Throws RSL_INVALID_OPTION. */
+  /** Validates the options. Throws RSL_INVALID_OPTION. */
   constructor(
     { resolve, tls }: { tls?: TlsOptions | undefined; resolve?: AddressResolver | undefined },
     user: TlsUser,
@@ -87,7 +91,7 @@ export class SecurityOptions implements SecuritySource {
     };
   }
 
-  /** Throws RSL_INVALID_OPTION if `tls` is not set. */
+  /** Creates a TLS context that receives reloads. Throws RSL_INVALID_OPTION if `tls` is not set. */
   openTls(environment: TlsEnvironment): TlsContext {
     if (this.#tls === undefined) throw new InvalidOptionError('tls', 'is required');
     const authorize: Authorize = (request) => this.#authorize(request);
@@ -96,7 +100,10 @@ export class SecurityOptions implements SecuritySource {
     return context;
   }
 
-  /** Cloning the result for a worker reads `channel`, which starts listening for that worker. */
+  /**
+   * The data to pass to a worker, or undefined if neither option is set. `channel` is a getter, so
+   * each structured clone of the result opens a new channel for the worker that receives it.
+   */
   get spec(): SecuritySpec | undefined {
     if (this.#tls === undefined && this.#resolver === undefined) return undefined;
     const listen = (): string => this.#listenForWorker();
@@ -145,7 +152,10 @@ export class SecurityOptions implements SecuritySource {
     await Promise.all([...this.#subscribers].map((subscriber) => subscriber.reload(settings)));
   }
 
-  /** Keeps copies, because the caller may erase or reuse its buffers. */
+  /**
+   * Stores the options with copies of the key and certificates, because the caller may erase or
+   * reuse its buffers.
+   */
   #store(given: TlsOptions, settings: TlsSettings): void {
     const { authorities, chain, key } = settings;
     const copies = { key, cert: key && chain.join(''), ca: authorities.map(String) };
@@ -171,7 +181,7 @@ export class SecurityOptions implements SecuritySource {
   }
 }
 
-/** Rejects only with an Error, whatever the hook throws. */
+/** Runs a user's hook with a timeout. Converts anything that the hook throws to an Error. */
 async function runHook(hook: () => unknown): Promise<unknown> {
   try {
     return await withTimeout(Promise.resolve().then(hook), hookTimeoutMs);

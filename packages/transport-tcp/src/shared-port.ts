@@ -23,11 +23,11 @@ export interface SharedPortData {
 
 /** The index of each 32-bit word of the shared memory. The address and group follow them. */
 const word = {
-  /** The number of the open client listener, or 0. Each listener has a relay of its own. */
+  /** The ID of the open client listener, or 0 if there is none. Each ID has a separate relay. */
   listener: 0,
   /** 1 while that listener accepts clients. */
   isServing: 1,
-  /** The last number that was given to a listener or a stream. */
+  /** The last ID that was assigned to a listener or a stream. */
   lastNumber: 2,
   /** The length of the bound address, or 0 while no transport listens. */
   addressBytes: 3,
@@ -37,7 +37,7 @@ const word = {
   evictable: 5,
 } as const;
 const wordsBytes = 24;
-/** Holds any host name that can be resolved, and a port. */
+/** Enough for any resolvable host name, plus a port. */
 const addressBytesMax = 1_024;
 
 export class SharedPort {
@@ -106,7 +106,8 @@ export class SharedPort {
     }
     const number = this.nextNumber();
     const relay = new StreamRelay(this.relayName(number), (stream, remote, client) => {
-      // The transport checks first, so this listener refuses only if it has just closed or filled.
+      // The transport has already checked that the listener has room. A refusal here means that the
+      // listener has closed or become full since that check.
       if (listener.admit({ stream, remote, waitedMs: 0, client }) !== undefined) stream.destroy();
       else listener.context.counters.increment('accepts');
     });
@@ -134,7 +135,7 @@ export class SharedPort {
 export class SharedPortRoute implements ClientRoute {
   readonly #port: SharedPort;
   readonly #context: HandshakeContext;
-  /** The connections that were passed on. They end when the transport closes. */
+  /** The connections handed to the client listener. They end when the transport closes. */
   readonly #streams = new Set<Inbound['stream']>();
   #relay: { readonly listenerNumber: number; readonly streams: StreamRelay } | undefined;
 
@@ -178,7 +179,10 @@ export class SharedPortRoute implements ClientRoute {
     this.#relay = undefined;
   }
 
-  /** Gives the client listener, which closes with the replica, time to send its last replies. */
+  /**
+   * Closes the client connections after `lingerMs`. The client listener closes together with the
+   * replica, and needs this time to send its last replies.
+   */
   async close(connectionsClosed: Promise<void>): Promise<void> {
     const { sockets, time } = this.#context;
     this.#port.address = '';

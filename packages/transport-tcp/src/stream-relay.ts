@@ -1,6 +1,7 @@
 /**
  * Carries byte streams between two threads, because Node cannot move a socket to another thread.
- * It uses a BroadcastChannel: unlike a MessagePort, its name can be part of a factory's options.
+ * The relay uses a BroadcastChannel, which is identified by a name. Unlike a MessagePort, a name
+ * can be cloned to a worker as part of the transport's options.
  */
 import { Duplex } from 'node:stream';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -60,11 +61,12 @@ export class RelayedStream extends Duplex {
   }
 
   /**
-   * Within the window, a write completes synchronously, as on a socket whose kernel buffer has
-   * room. A connection takes a write that completes later as proof that the other end is reading.
+   * Sends the chunks to the other thread. While fewer than `windowBytes` are in flight, the write
+   * completes synchronously, as on a socket whose kernel buffer has room. This matters because
+   * `Connection` treats an asynchronous completion as proof that the other end is reading.
    */
   override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
-    // Posting a view would copy the whole buffer behind it.
+    // Copy into an exactly sized buffer. Posting a chunk would clone its whole backing ArrayBuffer.
     const bytes = Buffer.allocUnsafeSlow(chunks.reduce((sum, { chunk }) => sum + chunk.length, 0));
     let offset = 0;
     for (const { chunk } of chunks) offset += chunk.copy(bytes, offset);
@@ -88,7 +90,7 @@ export class RelayedStream extends Duplex {
     done(cause);
   }
 
-  /** Reports in large steps, so that a small request costs one message and not two. */
+  /** Reports consumed bytes in large batches, so that a small request needs no extra message. */
   #reportConsumed(): void {
     if (this.#unreportedBytes < windowBytes / 4) return;
     this.#post({ kind: 'consumed', id: this.#id, count: this.#unreportedBytes });
@@ -127,8 +129,8 @@ export class StreamRelay {
   }
 
   /**
-   * The number of streams that the other thread has not closed. While that thread is blocked, the
-   * number cannot fall, so a limit on it also bounds the messages that wait for that thread.
+   * The number of streams that the other thread has not closed. This number cannot fall while that
+   * thread is blocked, so limiting it also limits the messages that queue up for the thread.
    */
   get size(): number {
     return this.#streams.size;

@@ -1,4 +1,4 @@
-/** The clock of the parts that run without a replica, and so are not given one. */
+/** The default clock for components that have no replica to provide one, such as a connector. */
 import type { Clock } from '@rsl/core';
 
 export const systemClock: Clock = {

@@ -27,7 +27,7 @@ import { screenPlaintextPort, screenTlsPort } from './tls/screening.ts';
 
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs };
 
-/** Takes the clients that connect to a transport's port. */
+/** Handles the clients that connect to a transport's port. */
 export interface ClientRoute {
   /** The most clients that can be connected at once. */
   readonly clientsMax: number;
@@ -36,11 +36,11 @@ export interface ClientRoute {
   onListening(address: string): void;
   admit(inbound: Inbound): Refusal | undefined;
   tick(): void;
-  /** `connectionsClosed` resolves once the port has no connections left. */
+  /** Closes the route. `connectionsClosed` resolves once the port has no connections left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
 }
 
-/** Without `createClientRoute`, the port refuses clients. */
+/** Creates the TCP backend of a transport. Without `createClientRoute`, it refuses clients. */
 export function createTcpBackend(
   security: Security,
   createClientRoute?: (context: HandshakeContext) => ClientRoute,
@@ -49,7 +49,8 @@ export function createTcpBackend(
     name: 'tcp',
     createListener: (context, handler) =>
       createPeerListener(context, handler, security, createClientRoute?.(context)),
-    // A link serves many groups, so each join checks the group and ID in the certificate.
+    // Accept a member of any group here, because many groups share a connection. The certificate's
+    // group and member ID are checked when each group starts using the connection.
     dial: (address, ...rest) => dial({ address, security, group: undefined }, ...rest),
     onGroupOpened: (group, id) => security.tls?.checkOwnIdentity(group, id),
   };
@@ -62,7 +63,7 @@ function createPeerListener(
   clients: ClientRoute | undefined,
 ): PeerListener {
   const pending = new PendingHandshakes(context, handler, context.settings.handshakesMax);
-  // Even if all clients connect at once, `handshakesMax` places remain for peers.
+  // Leave room for `handshakesMax` peer connections even if all clients connect at once.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
@@ -105,7 +106,10 @@ export function startHandshake<Hello>(
   return connection;
 }
 
-/** Resolves the host name on every call, so that a replica can move to another machine. */
+/**
+ * Opens an outbound connection. Resolves the host name on every call, so that a replica can move to
+ * another machine.
+ */
 export function dial<Hello>(
   target: DialTarget,
   protocol: ConnectionProtocol<Hello>,
@@ -136,7 +140,10 @@ export interface PortSecurity {
   clientGroup(): string;
 }
 
-/** Listens on a port, and routes each connection by its first bytes. Closes `port.security`. */
+/**
+ * Listens on a port, and routes each connection by its first bytes. Closing the listener also
+ * closes `port.security`.
+ */
 export class SocketListener {
   readonly #server: Server;
   readonly #context: HandshakeContext;
@@ -204,7 +211,7 @@ export class SocketListener {
     this.#context.log.writeLimited('warn', 'too-many-open-files', {}, message);
   }
 
-  /** Resolves once the connections that were routed have closed too. */
+  /** Stops listening. Resolves once all connections have closed, including routed connections. */
   close(): Promise<void> {
     this.#tlsHandshakes?.close();
     this.#security.close();

@@ -37,7 +37,10 @@ const loginBytesMax = 8 * 1024;
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
-  /** Reported by the port, because a stream that is relayed between threads has no TLS session. */
+  /**
+   * Whether an inbound connection uses TLS. The listening port supplies this value, because a
+   * stream that is relayed from another thread has no TLS session to inspect.
+   */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;

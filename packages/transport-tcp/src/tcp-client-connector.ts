@@ -70,7 +70,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   isConfidential(address: string): boolean {
     const { resolve, tls } = this.#security;
     if (tls?.dialsTls === true) return true;
-    // The hook may map a loopback address to any other.
+    // Do not trust a loopback address if there is a `resolve` hook, which could map it to any host.
     return resolve === undefined && isLoopback(parseAddress(address)?.host ?? '');
   }
 
@@ -78,7 +78,10 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     return this.context.counters.read();
   }
 
-  /** The client reconnects and resends its requests, so the new certificate applies at once. */
+  /**
+   * Closes the connections that use outdated TLS settings. The client then reconnects with the new
+   * settings and resends its requests.
+   */
   #closeOutdated(): void {
     for (const client of this.#connections)
       if (client.isOutdated) client.fail(new Error('reconnecting with new TLS settings'));

@@ -42,7 +42,7 @@ export interface ClientSource {
   /** Reports how many of the listener's connections it would close to make room for new ones. */
   onEvictable?(count: number): void;
   tick(): void;
-  /** `connectionsClosed` resolves once the listener has no connections left. */
+  /** Closes the source. `connectionsClosed` resolves once the listener has no connections left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
 }
 
@@ -77,9 +77,9 @@ export class TcpClientListener
   readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
   readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
-  /** The connections that have not logged in, oldest first, until their sockets have closed. */
+  /** The connections that have not logged in, oldest first. Includes those that are closing. */
   readonly #unauthenticated = new Set<Connection<ClientHello>>();
-  /** The connections that were closed to make room, until their sockets have closed. */
+  /** The connections that were evicted to make room, but whose sockets have not closed yet. */
   readonly #evicted = new Set<Connection<ClientHello>>();
   readonly #stopTicking: () => void;
   #source: ClientSource | undefined;
@@ -95,7 +95,7 @@ export class TcpClientListener
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
-  /** Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */
+  /** Opens a listener. Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */
   static async open(
     settings: ListenerSettings,
     context: OpenContext,
@@ -124,11 +124,13 @@ export class TcpClientListener
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
-    // A shared port may have checked the certificate just before this listener was opened.
+    // Refuse a client whose certificate was not checked for our group. This can happen if a shared
+    // port ran the check just before this listener was opened.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
     const connection = startHandshake(this.#pending, inbound, {
-      // A client can exceed its limits by one read, because a pause applies only to the next.
+      // Keep reads small. A pause only stops the next read, so a client can exceed its limits by
+      // the size of one read.
       bytesMax: 64 * 1024,
       onRead() {
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
@@ -139,7 +141,9 @@ export class TcpClientListener
     return undefined;
   }
 
-  /** Returns the reason to refuse a new connection, if there is no room for it. */
+  /**
+   * Evicts a connection if the listener is full. Returns a reason if the new one must be refused.
+   */
   #makeRoom(): ClientRefusalReason | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
     const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;

@@ -1,6 +1,7 @@
 /**
- * Asynchronous calls in both directions between two threads. It uses a BroadcastChannel: unlike a
- * MessagePort, its name can be part of a factory's options.
+ * Asynchronous calls in both directions between two threads. The calls use a BroadcastChannel,
+ * which is identified by a name. Unlike a MessagePort, a name can be cloned to a worker as part of
+ * the transport's options.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 
@@ -12,10 +13,13 @@ type CallMessage = { readonly id: number } & (
   | { readonly kind: 'error'; readonly message: string }
 );
 
-/** Bounds the messages that wait for a blocked thread. */
+/** Limits how many calls can queue up while the other thread is blocked. */
 const pendingCallsMax = 2_048;
 
-/** `Remote` lists the methods of the other end. Their arguments and results must be cloneable. */
+/**
+ * One end of the channel. `Remote` lists the methods of the other end, whose arguments and results
+ * must be cloneable.
+ */
 export class ThreadCalls<Remote extends Methods<Remote>> {
   readonly #channel: BroadcastChannel;
   readonly #pending = new Map<number, { resolve(value: never): void; reject(e: Error): void }>();
@@ -53,7 +57,7 @@ export class ThreadCalls<Remote extends Methods<Remote>> {
     });
   }
 
-  /** Rejects the pending calls. */
+  /** Closes the channel and rejects the pending calls. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -91,7 +91,7 @@ const bootstrapper = inFile(
       name: 'announces the initial configuration before it is durable',
       rule: 'P2, R4',
       find: "this.#context.persist({ kind: 'configuration', membership }, () => {",
-      replace: `for (const { id } of this.#context.connectedPeers())
+      replace: `for (const { id } of this.#context.connectedReaders())
       this.#context.send(id, { kind: 'bootstrapped', membership });
     this.#context.persist({ kind: 'configuration', membership }, () => {`,
     },

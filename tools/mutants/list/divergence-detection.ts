@@ -121,7 +121,7 @@ const divergenceHandler = inFile(
     {
       name: 'serves reads although no quorum confirms its digest',
       rule: 'P7',
-      find: 'this.#context.replica.setDivergence(this.#unconfirmed);',
+      find: 'this.#context.replica.setDivergence(this.#unconfirmedStateError);',
       replace: '',
     },
     {

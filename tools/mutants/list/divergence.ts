@@ -365,8 +365,8 @@ const record = inFile(
       name: 'serves calls between a start with a recorded divergence and the first comparison',
       rule: 'P7',
       file: 'packages/core/src/application/local-application.ts',
-      find: 'this.setDivergence(inheritedError(options.difference));',
-      replace: 'inheritedError(options.difference);',
+      find: 'this.setDivergence(recordedDivergenceError(options.difference));',
+      replace: 'recordedDivergenceError(options.difference);',
     },
     {
       name: 'treats a state that includes the differing slot as rebuilt',

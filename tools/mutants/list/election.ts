@@ -74,8 +74,8 @@ const stalls = inFile('packages/core/src/paxos/election/stall-detector.ts', prot
   {
     name: 'gives a large value no more time than a small one',
     rule: 'L6',
-    find: 'this.#limitMs + sendMs',
-    replace: 'this.#limitMs + 0 * sendMs',
+    find: 'this.#timeoutMs + sendMs',
+    replace: 'this.#timeoutMs + 0 * sendMs',
   },
 ]);
 

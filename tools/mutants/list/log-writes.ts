@@ -154,7 +154,7 @@ const segmentReclaimer = inFile(
     {
       name: 'deletes a segment while it is being read',
       rule: 'R1',
-      find: 'oldest.readers > 0 || ',
+      find: 'oldest.readerCount > 0 || ',
       replace: '',
       killers: [modelTest, diskSpaceTest],
     },

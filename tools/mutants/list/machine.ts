@@ -8,7 +8,7 @@ const commands = inFile(source('running-machine'), tests('commands'), [
   {
     name: 'ignores a command in the log that the machine does not define',
     rule: 'P7',
-    find: 'throw otherCodeError(`no command is named ${call.name}`);',
+    find: 'throw unknownCommandError(`no command is named ${call.name}`);',
     replace: 'return results.push(emptyBytes);',
   },
   {
@@ -36,7 +36,7 @@ const commands = inFile(source('running-machine'), tests('commands'), [
     rule: 'P7',
     file: source('initial-state'),
     killers: tests('definition'),
-    find: 'if (shared !== undefined) throw sharedError(pathOf(shared));',
+    find: 'if (shared !== undefined) throw sharedObjectError(pathOf(shared));',
     replace: 'if (shared !== undefined) pathOf(shared);',
   },
   {

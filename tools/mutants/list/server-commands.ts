@@ -18,13 +18,13 @@ const execute = inFile(
       name: 'does not record the errors of commands in a transaction',
       rule: 'P7',
       find: 'this.#replyWithError(error, start);',
-      replace: 'this.#isOptional ||= isNested; this.#replyWithError(error, start);',
+      replace: 'this.#isSkippableRead ||= isNested; this.#replyWithError(error, start);',
     },
     {
       name: 'records the errors of a bundle only if its result is wanted',
       rule: 'P7',
-      find: 'const errors = this.#isOptional ? undefined',
-      replace: 'const errors = this.#isOptional || reply === nullReplySink ? undefined',
+      find: 'const errors = this.#isSkippableRead ? undefined',
+      replace: 'const errors = this.#isSkippableRead || reply === nullReplySink ? undefined',
     },
     {
       name: 'resumes paused reads without checking for divergence',
@@ -107,7 +107,7 @@ const resources = inFile(
     {
       name: 'records the errors of reads that other replicas skip',
       rule: 'P7',
-      find: 'this.#isOptional ? undefined : this.#results;',
+      find: 'this.#isSkippableRead ? undefined : this.#results;',
       replace: 'this.#results;',
     },
     {

@@ -170,7 +170,7 @@ const fetching: readonly Mutant[] = [
         name: 'does not penalize a peer that served a corrupt snapshot',
         rule: 'L6',
         killers: [farBehindTest],
-        find: 'for (const peer of sources) this.#sources.recordFailure(peer, 4);',
+        find: 'for (const peer of sources) this.#sources.recordFailure(peer, badSnapshotPenalty);',
         replace: '',
       },
       {

@@ -205,8 +205,8 @@ export const valueMutants: readonly Mutant[] = [
       {
         name: 'restores a frozen object as an ordinary one',
         rule: 'P9',
-        find: 'restrict(target, integrity);',
-        replace: 'restrict(target, 0 * integrity);',
+        find: 'applyIntegrity(target, integrity);',
+        replace: 'applyIntegrity(target, 0 * integrity);',
       },
     ],
   ),

@@ -1,4 +1,7 @@
-/** The baseline benchmark's acknowledgement, which holds the total bytes made durable so far. */
+/**
+ * Acknowledgements for the baseline benchmark, which replicates raw bytes without consensus. Each
+ * acknowledgement holds the total number of bytes made durable so far.
+ */
 import type { Socket } from 'node:net';
 
 const ackBytes = 8;
@@ -9,7 +12,10 @@ export function encodeAck(bytes: number): Uint8Array {
   return ack;
 }
 
-/** Acknowledgements are cumulative, so only the last one in each received chunk is reported. */
+/**
+ * Calls `listener` with the total number of bytes acknowledged. Acknowledgements are cumulative, so
+ * only the last one in each received chunk is reported.
+ */
 export function listenForAcks(socket: Socket, listener: (bytes: number) => void): void {
   let remainder = Buffer.alloc(0);
   socket.on('data', (bytes) => {

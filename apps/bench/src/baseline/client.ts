@@ -29,7 +29,10 @@ export const baselineClientFunctions = {
     client = new BaselineClient(socket, workload);
   },
   resetStats: async (): Promise<void> => client?.resetStats(),
-  /** Waits until at least one entry has completed, so that there is a latency to report. */
+  /**
+   * Returns the results. Waits for at least one entry to complete, so that there is a latency to
+   * report.
+   */
   measurement: (): Promise<Measurement> =>
     waitFor('the first acknowledgement in the baseline', () => {
       const measurement = client?.measurement;
@@ -86,7 +89,10 @@ class BaselineClient {
     this.#socket.write(this.#filler.subarray(0, count * this.#payloadBytes));
   }
 
-  /** Returns the number of newly completed entries. A partly acknowledged entry does not count. */
+  /**
+   * Records the latency of each entry that is now fully acknowledged, and returns the number of
+   * such entries. `acknowledgedEntries` is a running total, and may be fractional.
+   */
   #completeEntries(acknowledgedEntries: number): number {
     const ackedCount = Math.floor(acknowledgedEntries);
     const previousCount = this.#completedCount;

@@ -11,7 +11,10 @@ const MiB = 1024 * 1024;
 const bufferBytes = 16 * MiB;
 /** The file is preallocated and reused as a ring, so that no write extends it. */
 const fileBytes = 64 * MiB;
-/** The shared `control` array holds the number of writes requested and the last write's length. */
+/**
+ * Indexes into the shared `control` array, which holds the number of writes requested and the
+ * length of the latest write.
+ */
 const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {

@@ -13,7 +13,7 @@ export interface BaselineReplicaOptions {
 
 /** The RPC functions of a `baseline-replica` child process. */
 export const baselineReplicaFunctions = {
-  /** Returns the port to which the client or the leader connects. */
+  /** Starts the replica, and returns the port to which the client or the leader connects. */
   open: async (options: BaselineReplicaOptions): Promise<number> => {
     const server = createServer({ noDelay: true }, (socket) => replica?.serve(socket));
     await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -95,6 +95,6 @@ const lineEnd = Buffer.from('\r\n');
 const bulkString = (value: Buffer): Buffer =>
   Buffer.concat([Buffer.from(`$${value.length}\r\n`), value, lineEnd]);
 
-/** Commands are retained, so copy each one rather than pin the encoder's larger buffer. */
+/** Encodes a command and copies it, so that it does not keep the encoder's larger buffer alive. */
 const encodeWrite = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeCommand(args));
 const encodeRead = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeQuery?.(args) ?? []);

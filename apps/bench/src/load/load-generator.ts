@@ -47,8 +47,8 @@ export class LoadStats {
   }
 
   /**
-   * `startMs` is when the command was sent or, in an open loop, when it was due. Returns the
-   * current time.
+   * Records a completed command and returns the current time. `startMs` is when the command was
+   * sent or, in an open loop, when it was due.
    */
   recordSuccess(startMs: number): number {
     const atMs = performance.now();
@@ -59,7 +59,7 @@ export class LoadStats {
     return atMs;
   }
 
-  /** Does nothing if `commandId` is undefined, which means that the command was not sampled. */
+  /** Records a command's timing for tracing. `commandId` is undefined if it was not sampled. */
   recordSampledCommand(commandId: number | undefined, startMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
     const completedMs = nowMs();

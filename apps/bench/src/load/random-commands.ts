@@ -1,8 +1,14 @@
-/** One session's cyclic list of seeded, incompressible commands, with their expected results. */
+/**
+ * A list of pseudorandom, incompressible commands and their expected results. Each client session
+ * cycles through its own list.
+ */
 import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
-/** This and `bytesPerSessionMax` cap the list. Both exceed what a session can have in flight. */
+/**
+ * The list's length is limited by this constant and by `bytesPerSessionMax`. Both limits are higher
+ * than a session's limits on commands in flight.
+ */
 const commandsPerSessionMax = 16_384;
 /** The total for all sessions. With more commands, the client's GC would distort the results. */
 const commandsPerProcessMax = 65_536;
@@ -11,7 +17,7 @@ const bytesPerSessionMax = 64 * 1024 * 1024;
 export class RandomCommands {
   readonly #commands: Uint8Array[];
   readonly #expectedResults: Uint32Array;
-  readonly #sampled: ReadonlyMap<number, number>;
+  readonly #sampledIdsByIndex: ReadonlyMap<number, number>;
   #next = 0;
 
   constructor(payloadBytes: number, { samplingInterval = 1_024, seed = 1, sessions = 1 } = {}) {
@@ -21,6 +27,7 @@ export class RandomCommands {
       sessionShare,
       Math.floor(bytesPerSessionMax / payloadBytes),
     );
+    // A linear congruential generator, with the constants from Numerical Recipes.
     let state = seed;
     const nextRandom = (): number => {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -34,7 +41,9 @@ export class RandomCommands {
       return new Uint8Array(bytes);
     });
     this.#expectedResults = ids.map(expectedResultOf);
-    this.#sampled = new Map([...ids.entries()].filter(([, id]) => isSampled(id, samplingInterval)));
+    this.#sampledIdsByIndex = new Map(
+      [...ids.entries()].filter(([, id]) => isSampled(id, samplingInterval)),
+    );
   }
 
   /** Returns the next commands and the index of the first. Stops at the end of the list. */
@@ -47,7 +56,7 @@ export class RandomCommands {
 
   /** Returns the command's ID if it is sampled for tracing. */
   sampledIdAt(index: number): number | undefined {
-    return this.#sampled.get(index);
+    return this.#sampledIdsByIndex.get(index);
   }
 
   isExpectedResult(index: number, result: Uint8Array, start = 0, end = result.length): boolean {

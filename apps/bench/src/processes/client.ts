@@ -47,7 +47,7 @@ export const clientFunctions = {
     startLoad(senders, workload, index);
   },
 
-  /** Resolves once no command is in flight. */
+  /** Stops sending, and resolves once no command is in flight. */
   pause: async (): Promise<void> => {
     schedule?.stop();
     await Promise.all(generators.map((generator) => generator.drain()));
@@ -76,7 +76,10 @@ export const clientFunctions = {
   sampleThroughput: async (): Promise<number> => stats.sampleThroughput(),
 
   resetStats: async (): Promise<void> => stats.reset(),
-  /** Waits for at least one result, because a run without results has no latency to report. */
+  /**
+   * Returns the run's statistics. Waits for at least one result, so that there is a latency to
+   * report.
+   */
   measurement: (): Promise<Measurement> =>
     waitFor('the first result of the run', () => {
       const { measurement } = stats;
@@ -86,7 +89,10 @@ export const clientFunctions = {
     }),
 } as const;
 
-/** Generates the share of process number `index`, divided equally among `senders`. */
+/**
+ * Starts this process's share of the load, divided equally among `senders`. `index` is the
+ * zero-based index of this client process.
+ */
 export function startLoad(senders: readonly SendCommands[], workload: Workload, index = 0): void {
   const { inFlight, payloadBytes, perSecond, sessions } = workload;
   generators = senders.map((send, i) => {

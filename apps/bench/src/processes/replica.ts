@@ -10,7 +10,7 @@ const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
 let cpuAtStart = sampleCpu();
 
-const loadFunctions = async (): Promise<ClientFunctions> =>
+const importClientFunctions = async (): Promise<ClientFunctions> =>
   (await import('./client.ts')).clientFunctions;
 
 /** The functions that the parent process calls by RPC. Array results are sorted by replica ID. */
@@ -36,8 +36,8 @@ export const replicaFunctions = {
     (await import('./client.ts')).startLoad([proposeMany], workload);
   },
   controlLoad: async (action: 'pause' | 'resetStats' | 'resume'): Promise<void> =>
-    (await loadFunctions())[action](),
-  measureLoad: async () => (await loadFunctions()).measurement(),
+    (await importClientFunctions())[action](),
+  measureLoad: async () => (await importClientFunctions()).measurement(),
 
   resetStats: async (): Promise<void> => {
     cpuAtStart = sampleCpu();

@@ -21,7 +21,10 @@ export interface ReportData {
   readonly timeline: readonly (readonly number[])[];
 }
 
-/** This function's source is embedded in the page, so it cannot refer to anything outside it. */
+/**
+ * Draws all charts. This function's source is embedded in the page, so the function cannot use
+ * imports or other declarations of this module.
+ */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
   const drawChart = (
@@ -55,6 +58,7 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const column = (name: 'commandsPerSecond' | 'p50Us' | 'p99Us'): number[] =>
     points.map((point) => point[name]);
   const curveColumns = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
+  // In uPlot, `distr: 3` selects a logarithmic scale.
   drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], curveColumns, { y: { distr: 3 } });
 
   // Maps the percentiles 90, 99, 99.9 and so on to 1, 2, 3, so that they are evenly spaced.

@@ -22,7 +22,7 @@ const warmUpMs = 3_000;
 /** The most that the client and the three replicas together may allocate per command. */
 const bytesMax = 60;
 
-/** Sums the first bytes of all commands. Returns a command's first four bytes as its result. */
+/** Adds the first byte of each command to a sum. A command's result is its first four bytes. */
 class SumStateMachine implements StateMachine {
   readonly #result = new Uint8Array(4);
   sum = 0;

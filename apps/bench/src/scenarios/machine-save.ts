@@ -22,7 +22,7 @@ interface Options {
 
 const entriesPerFill = 1_000;
 const warmUpMs = 500;
-/** The duration of the phase without a save, which shows the stalls that have other causes. */
+/** How long to measure without a save, to show the stalls that saving does not cause. */
 const quietMs = 1_000;
 const openingBalance = 1_000;
 const callOptions = { timeoutMs: 120_000 };
@@ -30,7 +30,7 @@ const callOptions = { timeoutMs: 120_000 };
 class Account {
   balance = openingBalance;
   readonly owner: { readonly name: string; transferCount: number };
-  /** The numbers of the latest transfers. */
+  /** The sequence numbers of this account's latest transfers. */
   readonly recent: number[] = [];
 
   constructor(name: string) {
@@ -51,7 +51,7 @@ const bank = defineMachine({
     },
     transfer(state) {
       state.transferCount += 1;
-      for (const [n, amount] of legsOf(state.transferCount, state.accounts.size)) {
+      for (const [n, amount] of balanceChangesOf(state.transferCount, state.accounts.size)) {
         const account = state.accounts.get(idOf(n)) as Account;
         account.balance += amount;
         account.owner.transferCount += 1;
@@ -61,8 +61,11 @@ const bank = defineMachine({
   },
 });
 
-/** The accounts that a transfer changes, and the amounts. */
-const legsOf = (transfer: number, entries: number): [number, number][] => [
+/**
+ * Returns the debit and the credit of a transfer, each as `[account number, amount]`. The prime
+ * multipliers spread the transfers over the accounts.
+ */
+const balanceChangesOf = (transfer: number, entries: number): [number, number][] => [
   [(transfer * 7_919) % entries, -1],
   [(transfer * 104_729 + 1) % entries, 1],
 ];
@@ -92,7 +95,7 @@ async function start(folder: string) {
   return { machine, replica, layer, times, commands: machine.commands(replica) };
 }
 
-/** Runs `work`, and finds the longest interval between two runs of a 1 ms timer meanwhile. */
+/** Runs `work`, and measures the longest event loop stall with a 1 ms timer. */
 async function measureStall<T>(work: () => Promise<T>) {
   const startMs = performance.now();
   let lastMs = startMs;
@@ -169,7 +172,7 @@ function countWrongAccounts(
   const counts = new Int32Array(entries);
   const latest = new Int32Array(entries);
   for (let transfer = 1; transfer <= transferCount; transfer += 1) {
-    for (const [n, amount] of legsOf(transfer, entries)) {
+    for (const [n, amount] of balanceChangesOf(transfer, entries)) {
       balances[n] = (balances[n] as number) + amount;
       counts[n] = (counts[n] as number) + 1;
       latest[n] = transfer;

@@ -23,7 +23,10 @@ const commandsPerCall = 1_000;
 const callsInFlight = 20;
 const commandsPerSlotMax = 256;
 const timeoutMs = 60_000;
-/** Restarts per measurement. They span a snapshot interval, so the amount to replay varies. */
+/**
+ * Restarts per measurement. The restarts are spread over one snapshot interval, so that each
+ * replays a different amount of the log.
+ */
 const restartCount = 7;
 /** The log bytes between snapshots. Small enough for a snapshot before the first measurement. */
 const everyBytes = 1 * MiB;
@@ -31,7 +34,7 @@ const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 /** The replica that is restarted. */
-const targetId = 3;
+const restartedId = 3;
 
 interface Row {
   readonly commands: number;
@@ -53,7 +56,7 @@ interface Group {
 const folderOf = ({ folder }: Group, id: number, dir: string): string =>
   join(folder, String(id), dir);
 
-/** The interval is short because it adds to the measured restart times. */
+/** Poll frequently, because the polling interval adds to the measured restart times. */
 const polling = { intervalMs: 2 };
 
 function waitForLeader({ replicas }: Group): Promise<Replica> {
@@ -113,26 +116,31 @@ function proposeBatch(leader: Replica, batch: number): Promise<void> {
 }
 
 async function restart(group: Group): Promise<{ ms: number; replayedSlots: number }> {
-  const replica = group.replicas.get(targetId) as Replica;
+  const replica = group.replicas.get(restartedId) as Replica;
   const executedThrough = replica.executedThrough;
   await replica.close();
-  group.replicas.delete(targetId);
+  group.replicas.delete(restartedId);
   const newestSnapshotSlot = Math.max(0, ...listSnapshotSlots(group));
   const startMs = performance.now();
-  await start(group, targetId);
+  await start(group, restartedId);
   await waitForSlot(group, executedThrough);
   return { ms: performance.now() - startMs, replayedSlots: executedThrough - newestSnapshotSlot };
 }
 
 const listSnapshotSlots = (group: Group): number[] =>
-  readdirSync(folderOf(group, targetId, 'snapshots')).map((name) =>
+  readdirSync(folderOf(group, restartedId, 'snapshots')).map((name) =>
     Number(/^(\d+)\.snapshot$/.exec(name)?.[1] ?? 0),
   );
 
-/** The replica is running, so a listed file may be renamed or deleted before it is examined. */
+/**
+ * Returns the total size of the files in one of the restarted replica's directories. Skips files
+ * that the running replica renames or deletes in the meantime.
+ */
 const diskUsage = (group: Group, dir: string): number =>
-  readdirSync(folderOf(group, targetId, dir), { recursive: true, encoding: 'utf8' })
-    .map((name) => statSync(join(folderOf(group, targetId, dir), name), { throwIfNoEntry: false }))
+  readdirSync(folderOf(group, restartedId, dir), { recursive: true, encoding: 'utf8' })
+    .map((name) =>
+      statSync(join(folderOf(group, restartedId, dir), name), { throwIfNoEntry: false }),
+    )
     .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0);
 
 async function measure(group: Group, commands: number, commandsPerSecond: number): Promise<Row> {
@@ -149,7 +157,7 @@ async function measure(group: Group, commands: number, commandsPerSecond: number
   const ms = samples.map((sample) => sample.ms);
   return {
     commands,
-    slots: (group.replicas.get(targetId) as Replica).executedThrough,
+    slots: (group.replicas.get(restartedId) as Replica).executedThrough,
     commandsPerSecond: Math.round(commandsPerSecond),
     restartMsMedian: Math.round(median(ms)),
     restartMsMax: Math.round(Math.max(...ms)),

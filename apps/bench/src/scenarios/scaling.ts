@@ -4,7 +4,10 @@ import type { WorkloadSummary } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
 import { runBenchProcess, selectByName, smallRunFlags } from './shared/run-workload.ts';
 
-/** The defaults that these flags vary: 3 replicas, 64-byte commands, 1 session, 1,024 in flight. */
+/**
+ * The flags to measure for each parameter. The other parameters keep their defaults: 3 replicas,
+ * 64-byte commands, 1 session and 1,024 commands in flight.
+ */
 const dimensions = {
   replicas: [1, 3, 5, 7].map((count) => `--replicas ${count}`),
   payload: [

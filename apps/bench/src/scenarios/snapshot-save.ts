@@ -116,7 +116,8 @@ async function runPhases(
   const startPhase = (name: string) => leader.rpc.startPhase(name);
   const saves: Save[] = [];
   await leader.rpc.startLoad(load);
-  // Warm up every replica. A slow first quiet phase would make the saves look cheap by comparison.
+  // Warm up every replica with one save. Otherwise the first quiet phase could be slow, which would
+  // make the saves look cheap by comparison.
   await Promise.all(replicas.map((replica) => replica.rpc.save()));
   await sleep(settlingMs);
   for (const round of [1, 2]) {
@@ -142,7 +143,10 @@ interface Results {
   readonly saves: readonly Save[];
   /** One p99 per save, covering both the save and the later deletion of the previous snapshot. */
   readonly p99WithDeletionMs: readonly number[];
-  /** The p99 of all phases of a kind together, so one GC pause matters less. Informational only. */
+  /**
+   * The p99 over all quiet phases and over all saving phases. A single GC pause affects these
+   * values less than the p99 of one phase. They are reported, but not checked against a target.
+   */
   readonly p99OverallMs: { readonly quiet: number; readonly saving: number };
 }
 

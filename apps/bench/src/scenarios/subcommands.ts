@@ -81,7 +81,7 @@ function addSnapshotScenarios(add: AddScenario): void {
     .option('--cached', 'write logs and snapshots through the page cache')
     .addOption(valuesOption())
     .option('--state-mib <n>', 'size of the state (default: 1024, or 32 with --small)', mebibytes)
-    // Half the library's default, because three replicas share one disk here.
+    // The default is half the library's default, because three replicas share one disk here.
     .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', mebibytes, 16)
     .option(
       '--quiet-seconds <n>',

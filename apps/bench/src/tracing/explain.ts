@@ -59,7 +59,10 @@ export function summarizeSpan({ name, subject, intervals }: Span): StageStats {
   return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.maxUs };
 }
 
-/** Compares the stages' total times, which add up to the overall latency, unlike percentiles. */
+/**
+ * Finds the stage in which commands spend the most time. Compares total times, because totals add
+ * up to the overall latency and percentiles do not.
+ */
 export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['longestStage'] {
   const stages = spans
     .filter(({ name, subject }) => subject === commandSubject && name !== totalSpanName)

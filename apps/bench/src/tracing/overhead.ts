@@ -1,7 +1,10 @@
 /** Measures the overhead of tracing by alternating short traced and untraced samples. */
 import { mean, roundTo } from '../math.ts';
 
-/** A sample should outlast a command's latency, but not a typical fluctuation in machine speed. */
+/**
+ * The duration of one sample. It should be longer than a command's latency, but shorter than a
+ * typical fluctuation in machine speed.
+ */
 export const throughputSampleMs = 250;
 
 export interface TracingOverhead {
@@ -12,7 +15,10 @@ export interface TracingOverhead {
   readonly marginPercent: number;
 }
 
-/** `sample` measures commands per second. Every other pair starts traced, to cancel out drift. */
+/**
+ * Measures how much throughput tracing costs. `sample` returns commands per second. The order of
+ * the traced and untraced samples alternates, to cancel out drift in machine speed.
+ */
 export async function measureOverhead(
   pairs: number,
   sample: (isTraced: boolean) => Promise<number>,

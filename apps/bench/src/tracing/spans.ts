@@ -76,7 +76,8 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // A command ID can occur in several slots. Use the one that ran while this command was pending.
+    // A command ID can occur in several slots. Use the slot that was processed while this command
+    // was pending.
     const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),
@@ -110,7 +111,10 @@ function leaderSpans(leader: ReplicaTrace): Span[] {
   ];
 }
 
-/** The stages from 'proposal to send' through 'network to leader' are consecutive. */
+/**
+ * Returns a follower's spans. The spans from 'proposal to send' through 'network to leader' are
+ * consecutive.
+ */
 function followerSpans(follower: ReplicaTrace, { leader, proposed }: LeaderTimeline): Span[] {
   const { gcPauses, id, events } = follower;
   const subject = replicaLabelOf(follower);

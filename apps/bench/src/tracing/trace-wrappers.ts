@@ -114,7 +114,7 @@ function recordSampledCommands(batch: Batch, tracer: Tracer, samplingInterval: n
 const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2aKind, proposedSlotOffset);
 const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2bKind, votedThroughOffset);
 
-/** Returns undefined unless the frame is a Paxos message of this kind. */
+/** Reads the slot at `offset`. Returns undefined unless the frame is a Paxos message of `kind`. */
 function readSlot(frame: Uint8Array, kind: number, offset: number): number | undefined {
   if (frame[2] !== paxosChannel || frame[3] !== kind) return undefined;
   let slot = 0;

@@ -27,8 +27,9 @@ export interface RecordedTrace {
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * Depends only on the command's random ID, so that clients and replicas sample the same commands.
- * Tests the ID's high bits, because its low bits repeat and would pick the same batch positions.
+ * Whether to trace the command with this random ID. The answer depends only on the ID, so clients
+ * and replicas sample the same commands. Tests the ID's high bits, because the low bits repeat in a
+ * short cycle and would always select the same positions in a batch.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

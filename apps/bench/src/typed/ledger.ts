@@ -1,4 +1,6 @@
-/** The machine of `--api typed`, and the callers that load it and check each of its results. */
+/**
+ * The state machine for `rsl-bench --api typed`, and callers that generate load and check results.
+ */
 import { type Commands, defineMachine, type Queries } from '@rsl/core';
 import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';
@@ -18,7 +20,7 @@ export const ledger = defineMachine({
   },
 });
 
-/** A node or a remote client. */
+/** The ledger's API, as provided by a node or a remote client. */
 export interface LedgerCalls {
   readonly commands: Commands<typeof ledger>;
   readonly queries: Queries<typeof ledger>;
@@ -30,7 +32,7 @@ interface Account {
   balance: number;
 }
 
-/** Each caller has an account of its own, so it knows which result every call must return. */
+/** Runs concurrent callers. Each uses a separate account, so it can predict every result. */
 export class LedgerCallers {
   readonly #calls: LedgerCalls;
   readonly #accounts: readonly Account[];
@@ -40,7 +42,7 @@ export class LedgerCallers {
     this.#accounts = Array.from({ length: count }, (_, i) => ({ id: idPrefix + i, balance: 0 }));
   }
 
-  /** The entries that these callers must have left in the machine's `balances`. */
+  /** The expected entries in the state machine's `balances` for these callers' accounts. */
   get balances(): [string, number][] {
     return this.#accounts.flatMap(({ id, balance }) => (balance === 0 ? [] : [[id, balance]]));
   }
@@ -57,7 +59,7 @@ export class LedgerCallers {
     return this.#measure(ms, ({ id }) => this.#calls.queries.balance(id));
   }
 
-  /** Each caller awaits one call after another for `ms`, and at least one. */
+  /** Runs all callers for `ms`. Each caller makes sequential calls, and makes at least one call. */
   async #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
     const stats = new LoadStats();
     const endMs = performance.now() + ms;

@@ -20,12 +20,12 @@ function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<
   const { dataDir, id, members, workload } = setup;
   const { isolation, store } = workload;
   const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  // The development checks would measure themselves.
+  // Disable the development checks of `defineMachine`, whose overhead would distort the results.
   const checks = 'create' in machine && { checks: false };
   return startNode({ machine, id, members, dataDir, isolation, log, ...checks });
 }
 
-/** A node with the byte-level state machine of the default benchmark. */
+/** Starts a node whose commands are raw bytes, and returns its RPC functions. */
 export function bytesNodeFunctions(setup: ProcessSetup) {
   const { inFlight, payloadBytes } = setup.workload;
   const machine = new ChecksumStateMachine();

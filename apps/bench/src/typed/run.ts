@@ -52,13 +52,16 @@ async function createSetups(workload: Workload, directory: string): Promise<Proc
   return ids.map((id) => ({ id, members, dataDir: join(directory, `${id}`), workload }));
 }
 
-/** Each node has its own process, so the code of one group does not deoptimize the other's. */
+/**
+ * The raw-bytes group, the typed group and the remote client. Each node runs in a separate process,
+ * so that one group's workload cannot deoptimize code that the other group uses.
+ */
 class Groups {
   readonly #bytesNodes: readonly ChildRpc<BytesNode>[];
   readonly #typedNodes: readonly ChildRpc<TypedNode>[];
   readonly #client: ChildRpc<TypedClient>;
-  /** The number of byte commands that have been acknowledged. */
-  #bytesCount = 0;
+  /** The number of commands that the raw-bytes group has acknowledged. */
+  #rawCommandCount = 0;
 
   constructor(bytes: readonly ProcessSetup[], typed: readonly ProcessSetup[]) {
     this.#bytesNodes = bytes.map((setup) => new ChildRpc('bytes-node', { setup }));
@@ -78,7 +81,7 @@ class Groups {
     if (name === 'remoteQueries') return this.#client.rpc.measureQueries(ms);
     if (name === 'typed') return (await findLeader(this.#typedNodes)).rpc.measure(ms);
     const measurement = await (await findLeader(this.#bytesNodes)).rpc.measure(ms);
-    this.#bytesCount += measurement.completed;
+    this.#rawCommandCount += measurement.completed;
     return measurement;
   }
 
@@ -101,7 +104,7 @@ class Groups {
     return measurements;
   }
 
-  /** Describes each node whose state is not the result of exactly the acknowledged commands. */
+  /** Checks each node's state against the acknowledged commands. Returns a message per mismatch. */
   async checkStates(): Promise<string[]> {
     const problems = [];
     const callers = [...this.#typedNodes, this.#client];
@@ -113,7 +116,7 @@ class Groups {
     }
     const states = await Promise.all(this.#bytesNodes.map(({ rpc }) => rpc.state()));
     for (const [i, { checksum, commandCount }] of states.entries()) {
-      if (commandCount !== this.#bytesCount || checksum !== states[0]?.checksum)
+      if (commandCount !== this.#rawCommandCount || checksum !== states[0]?.checksum)
         problems.push(`node ${i + 1} of the byte-level group has a wrong state`);
     }
     return problems;

@@ -28,7 +28,10 @@ export interface TypedSummary extends Verdict, Pick<WorkloadSummary, 'machine'> 
 const byLoad = <T>(valueOf: (name: LoadName) => T): ByLoad<T> =>
   Object.fromEntries(loadNames.map((name) => [name, valueOf(name)])) as ByLoad<T>;
 
-/** The errors of `unmeasured` count, but its speed does not. */
+/**
+ * Summarizes the `measured` runs. `unmeasured` holds other results, such as the warm-up, which
+ * contribute only their errors.
+ */
 export function summarizeTypedRuns(
   workload: Workload,
   measured: readonly ByLoad<Measurement>[],
@@ -40,7 +43,8 @@ export function summarizeTypedRuns(
     const middle = median(stats.map(({ commandsPerSecond }) => commandsPerSecond));
     return stats.find(({ commandsPerSecond }) => commandsPerSecond === middle) as PerformanceStats;
   });
-  // The loads of one run are close in time, so other work on the machine affects both alike.
+  // Compute ratios within each run. Its loads run back to back, so background activity affects them
+  // alike.
   const ratioOf = (a: LoadName, b: LoadName): number =>
     median(runs.map((run) => run[a].commandsPerSecond / run[b].commandsPerSecond));
   const targets = [

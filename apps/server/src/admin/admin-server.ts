@@ -20,14 +20,14 @@ import { PacedSocket } from './paced-socket.ts';
 import { Pacer } from './pacer.ts';
 
 export const adminLimits = {
-  /** Applies to each stage separately, such as awaiting a request or awaiting a response. */
+  /** The maximum number of connections in each stage: awaiting a handshake, request or response. */
   connectionsMax: 128,
   requestsPerSecond: 200,
   handshakesPerSecond: 50,
   headerBytesMax: 16 * 1024,
-  /** The time for the headers of the next request. It is also how long a connection may be idle. */
+  /** The time allowed for the next request's headers to arrive. This is also the idle timeout. */
   requestTimeoutMs: 10_000,
-  /** The time for producing and sending a response. Saving a large snapshot takes minutes. */
+  /** The time allowed to produce and send a response. Saving a large snapshot takes minutes. */
   responseTimeoutMs: 600_000,
 };
 
@@ -44,13 +44,16 @@ interface Connection extends AcceptedConnection {
 type Security = Pick<ServerSecurity, 'createOpenAcceptor' | 'tls' | 'users'>;
 
 export class AdminServer {
-  /** Until the replica has replayed its log, and again during shutdown, only `/livez` succeeds. */
+  /**
+   * The request handler. It is `starting` until the replica has replayed its log, and `stopping`
+   * during shutdown. In these two states, only `/livez` succeeds.
+   */
   handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
   readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
   readonly #http: http.Server;
   readonly #inputPacer = new Pacer(adminLimits.requestsPerSecond);
   readonly #handshakePacer = new Pacer(adminLimits.handshakesPerSecond);
-  /** By socket, and also by the stream that wraps the socket. */
+  /** Each connection is stored under two keys: its socket and the stream that wraps the socket. */
   readonly #connections = new WeakMap<Duplex, Connection>();
   readonly #awaitingHandshake: GuestPool;
   readonly #awaitingRequest: GuestPool;
@@ -113,13 +116,16 @@ export class AdminServer {
     return `${this.#tls === undefined ? 'http' : 'https'}://${address}/`;
   }
 
-  /** Stops accepting connections. The open ones end at their deadlines. */
+  /** Stops accepting connections. Open connections remain until they time out. */
   close(): void {
     this.#listener.close();
     this.#tls?.close();
   }
 
-  /** Gives a request without a password the role that it would have on the Redis port. */
+  /**
+   * Identifies the user of a request that has no password, by the same rules as the Redis port.
+   * Returns undefined if the connection has no client role.
+   */
   readonly authenticate = ({ socket }: http.IncomingMessage): AdminUser | undefined => {
     const { level, name } = principalOf(this.#connectionOf(socket), this.#security.users);
     return level === 'anyone' || level === 'member' ? undefined : { name, role: level };
@@ -163,7 +169,10 @@ export class AdminServer {
     this.#updateDeadline(connection);
   }
 
-  /** A client that has closed only its sending side still gets its responses. */
+  /**
+   * Ends the connection if the client has sent invalid input or has closed its sending side, but
+   * only after its earlier requests have been answered.
+   */
   #endIfAnswered({ lastRequest, pendingResponses, refusal, socket, stream }: Connection): void {
     if (!stream.writable) return;
     // If the invalid input is in a request's body, the refusal is the response to that request.
@@ -200,7 +209,8 @@ export class AdminServer {
       response.end(formatBody(message));
     };
     const { handler } = this;
-    // The acceptor admits clients without a certificate, because health probes have none.
+    // The TLS handshake allows clients without a certificate, because health probes have none.
+    // Enforce the certificate requirement here for all other paths.
     const lacksCertificate =
       isEncrypted && identity === undefined && this.#security.tls?.requiresClientCertificate;
     if (lacksCertificate === true && path !== '/livez' && path !== '/readyz')
@@ -222,6 +232,7 @@ export class AdminServer {
     else this.#refuse(connection, 400, `The request is not valid ${expected} (${code}).`);
   }
 
+  /** Closes a connection that has timed out or was evicted to make room for another. */
   #expel(socket: Socket): void {
     const connection = this.#connectionOf(socket);
     const { bytesReadAtLastResponse, pendingResponses, stream } = connection;
@@ -236,7 +247,7 @@ export class AdminServer {
       const late = `The request did not arrive within ${requestTimeoutMs} ms`;
       this.#refuse(connection, 408, `${late}, or ${crowded}.`);
     }
-    // The connection no longer counts towards a limit, so it must not linger.
+    // Close immediately, because the connection limits no longer count this connection.
     stream.destroy();
   }
 
@@ -253,12 +264,15 @@ export class AdminServer {
   }
 }
 
-/** Responses are sent in order, so each pipelined request holds its response in memory. */
+/**
+ * The maximum number of pipelined requests per connection. Responses are sent in order, so each one
+ * stays in memory until the earlier responses have been sent.
+ */
 const pipelinedMax = 4;
 
 const formatBody = (message: string): string => `${JSON.stringify({ message })}\n`;
 
-/** Formats a whole response, for a connection on which the HTTP server has no request. */
+/** Formats a raw HTTP response, to be written directly to a connection. */
 function formatResponse(status: number, message: string): string {
   const body = formatBody(message);
   return (

@@ -9,7 +9,10 @@ import type { ServerSecurity } from '../security/server-security.ts';
 import { serverVersion } from '../version.ts';
 import type { AdminServer } from './admin-server.ts';
 
-/** Every server has a handler, even without `--admin`, so that it reports to the other members. */
+/**
+ * Creates the admin handler. Every server needs one, even without `--admin`, because the handler
+ * also reports this server's status to the other members.
+ */
 export function createAdminHandler(
   { members, replica, snapshots }: RslNode<StateMachine>,
   { acceptor, users }: ServerSecurity,
@@ -27,7 +30,7 @@ export function createAdminHandler(
   );
 }
 
-/** An address from the dashboard has the syntax of `--members`, not that of `startNode`. */
+/** Converts addresses from the dashboard, which use `--members` syntax, to `startNode` format. */
 function parseAddresses(members: MemberAddresses): MemberAddresses {
   const parsed: Record<string, Addresses> = {};
   try {

@@ -1,7 +1,7 @@
 /**
  * Keeps a flood of admin requests from delaying replication. Node's HTTP server parses all
- * input at once, which can be thousands of pipelined requests. These sockets instead take turns,
- * and pass on at most one request in each turn.
+ * available input at once, which can be thousands of pipelined requests. A `PacedSocket` holds
+ * input back until a rate limiter gives it a turn, and then passes on at most one request.
  */
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
@@ -9,15 +9,18 @@ import type { Pacer } from './pacer.ts';
 
 const bytesPerTurnMax = 2_048;
 const endOfHeaders = '\r\n\r\n';
-/** Closing with unread input resets the connection, which could discard the response. */
+/**
+ * How long to keep a socket open after its last response. Closing with unread input resets the
+ * connection, which could discard the response.
+ */
 const lingerMs = 1_000;
 
-/** Stands in for `socket` in an HTTP server. */
+/** Wraps `socket` and rate limits its input. Pass the wrapper to the HTTP server. */
 export class PacedSocket extends Duplex {
   readonly remoteAddress: string | undefined;
   readonly remotePort: number | undefined;
   readonly encrypted: boolean;
-  /** The bytes that were passed to the HTTP server. */
+  /** The number of bytes passed to the HTTP server so far. */
   bytesRead = 0;
   readonly #socket: Socket;
   readonly #pacer: Pacer;

@@ -1,6 +1,7 @@
 /**
- * Limits how often sockets may do some work, with a token bucket. Hosts take turns, and so do the
- * sockets of each host, so a flood from one host barely delays a health probe from another.
+ * A token-bucket rate limiter for work on sockets. Each token grants one *turn*, which runs one
+ * callback. Turns are granted round-robin among hosts, and among the sockets of each host, so a
+ * flood from one host barely delays a health probe from another.
  */
 
 const burstTurnsMax = 50;
@@ -9,9 +10,9 @@ type Host = string | undefined;
 
 export class Pacer {
   readonly #turnsPerSecond: number;
-  /** The map and its sets are in the order of the next turns. No set is empty. */
+  /** The waiting callbacks of each host, in the order in which they will run. No set is empty. */
   readonly #waiting = new Map<Host, Set<() => void>>();
-  #turns = burstTurnsMax;
+  #tokens = burstTurnsMax;
   #refilledAtMs = performance.now();
   #isScheduled = false;
 
@@ -25,9 +26,9 @@ export class Pacer {
   }
 
   cancel(host: Host, takeTurn: () => void): void {
-    const ofHost = this.#waiting.get(host);
-    ofHost?.delete(takeTurn);
-    if (ofHost?.size === 0) this.#waiting.delete(host);
+    const callbacks = this.#waiting.get(host);
+    callbacks?.delete(takeTurn);
+    if (callbacks?.size === 0) this.#waiting.delete(host);
   }
 
   /** Grants one turn per pass of the event loop, so that the replica runs in between. */
@@ -37,9 +38,9 @@ export class Pacer {
     const nowMs = performance.now();
     const earned = ((nowMs - this.#refilledAtMs) * this.#turnsPerSecond) / 1_000;
     this.#refilledAtMs = nowMs;
-    this.#turns = Math.min(burstTurnsMax, this.#turns + earned) - 1;
-    if (this.#turns >= 0) setImmediate(() => this.#grant());
-    else setTimeout(() => this.#grant(), (-1_000 * this.#turns) / this.#turnsPerSecond);
+    this.#tokens = Math.min(burstTurnsMax, this.#tokens + earned) - 1;
+    if (this.#tokens >= 0) setImmediate(() => this.#grant());
+    else setTimeout(() => this.#grant(), (-1_000 * this.#tokens) / this.#turnsPerSecond);
   }
 
   #grant(): void {

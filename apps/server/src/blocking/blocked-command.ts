@@ -1,6 +1,7 @@
 /**
- * One blocking command, from its start to its reply. An *attempt* proposes the command, which never
- * blocks in the log. Only an attempt that is known to have found nothing is repeated.
+ * Handles one blocking command, such as BLPOP, from its start to its reply. Replicated commands
+ * never block, so the server makes *attempts*: it proposes the command, which pops an item or
+ * returns null. The server retries only if it knows that the previous attempt popped nothing.
  */
 import type { Replica, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
@@ -11,7 +12,7 @@ import type { Waiter, Waiters } from './waiters.ts';
 
 const nullArrays = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
 const nullReplies = [nullArrays[2], nullArrays[3], Buffer.from('$-1\r\n')];
-/** Node fires a longer timer at once. */
+/** The longest delay that `setTimeout` supports. With a longer delay, the timer fires at once. */
 const timerMsMax = 2 ** 31 - 1;
 /** The estimated memory of a key's string header and its queue of waiters. */
 const keyOverheadBytes = 320;
@@ -23,7 +24,7 @@ interface Server {
 }
 
 export interface BlockedCommandListener {
-  /** Called once, unless `error` is called or the command is abandoned. */
+  /** Receives the reply. Called once, unless `error` is called or the command is abandoned. */
   result(index: number, bytes: Uint8Array): void;
   error(index: number, error: unknown): void;
   /** Called each time the command starts to wait for an item. */
@@ -73,10 +74,11 @@ export class BlockedCommand implements Waiter {
     const isContended = waiters.isContended(this.request);
     waiters.add(this);
     if (!isContended) return this.attempt();
-    // A read takes the place of the first attempt, which could overtake the earlier waiters.
+    // An attempt now could take an item from a client that has waited longer. Instead, wait until
+    // the local state is up to date, and then inspect the keys.
     this.#state = 'calling';
     replica.barrier('linearizable', { timeoutMs: limits.timeoutMs }).then(
-      () => this.#onReadable(),
+      () => this.#onBarrierResolved(),
       (error: RslError) => this.fail(error),
     );
   }
@@ -98,14 +100,17 @@ export class BlockedCommand implements Waiter {
     if (this.#finish()) this.#listener?.error(0, error);
   }
 
-  /** Ends a wait with `error`, or as a timeout does. Requires `isWaiting`. */
+  /** Ends the wait with `error` or, if there is none, with a null reply. Requires `isWaiting`. */
   unblock(error: Error | undefined): void {
     this.#state = 'calling';
-    // The reply resumes this client's commands, which must not run inside another client's command.
+    // Defer the reply. Replying resumes this client's later commands, which must not run in the
+    // middle of the command that unblocked it.
     queueMicrotask(() => (error === undefined ? this.#replyWithNull() : this.fail(error)));
   }
 
-  /** Sends the reply of a timeout. No attempt may be in flight, since it could pop an item. */
+  /**
+   * Sends the null reply for a timeout. No attempt may be in flight, since it could pop an item.
+   */
   #replyWithNull(): void {
     if (this.#finish()) this.#listener?.result(0, nullArrays[this.#bundle.version]);
   }
@@ -115,7 +120,7 @@ export class BlockedCommand implements Waiter {
     if (this.#finish()) this.#abandonment.abort();
   }
 
-  #onReadable(): void {
+  #onBarrierResolved(): void {
     if (this.isDone) return;
     const found = this.#server.waiters.peek(this.request);
     if (found === 'wrong-type' || (found === 'items' && this.#hasTimedOut)) this.attempt();
@@ -126,7 +131,7 @@ export class BlockedCommand implements Waiter {
     if (this.isDone) return;
     if (this.#hasTimedOut) return this.#replyWithNull();
     this.#state = 'waiting';
-    // An item may have arrived while the call was in flight.
+    // Check the keys again, because an item may have arrived during the attempt or the barrier.
     for (const key of this.request.keys) this.#server.waiters.onChanged(key);
     this.#listener?.onWaiting();
   }
@@ -140,12 +145,13 @@ export class BlockedCommand implements Waiter {
   #onTimeout(): void {
     this.#hasTimedOut = true;
     if (!this.isWaiting) return;
-    // A null reply means that the keys were empty, not that their items were left for others.
+    // A null reply tells the client that the keys were empty. If there are items, make a last
+    // attempt, even if the items were being held for other clients.
     if (this.#server.waiters.peek(this.request) === 'items') this.attempt();
     else this.#replyWithNull();
   }
 
-  /** Returns false if the command has already ended. */
+  /** Marks the command as done and cleans up. Returns false if it was already done. */
   #finish(): boolean {
     if (this.isDone) return false;
     this.#state = 'done';

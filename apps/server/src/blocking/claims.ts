@@ -1,13 +1,14 @@
 /**
- * A *claim* announces that a client of some server has been blocked on a key since a given slot.
- * Claims only delay the pops of newer clients, so servers need not agree on them or save them.
+ * Keeps blocking commands, such as BLPOP, fair across servers. A *claim* announces that a client of
+ * some server has been blocked on a key since a given slot. A claim only delays pops by clients
+ * that blocked later, so servers need not agree on claims or persist them.
  */
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
-/** How long an item is left for the client with the claim, which may have gone. */
+/** How long an item is held for the client with the claim. That client may have disconnected. */
 const holdMs = 50;
-/** A further claim displaces the one that was added first. */
+/** The maximum number of claims. Beyond this limit, the claim that was added first is evicted. */
 const claimsMax = 4_096;
 const keyBytesMax = 1_024;
 
@@ -23,7 +24,7 @@ export class Claims {
     return this.#byKey.has(key);
   }
 
-  /** Each key keeps only the claim of the client that has waited longest. */
+  /** Whether `add` would store this claim. A key keeps only its longest-waiting client's claim. */
   accepts(key: string, sinceSlot: number): boolean {
     return key.length <= keyBytesMax && sinceSlot < (this.#byKey.get(key)?.sinceSlot ?? Infinity);
   }
@@ -40,7 +41,10 @@ export class Claims {
     if (this.#byKey.delete(key)) this.#onRelease(key);
   }
 
-  /** True if an older client has claimed the key. That claim then ends within `holdMs`. */
+  /**
+   * Whether a client blocked since `sinceSlot` must yield to a client that has waited longer and
+   * claimed the key. If so, schedules that claim to expire within `holdMs`.
+   */
   holdsBack(key: string, sinceSlot: number): boolean {
     const claim = this.#byKey.get(key);
     if (claim === undefined || sinceSlot <= claim.sinceSlot) return false;

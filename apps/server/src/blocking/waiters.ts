@@ -1,9 +1,11 @@
 /**
- * The blocked commands of one server. Each key has a queue of *waiters*. When the key has items,
- * as many waiters as can be served propose a non-blocking *attempt*. None of this is replicated.
+ * Tracks the blocked commands (*waiters*) of one server, in one queue per key. The queues are not
+ * replicated. When a key has items, enough waiters are woken to consume them. Each makes an
+ * *attempt*: it proposes its command, which executes without blocking.
  *
- * The leader learns of a push first, so its attempts would always win. A waiter that keeps losing
- * therefore proposes a *claim*, and newer waiters on all servers briefly leave the next item to it.
+ * The leader learns of a push first, so its waiters would always get the items. A waiter that keeps
+ * losing therefore proposes a *claim* on the key. Newer waiters on all servers then wait briefly,
+ * so that the claimant can take the next item.
  */
 import type { Replica } from '@rsl/core';
 import { isRslError } from '../is-rsl-error.ts';
@@ -12,7 +14,7 @@ import type { KeyObserver } from '../state/keyspace.ts';
 import type { BlockingRequest } from '../state-commands/command.ts';
 import { Claims, encodeClaim } from './claims.ts';
 
-/** The first waiter of a queue claims its key after others have been served this many times. */
+/** The first waiter in a queue claims the key after losing to other clients this many times. */
 const lossesBeforeClaim = 2;
 
 export interface Waiter {
@@ -21,7 +23,9 @@ export interface Waiter {
   readonly sinceSlot: number;
   /** False while the waiter has a call to the replica in flight. */
   readonly isWaiting: boolean;
-  /** How often a command was served from a key while this waiter was first in the key's queue. */
+  /**
+   * How many times another client was served from a key while this waiter headed the key's queue.
+   */
   losses: number;
   attempt(): void;
   fail(error: unknown): void;
@@ -65,7 +69,7 @@ export class Waiters implements KeyObserver {
     this.#scheduleQuorumCheck();
   }
 
-  /** The items that the waiter has not taken go to the next waiters. */
+  /** Removes a waiter, and offers any remaining items of its keys to the next waiters. */
   remove(waiter: Waiter): void {
     this.#all.delete(waiter);
     for (const key of waiter.request.keys) {
@@ -76,7 +80,7 @@ export class Waiters implements KeyObserver {
     }
   }
 
-  /** True if an attempt by a new waiter could take an item that is due to an earlier waiter. */
+  /** True if an attempt by a new waiter could take an item that should go to an earlier waiter. */
   isContended(request: BlockingRequest): boolean {
     for (const key of request.keys) {
       const earlier = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
@@ -95,7 +99,8 @@ export class Waiters implements KeyObserver {
 
   onChanged(key: string): void {
     if (!this.#queues.has(key)) return;
-    // Waiters must not see the middle of a transaction, or propose while a slot executes.
+    // Defer the wake-up. Waiters must not see a half-executed transaction, or propose while a slot
+    // executes.
     if (this.#changedKeys.size === 0) queueMicrotask(() => this.#wakeAll());
     this.#changedKeys.add(key);
   }
@@ -125,7 +130,11 @@ export class Waiters implements KeyObserver {
     for (const key of keys) this.#wake(key);
   }
 
-  /** A waiter with a call in flight keeps its share. Its keys are checked again afterwards. */
+  /**
+   * Starts attempts, in queue order, for as many waiters as the key's items can serve. Items are
+   * also reserved for a waiter that already has a call in flight. That waiter's keys are checked
+   * again when its call completes.
+   */
   #wake(key: string): void {
     const value = this.#machine.keyspace.find(key)?.value;
     if (value === undefined) return this.#claimIfLosing(key);
@@ -145,7 +154,7 @@ export class Waiters implements KeyObserver {
     const [first] = this.#queues.get(key) ?? [];
     if (first === undefined || !first.isWaiting || first.losses < lossesBeforeClaim) return;
     if (this.#claimants.has(first) || !this.#claims.accepts(key, first.sinceSlot)) return;
-    // Only another loss repeats the claim.
+    // Lower the count, so that the waiter claims again only after one more loss.
     first.losses = lossesBeforeClaim - 1;
     this.#claimants.add(first);
     // A claim affects only fairness, so its failure needs no handling.
@@ -161,7 +170,10 @@ export class Waiters implements KeyObserver {
     setTimeout(() => void this.#checkQuorum(), this.#timeoutMs / 2).unref();
   }
 
-  /** A replica that is cut off sees no pushes, so its clients must learn to try another one. */
+  /**
+   * Fails the waiting commands if this replica cannot reach a quorum, so that their clients can try
+   * another server. An isolated replica sees no pushes, so its clients could wait forever.
+   */
   async #checkQuorum(): Promise<void> {
     try {
       const timeoutMs = this.#timeoutMs;

@@ -1,12 +1,17 @@
-/** Decides whether the next command or transaction of a bundle may execute, from its estimate. */
+/**
+ * Decides from a cost estimate whether the next command or transaction of a bundle may execute. A
+ * *bundle* is a list of Redis commands from one client. Work is measured in deterministic *steps*;
+ * one step is about the cost of replying with one short list item.
+ */
 import { outOfMemory } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { type Work, workLimits, WorkMeter } from '../state/work.ts';
 
 /**
+ * Why a command or transaction was refused:
  * - `memory`: the keyspace is full.
- * - `too-costly`: the command or transaction exceeds a limit on its own.
- * - `busy`: it exceeds what earlier commands have left, and may succeed later.
+ * - `too-costly`: it exceeds a limit on its own.
+ * - `busy`: earlier commands have used too much of the budget. A retry may succeed.
  */
 export type Refusal = 'memory' | 'too-costly' | 'busy';
 
@@ -19,8 +24,9 @@ export class BundleBudget {
   #meter = new WorkMeter();
 
   /**
-   * The bundle's work is charged to `meter`, except for one step for each of its bytes. Its cheap
-   * commands may take `cheapSteps` from their own budget before they count like any others.
+   * Starts a new bundle. The bundle gets one free step per byte, and further work is charged to
+   * `meter`. Cheap commands (at most `workLimits.cheapStepsMax` steps) first use a separate
+   * allowance of `cheapSteps`. Once that runs out, they are charged like other commands.
    */
   begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number): void {
     this.steps = 0;
@@ -40,9 +46,14 @@ export class BundleBudget {
     return workLimits.replyBytesMax - this.#replyBytes;
   }
 
-  /** Returns why the work must not start, if so. The estimate of refused work is charged too. */
+  /**
+   * Returns the reason to refuse `work`, or undefined if it may start. Refused work is still
+   * charged for the cost of estimating it.
+   */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Steps limit the scripts of one command or transaction to 13 MB, so the result still fits.
+    // Charge the replies of earlier scripts now. Charging late is safe: the step limit caps script
+    // replies at 13 MB per command or transaction, so the bundle's result stays within its size
+    // limit.
     this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
     keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);
@@ -55,6 +66,7 @@ export class BundleBudget {
     this.#spend(work.steps);
   }
 
+  /** Charges only the cost of computing the estimate, for work that will not execute. */
   chargeEstimate(work: Work): void {
     this.#spend(work.scannedItems);
   }
@@ -81,7 +93,10 @@ export class BundleBudget {
   }
 }
 
-/** As in Redis, the write that passes the limit succeeds, unless it could pass it by too much. */
+/**
+ * Whether a write must be refused for lack of memory. As in Redis, the write that first exceeds
+ * `bytesMax` succeeds. However, no write may exceed `overshootBytesMax`.
+ */
 function isOutOfMemory(growthBytes: number, keyspace: Keyspace): boolean {
   const { memoryLimits, usedBytes } = keyspace;
   if (growthBytes === 0) return false;

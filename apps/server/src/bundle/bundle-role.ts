@@ -1,4 +1,7 @@
-/** Finds the role that a session client needs for a bundle (a list of encoded Redis commands). */
+/**
+ * Finds the role that a client of @rsl/core/client needs in order to run a bundle (a list of
+ * encoded Redis commands).
+ */
 import type { Role } from '@rsl/core';
 import { hasRole } from '@rsl/core/client';
 import type { Cursor } from '../encoding.ts';
@@ -6,7 +9,10 @@ import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
-/** Covers the commands up to the cursor's end. Throws MalformedError for invalid bytes. */
+/**
+ * Returns the highest role that any command up to the cursor's end requires. Throws MalformedError
+ * for invalid bytes.
+ */
 export function bundleRoleOf(cursor: Cursor): Role {
   let role: Role = 'read-only';
   while (cursor.offset < cursor.end) role = higherRole(role, nextRole(cursor, false));
@@ -15,7 +21,7 @@ export function bundleRoleOf(cursor: Cursor): Role {
 
 const higherRole = (a: Role, b: Role): Role => (hasRole(a, b) ? a : b);
 
-/** Advances past the next command. `isNested` is true inside a transaction. */
+/** Consumes the next command and returns its required role. `isNested` is true in a transaction. */
 function nextRole(cursor: Cursor, isNested: boolean): Role {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);
@@ -26,7 +32,7 @@ function nextRole(cursor: Cursor, isNested: boolean): Role {
       role = higherRole(role, nextRole(cursor, true));
     }
   } else {
-    // A newer server may know a command that this one does not, and require any role for it.
+    // Require `admin` for an unknown command, because it may be an admin command on a newer server.
     const command = stateCommandById[id];
     role = command === undefined ? 'admin' : roleOfStateCommand(command);
   }

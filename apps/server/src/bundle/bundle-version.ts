@@ -16,7 +16,7 @@ export function bundleVersionOf(cursor: Cursor): number | undefined {
 /** Higher than any real version. */
 const unknownVersion = 65_536;
 
-/** Advances past the next command. `isNested` is true inside a transaction. */
+/** Consumes the next command and returns its version. `isNested` is true inside a transaction. */
 function nextVersion(cursor: Cursor, isNested: boolean): number {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);

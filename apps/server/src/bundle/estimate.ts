@@ -1,4 +1,7 @@
-/** Estimates the work and the memory that encoded commands need, before they execute. */
+/**
+ * Estimates the work and the memory that encoded commands need, before they execute. Work is
+ * measured in *steps*; one step is about the cost of replying with one short list item.
+ */
 import { Args } from '../args.ts';
 import { type Cursor, MalformedError } from '../encoding.ts';
 import type { Keyspace } from '../state/keyspace.ts';
@@ -13,27 +16,30 @@ const hasFlagById = (flag: string): readonly boolean[] =>
   stateCommandById.map((command) => command?.flags.includes(flag) === true);
 
 const canGrowById = hasFlagById('denyoom');
-/** Redis calls ZMSCORE fast, but printing a score takes much longer than reading an argument. */
+/**
+ * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is excluded, because
+ * formatting a score takes much longer than reading an argument.
+ */
 export const isFastById = hasFlagById('fast').map(
   (isFast, id) => isFast && stateCommandById[id]?.name !== 'zmscore',
 );
 
 const scratchArgs = new Args();
 
-/** False if the command's estimate has no steps, whatever the state. */
+/** Returns false if the command's estimate is always zero steps, regardless of the state. */
 export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
 
-/** More than `growthBytesMaxOf` allows for one argument, apart from its text. */
+/** An upper bound on the memory that `growthBytesMaxOf` counts per argument, excluding its text. */
 const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + 256;
 
-/** True if no command with these arguments can take the keyspace past its limit. */
+/** True if no command with these arguments could make the keyspace exceed its memory limit. */
 export function isFarFromLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
   const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
   return usedBytes + args.count * argumentBytesMax + 2 * textBytes <= memoryLimits.bytesMax;
 }
 
-/** `args` must match the command's arity. */
+/** Adds the command's estimated cost to `work`. `args` must match the command's arity. */
 export function estimateCommand(
   command: StateCommand,
   keyspace: Keyspace,

@@ -28,19 +28,25 @@ const work = new Work();
 
 export class BundleExecutor {
   keyspace = new Keyspace();
-  /** The commands of the current slot so far. A transaction counts as one. */
+  /** The number of commands executed so far in the current slot. A transaction counts as one. */
   commandsInSlot = 0;
   readonly #budget = new BundleBudget();
   readonly #onRefusal: (refusal: Refusal) => void;
   #reply = nullReplySink;
-  /** Undefined for reads that bypass the log. */
+  /** The results of the current slot. Undefined for reads that bypass the log. */
   #results: BatchResults | undefined;
   #index = 0; // The bundle's index in `#results`.
   #cheapStepsPerBundle = 0;
-  /** True once replicas compare a summary of the bundle instead of its replies. */
+  /**
+   * Replicas compare replies to detect divergence. This is true once the bundle has become so
+   * costly that they compare only a summary of it.
+   */
   #isSummarized = false;
-  /** True during a command that other replicas may skip. Its errors are therefore not compared. */
-  #isOptional = false;
+  /**
+   * True while executing a read in a summarized bundle. Other replicas may skip that read, so its
+   * errors are not recorded for comparison.
+   */
+  #isSkippableRead = false;
   #admitsFastCommandsUnchecked = false;
   /** The work that the reads and the writes of the current transaction may still do. */
   readonly #stepsLeft = { reads: 0, writes: 0 };
@@ -49,7 +55,10 @@ export class BundleExecutor {
     this.#onRefusal = onRefusal;
   }
 
-  /** Divides the budget for cheap commands equally, so that no bundle can starve another. */
+  /**
+   * Starts a slot. Divides the budget for cheap commands equally among the slot's bundles, so that
+   * no bundle can starve another.
+   */
   beginSlot(bundleCount: number): void {
     this.commandsInSlot = 0;
     const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
@@ -107,20 +116,24 @@ export class BundleExecutor {
       if (id === execCommandId && !isNested) this.#executeTransaction(cursor);
       else this.#executeCommand(id, cursor, isNested);
     } catch (error) {
-      // Other replicas may have executed the command, so this one must stop.
+      // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
+      // could make this replica diverge.
       if (error instanceof IncompatibleError) throw error;
       this.#reply.truncate(replyStart);
       this.#replyWithError(error, start);
     }
-    this.#isOptional = false;
+    this.#isSkippableRead = false;
     cursor.offset = end;
     cursor.end = outerEnd;
   }
 
-  /** Records the error code and the command's `offset`, so that replicas compare both. */
+  /**
+   * Writes an error reply. Also records the error code and the command's `offset` in the bundle,
+   * which replicas compare to detect divergence.
+   */
   #replyWithError(error: unknown, offset: number): void {
     const reply = this.#reply;
-    const errors = this.#isOptional ? undefined : this.#results;
+    const errors = this.#isSkippableRead ? undefined : this.#results;
     if (error instanceof CommandError || error instanceof MalformedError) {
       const { message } = error;
       const text = error instanceof CommandError ? message : `ERR malformed command: ${message}`;
@@ -130,8 +143,8 @@ export class BundleExecutor {
     const name = error instanceof Error ? error.name : 'Error';
     if (this.#results === undefined) return reply.error(`ERR internal error: ${String(error)}`);
     errors?.recordError(`${name} at byte ${offset}`, error);
-    // Sessions keep replies in the replicated state. The exception's message is left out, because
-    // it varies with the version of Node.
+    // Omit the exception's message, which varies with the version of Node. The reply must be the
+    // same on all replicas, because sessions store replies in the replicated state.
     reply.error(
       `RSL_COMMAND_EXCEPTION the command failed with ${name}, and may have had a partial effect; ` +
         'see the server log',
@@ -142,7 +155,8 @@ export class BundleExecutor {
     const { keyspace } = this;
     const command = stateCommandById[id];
     if (command === undefined) throw new MalformedError(`unknown command ID ${id}`);
-    // Only a read can fail here, because the replica refuses such a command in the log.
+    // Only a read that bypasses the log can fail this check. The replica has already checked the
+    // version of commands in the log.
     if (command.version > keyspace.groupVersion) {
       throw new CommandError(
         `RSL_VERSION_NOT_ACTIVE '${command.name}' needs application version ${command.version}, ` +
@@ -155,11 +169,12 @@ export class BundleExecutor {
       throw new CommandError(formatWrongArity(command.name));
     if (isNested) this.#admitNested(command);
     else if (!this.#admitsFastCommandsUnchecked || isFastById[id] !== true) this.#admit(command);
-    this.#isOptional = this.#isSummarized && command.kind !== 'write';
-    if (this.#isOptional && this.#reply === nullReplySink) return;
+    this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
+    if (this.#isSkippableRead && this.#reply === nullReplySink) return;
     command.execute(keyspace, args, this.#reply);
   }
 
+  /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!mayTakeSteps(command, args) && isFarFromLimit(this.keyspace, args)) return;
@@ -171,10 +186,11 @@ export class BundleExecutor {
   }
 
   /**
-   * The cost of a transaction is estimated before it starts, but its own writes can make its later
-   * commands costlier. A command that exceeds the budget fails and the transaction continues, as it
-   * does after a WRONGTYPE error. Writes have a separate, larger allowance of steps, so that reads
-   * cannot make a write fail for lack of steps.
+   * Checks and charges the cost of a command inside a transaction. The whole transaction was
+   * estimated before it started, but its writes can make its later commands costlier. A command
+   * that exceeds the budget fails and the transaction continues, as it does after a WRONGTYPE
+   * error. Writes have a separate, larger allowance of steps, so that reads cannot make a write
+   * fail for lack of steps.
    */
   #admitNested(command: StateCommand): void {
     if (command.estimate === 'arguments' && isFarFromLimit(this.keyspace, args)) return;
@@ -199,7 +215,10 @@ export class BundleExecutor {
     throw new CommandError(text);
   }
 
-  /** Once a bundle is costly, only the replicas that have a client for it compute its replies. */
+  /**
+   * Charges `work` to the budget. Once the bundle exceeds `comparedStepsMax`, replicas compare a
+   * summary instead of its replies, and compute the replies only if a caller or session needs them.
+   */
   #charge(): void {
     const budget = this.#budget;
     budget.charge(work);

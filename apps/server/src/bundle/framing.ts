@@ -1,4 +1,4 @@
-/** Walks over the commands of a bundle. `BundleWriter` describes the layout. */
+/** Decodes a bundle (a list of encoded Redis commands). `BundleWriter` describes the layout. */
 import type { Args } from '../args.ts';
 import type { Cursor } from '../encoding.ts';
 
@@ -22,7 +22,7 @@ export function skipWatchedKeys(cursor: Cursor): number {
   return cursor.readVarint();
 }
 
-/** Reads the rest of the command that the cursor has entered. */
+/** Reads the current command's arguments into `args`. Call `enterCommand` first. */
 export function readArguments(cursor: Cursor, args: Args): void {
   args.clear(cursor.bytes);
   while (cursor.offset < cursor.end) {

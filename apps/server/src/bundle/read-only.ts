@@ -4,7 +4,7 @@ import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
-/** A `pure` command, such as PING, uses no state at all. */
+/** True for reads, and for `pure` commands such as PING, which use no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
   kind === 'read' || kind === 'pure';
 

@@ -1,9 +1,11 @@
-/** Encodes a command that the server itself proposes, as a bundle with RESP2 replies. */
+/**
+ * Encodes commands that the server itself proposes as bundles, the log's format for Redis commands.
+ */
 import { Args } from '../args.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { BundleWriter } from './bundle-writer.ts';
 
-/** Strings are latin1. */
+/** Returns a bundle with one command, which gets a RESP2 reply. `values` are encoded as latin1. */
 export function encodeServerBundle(
   command: StateCommand,
   values: readonly (number | string)[],

@@ -1,6 +1,7 @@
 /**
- * The files of `rsl-server certs`. `ca.crt` lists the trusted CAs, and `ca.key` is the key of the
- * CA that signs. Each *holder*, a member or a client, has the files `NAME.crt` and `NAME.key`.
+ * Reads and writes the files of `rsl-server certs`. `ca.crt` lists the trusted CAs, and `ca.key` is
+ * the key of the CA that signs new certificates. Each *holder* (a member or a client) has the files
+ * `NAME.crt` and `NAME.key`.
  */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -10,7 +11,7 @@ import { InvalidOptionError } from '@rsl/core';
 import { replaceFile } from '../cli-common/replace-file.ts';
 
 export interface Holder {
-  /** The name of its files, such as `member-1`. */
+  /** The base name of the holder's files, such as `member-1`. */
   readonly name: string;
   readonly certificate: X509Certificate;
   /** What a new certificate for the same holder must contain. */
@@ -72,7 +73,10 @@ export class CertificateDirectory {
     replaceFile(this.pathOf(`${name}.key`), pem, 0o600);
   }
 
-  /** Writes the certificate first, since `readAuthority` needs one for whichever key it finds. */
+  /**
+   * Writes a certificate and then its key. In this order, an interrupted CA rotation never leaves
+   * `ca.key` without a matching certificate, which `readAuthority` requires.
+   */
   write(name: string, { cert, key }: KeyAndCertificate): void {
     this.writeCertificates(name, cert);
     this.writeKey(name, key);
@@ -86,7 +90,10 @@ export class CertificateDirectory {
   }
 }
 
-/** Node writes a name that contains special characters as a JSON string, with commas escaped. */
+/**
+ * Returns the subject alternative names of the type that `prefix` matches. Splitting on commas is
+ * safe: Node formats a name with special characters as a JSON string, with its commas escaped.
+ */
 function alternativeNames({ subjectAltName = '' }: X509Certificate, prefix: RegExp): string[] {
   return subjectAltName
     .split(', ')

@@ -21,7 +21,7 @@ import type {
   IssueOptions,
 } from './certs-options.ts';
 
-/** Every member's certificate lists these, so that an operator can connect on its machine. */
+/** Included in every member's certificate, so that an operator can connect to a member locally. */
 const loopbackHosts = ['localhost', '127.0.0.1', '::1'];
 const initialClients = [
   { name: 'admin', role: 'admin' },
@@ -31,7 +31,7 @@ const reloadAdvice = 'send SIGHUP to every server, and reload or restart the cli
 
 export async function init({ days, dir, group, host, members }: InitOptions): Promise<void> {
   const directory = new CertificateDirectory(dir);
-  const authority = await createAuthority(nameAuthority());
+  const authority = await createAuthority(newAuthorityName());
   const common = { group, notAfter: expiryIn(days) };
   const files = new Map<string, KeyAndCertificate>([['ca', authority]]);
   for (const { addresses, id } of members) {
@@ -93,7 +93,7 @@ export async function rotateAuthority({ dir }: DirectoryOptions): Promise<void> 
     const advice = 'finish it with `certs renew` and `certs retire-ca`';
     throw new InvalidOptionError('--dir', `a CA rotation is in progress in ${dir}; ${advice}`);
   }
-  const { cert, key } = await createAuthority(nameAuthority());
+  const { cert, key } = await createAuthority(newAuthorityName());
   directory.writeKey('ca-old', old.key);
   directory.write('ca', { key, cert: cert + old.cert });
   printLine(`Created a new CA. ${directory.pathOf('ca.crt')} now lists the new and the old CA.`);
@@ -146,7 +146,7 @@ function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): 
   return { directory, authority, common };
 }
 
-/** Returns the group that all certificates in the directory name. */
+/** Returns the group name that all certificates in the directory share. Throws if there is none. */
 function findGroup(directory: CertificateDirectory): string {
   const uris = directory.readHolders().flatMap(({ request }) => request.uris);
   const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
@@ -159,8 +159,8 @@ function requireAbsent(directory: CertificateDirectory, name: string, advice: st
   if (path !== undefined) throw new InvalidOptionError('--dir', `${path} exists; ${advice}`);
 }
 
-/** The time in the name distinguishes the two CAs of a rotation. */
-const nameAuthority = (): string => `RSL CA ${new Date().toISOString()}`;
+/** Returns a name for a new CA. The timestamp distinguishes the old and new CA in a rotation. */
+const newAuthorityName = (): string => `RSL CA ${new Date().toISOString()}`;
 
 const expiryIn = (days: number): Date => new Date(Date.now() + days * 86_400_000);
 

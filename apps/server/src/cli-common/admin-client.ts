@@ -45,7 +45,7 @@ export class AdminClient {
     this.#socket.setNoDelay(true);
     this.#socket.on('data', (chunk) => this.#onData(chunk));
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
-      // A host name with several addresses fails with an error that has no message.
+      // Fall back to the code: if the host name has several addresses, Node's error has no message.
       this.#fail(error.message || String(error.code));
     });
     this.#socket.on('close', () => this.#fail('connection closed'));
@@ -56,7 +56,7 @@ export class AdminClient {
     return this.#failure !== undefined;
   }
 
-  /** Rejects on an error reply, a timeout or a lost connection. */
+  /** Sends a command and returns its reply. Rejects on an error reply, timeout or disconnect. */
   request(...args: RequestArgs): Promise<Buffer> {
     return this.#send(args, replyTimeoutMs);
   }
@@ -140,7 +140,10 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   }
 }
 
-/** `timeoutMs` limits the whole exchange, including requests that have no timeout of their own. */
+/**
+ * Connects, authenticates, calls `use` and disconnects. `timeoutMs` limits the whole exchange,
+ * including requests that have no timeout of their own.
+ */
 export async function withAdminClient<T>(
   address: ServerAddress,
   use: (client: AdminClient) => Promise<T>,
@@ -162,7 +165,10 @@ export async function withAdminClient<T>(
   }
 }
 
-/** Calls `poll` on a second connection while `run` occupies the first. Ignores errors of `poll`. */
+/**
+ * Calls `run`, and calls `poll` periodically on a separate connection until `run` finishes. A
+ * polling error ends the polling, but is otherwise ignored.
+ */
 export async function withPolling<T>(
   address: ServerAddress,
   poll: (client: AdminClient) => Promise<void>,

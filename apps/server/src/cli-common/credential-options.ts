@@ -20,8 +20,8 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
 
 /**
- * Adds the options to `command` and its subcommands wherever `clientOption` is used. Their actions
- * then receive a `ServerAddress` as `client`, which `withAdminClient` knows how to connect to.
+ * Adds the TLS and password options to each command in this tree that uses `clientOption`. The
+ * command's action then receives `client` as a `ServerAddress`, ready for `withAdminClient`.
  */
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
@@ -45,13 +45,19 @@ export const addPasswordOptions = (command: Command): Command =>
     .option('--user <name>', 'user name (default: "default")')
     .option('--password-file <path>', 'file with the password (default: $RSL_PASSWORD)');
 
-/** A subcommand that shares its settings with a server may be given a wildcard address. */
+/**
+ * Replaces a wildcard host with the loopback address. A subcommand that shares its settings with a
+ * server may be given the server's listen address, such as 0.0.0.0.
+ */
 export function toDialAddress({ host, port }: HostPort): HostPort {
   if (host === '0.0.0.0') return { host: '127.0.0.1', port };
   return { host: host === '::' ? '::1' : host, port };
 }
 
-/** Reads the files that `flags` name. Throws RSL_INVALID_OPTION. */
+/**
+ * Returns the address to dial, with the TLS settings and password that `flags` specify. Throws
+ * RSL_INVALID_OPTION.
+ */
 export function withCredentials(
   listenAddress: HostPort,
   flags: CredentialFlags,

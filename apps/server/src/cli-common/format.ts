@@ -11,7 +11,7 @@ export function formatTimeLeft(ms: number): string {
   return ms < 2 * dayMs ? `${Math.floor(ms / 3_600_000)} h` : `${Math.floor(ms / dayMs)} days`;
 }
 
-/** Text from the network must not control the terminal. */
+/** Replaces control characters with spaces, so that text from the network is safe to print. */
 export const toPrintable = (text: string): string => text.replaceAll(/\p{Cc}/gu, ' ');
 
 /** Returns one line per row, with the columns aligned. */

@@ -12,7 +12,7 @@ export interface LogPath {
   readonly path: string;
 }
 
-/** Takes the values of `--data` and `--log`. */
+/** Returns the location of the log, given the values of `--data` and `--log`. */
 export const logPathOf = (flags: { data: string; log?: string | undefined }): LogPath =>
   flags.log === undefined
     ? { kind: 'file', path: join(flags.data, 'log') }
@@ -25,7 +25,10 @@ const fileLogReader = (directory: string): LogReader => ({
   checkLogOwner: (owner) => checkLogOwner(directory, owner),
 });
 
-/** A file log may be in use. A log on persistent memory can be read only with its lock. */
+/**
+ * Calls `use` with a reader for the log. A file log is read without a lock, even while a server is
+ * using it. A log on persistent memory is locked first.
+ */
 export const withLogReader = <T>(log: LogPath, use: (log: LogReader) => Promise<T>): Promise<T> =>
   log.kind === 'file' ? use(fileLogReader(log.path)) : withLockedLog(log, use);
 

@@ -4,7 +4,10 @@ import { InvalidArgumentError, Option } from 'commander';
 
 const skippedSlotsMax = 1_024;
 
-/** The address of a server to manage. `addCredentialOptions` recognizes it by its class. */
+/**
+ * An option that holds the address of a server to manage. `addCredentialOptions` finds these
+ * options with `instanceof`.
+ */
 export class ServerOption extends Option {}
 
 /** Creates the required `--client` option of a subcommand that connects to a running server. */

@@ -2,7 +2,10 @@
 import { type Logger, silentLogger } from '@rsl/core';
 import { eraseProgress } from './progress.ts';
 
-/** The reader of a pipe may leave early, as `head` does. The command must still finish its work. */
+/**
+ * Reports a failed write to stdout. Ignores EPIPE, because the command must finish its work even if
+ * the reader of the pipe exits early, as `head` does.
+ */
 function onWriteError(this: NodeJS.WriteStream, { code, message }: NodeJS.ErrnoException): void {
   if (code === 'EPIPE' || this === process.stderr) return;
   printToStderr(`rsl-server: cannot write to stdout: ${message}`);

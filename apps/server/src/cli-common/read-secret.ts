@@ -1,9 +1,15 @@
-/** Reads files with secrets. A secret is never an argument, since `ps` shows those to everyone. */
+/**
+ * Reads secrets from files. Secrets are never passed as command-line arguments, because `ps` shows
+ * arguments to every user.
+ */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { InvalidOptionError } from '@rsl/core';
 import { formatBytes } from './format.ts';
 
-/** The contents of these files cannot be told from a path. */
+/**
+ * Options whose secret has no recognizable format. Read errors omit their value, in case the user
+ * passed the secret instead of a path.
+ */
 const bareSecretOptions = new Set(['--password-file', '--shared-key-file']);
 
 const fileBytesMax = 16 * 1024 * 1024;
@@ -11,16 +17,20 @@ const chunkBytes = 4_096;
 
 let pipesRead = 0;
 
-/** Whether an option has named a pipe or a device, whose contents cannot be read a second time. */
+/** Whether any option's file was a pipe or a device, which cannot be read a second time. */
 export const hasReadPipe = (): boolean => pipesRead > 0;
 
-/** Throws RSL_INVALID_OPTION, naming `option`, if the file cannot be read or is too large. */
+/**
+ * Returns the text of the file given for `option`. Throws RSL_INVALID_OPTION if the file cannot be
+ * read or is too large.
+ */
 export function readOptionFile(option: string, path: string, bytesMax = fileBytesMax): string {
   let bytes: Buffer;
   try {
     bytes = readUpTo(path, bytesMax + 1);
   } catch (error) {
-    // The "path" may be the secret itself, which Node's error quotes too.
+    // The user may have passed the secret instead of a path. In that case, report neither `path`
+    // nor Node's error message, which quotes `path`.
     if (bareSecretOptions.has(option) || /-----BEGIN|\$scrypt\$|\n/.test(path)) {
       const problem = `cannot read the file (${(error as NodeJS.ErrnoException).code})`;
       throw new InvalidOptionError(option, `${problem}; pass its path, not its contents`);
@@ -35,7 +45,8 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
 function readUpTo(path: string, bytesMax: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
-    // Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+    // `bigint` avoids a Node bug: after a plain `fstat` of a pipe, the next import does not resolve
+    // symbolic links.
     if (!fstatSync(descriptor, { bigint: true }).isFile()) pipesRead++;
     const chunks: Buffer[] = [];
     for (let bytesLeft = bytesMax; bytesLeft > 0; ) {

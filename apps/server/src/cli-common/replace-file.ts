@@ -1,10 +1,10 @@
-/** Writes a small file atomically, so that a server that reloads it never reads half of it. */
+/** Writes a small file atomically, so that a reloading server never reads a partial file. */
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 
 /**
- * Creates the file with `mode`. If the file exists, keeps its owner where the process may, so that
- * the server can still read a file that root has changed, and follows a symbolic link.
+ * Creates or replaces the file, with permissions `mode`. If `path` is a symbolic link, replaces its
+ * target. When run as root, keeps the existing file's owner, so that the server can still read it.
  */
 export function replaceFile(path: string, content: string, mode: number): void {
   const previous = fs.statSync(path, { throwIfNoEntry: false });

@@ -7,7 +7,11 @@ import type { StartSettings } from './start-settings.ts';
 
 const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
 
-/** Prefers the host by which the `current` members know this server, then that in `--members`. */
+/**
+ * Returns the address that clients should use for the listen address `bound`. Replaces a wildcard
+ * host with this server's host in the `current` membership, or else its host in `--members`, or
+ * else the machine's host name.
+ */
 export function toAdvertisedAddress(
   bound: string,
   { id, members }: StartSettings,
@@ -19,7 +23,10 @@ export function toAdvertisedAddress(
   return formatAddress({ host: usable ?? hostname(), port });
 }
 
-/** Sets the leader cookie, so that every member can show where the leader serves clients. */
+/**
+ * Publishes this server's client address as its leader cookie, a string that a leader sends with
+ * its heartbeats. Every member can then show where the leader serves clients.
+ */
 export function advertiseClientAddress(
   replica: Replica,
   bound: string,

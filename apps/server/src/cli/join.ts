@@ -8,7 +8,7 @@ import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  // In this mode, the other members may not accept TLS yet.
+  // Do not use TLS in the mode `dial-plaintext`, because the other members may not accept it yet.
   const dialsTls = settings.tlsMode !== 'dial-plaintext';
   const server = { ...withCredentials(member, settings, { dialsTls }), group: settings.group };
   const members = await fetchMembers(server, settings);
@@ -35,8 +35,8 @@ async function fetchMembers(
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
     throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
-  // Without an entry of its own, the node stores a changed `--listen` as its new address, unless
-  // the group knows it by another address, such as a host name.
+  // Omit this replica's entry. The node then stores a changed `--listen` as its new address, unless
+  // the group knows the node by another address, such as a host name.
   return members.filter((peer) => peer.id !== id);
 }
 

@@ -12,6 +12,9 @@ export function selectLog(settings: StartSettings): FileLogOptions | Factory<Log
   return log === undefined ? { direct, moved } : nvmLog(log, { bytes, moved });
 }
 
-/** The log's directory alone means nothing, because it may be the root of a new volume. */
+/**
+ * Whether the replica already has a log. For a file log, checks the `identity` file instead of the
+ * directory, which may be just the mount point of a new volume.
+ */
 export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): boolean =>
   existsSync(log ?? join(data, 'log', 'identity'));

@@ -1,6 +1,7 @@
 /**
  * The output of a running server: JSON or human-readable log lines on stdout, and fatal errors on
- * stderr. Neither can block or stop the server, so it must not use `process.stdout` or `stderr`.
+ * stderr. A blocked or broken output must not stall or stop the server, so the server must not use
+ * `process.stdout` or `process.stderr`.
  */
 import { inspect } from 'node:util';
 import { LogSink } from '@rsl/core/internal';
@@ -37,7 +38,10 @@ export function createLogger({ id, level, format }: LoggingOptions): Logger {
   return Object.defineProperty(logger, 'droppedLines', { get: () => stdout.droppedLines });
 }
 
-/** Node would print these itself, and wait for as long as stderr is blocked. */
+/**
+ * Takes over the printing of process warnings and uncaught exceptions. Node's default handlers
+ * would hang for as long as stderr is blocked.
+ */
 export function captureProcessOutput(logger: Logger): void {
   process.removeAllListeners('warning').on('warning', ({ message, name }) => {
     logger.warn({ event: 'process-warning', name }, message);

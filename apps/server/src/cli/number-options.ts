@@ -80,7 +80,8 @@ export const numberOptions = {
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // The smallest persistent-memory log holds the reserve that this size needs.
+    // The log reserves space according to the batch size. At this maximum, the reserved space still
+    // fits in the smallest persistent-memory log.
     max: 4 * MiB,
     defaultValue: 256 * KiB,
     description: 'maximum bytes of commands per log slot',

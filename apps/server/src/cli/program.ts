@@ -98,7 +98,7 @@ export function createProgram(actions: CliActions): Command {
   return root;
 }
 
-/** `doctor` takes every option of the `checked` commands, but requires none. */
+/** Adds `doctor`, which accepts every option of the `checked` commands but requires none. */
 function addDoctorCommand(root: Command, checked: readonly Command[]): void {
   const doctor = root
     .command('doctor')
@@ -203,7 +203,7 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
   return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
 }
 
-/** Accepts the binary units of redis.conf. */
+/** Parses a size into bytes. As in redis.conf, the units kb, mb and gb are powers of 1024. */
 function parseMaxMemory(text: string): number {
   const [, digits, unit = ''] = /^(\d{1,13})(kb|mb|gb|)$/.exec(text.toLowerCase()) ?? [];
   const bytes = Number(digits) * 1024 ** ['', 'kb', 'mb', 'gb'].indexOf(unit);

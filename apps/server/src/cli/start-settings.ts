@@ -41,14 +41,14 @@ export interface StartSettings extends SecuritySettings {
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
-  /** Slots to remove from the skipped slots that the log records. */
+  /** Slots that the log marks as skipped, but that should be executed after all. */
   readonly unskipSlots: readonly number[];
   /** Keeps the group at or below this application version, so that a rollback stays possible. */
   readonly groupVersionMax?: number;
   readonly lease?: LeaseOptions;
   /** The healthy voter with the highest priority becomes the leader. Defaults to 0. */
   readonly priority?: number;
-  /** Start vetoed: vote, but do not lead until `rsl-server leader veto off`. */
+  /** If true, the replica votes but does not lead until `rsl-server leader veto off` is run. */
   readonly veto?: boolean;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';
@@ -79,7 +79,10 @@ export interface StartSettings extends SecuritySettings {
   readonly retainBytes: number;
 }
 
-/** The password is for the request to `member`. A certificate makes it unnecessary. */
+/**
+ * The options of `join`. The password authenticates the status request to `member`. It is not
+ * needed if this server has a certificate.
+ */
 export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'>, PasswordFlags {
   /** The address on which any existing member serves Redis clients. */
   readonly member: HostPort;

@@ -37,7 +37,10 @@ const clientCloseTimeoutMs = 5_000;
 const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
-/** A removed replica stops by itself. If it still runs after this long, it has been added back. */
+/**
+ * How long to wait for a removed replica to stop by itself. If it is still running after this time,
+ * it has been added back to the group, and the process exits with code 1.
+ */
 const retireTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
@@ -55,7 +58,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
-  // Listen before the log is replayed, so that a liveness probe does not end a long start.
+  // Listen before replaying the log. Otherwise failed liveness probes could get the server killed
+  // during a long replay.
   const adminServer = settings.admin && new AdminServer(security, logger);
   const adminAddress = settings.admin && (await adminServer?.listen(settings.admin));
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);
@@ -170,7 +174,7 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   bytesPerSecondMax: settings.snapshotBytesPerSecond,
 });
 
-/** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
+/** Returns the listener for clients of @rsl/core/client, or false without `--session-listen`. */
 function createSessionListener(
   settings: StartSettings,
   security: ServerSecurity,

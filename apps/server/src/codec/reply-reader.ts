@@ -14,7 +14,10 @@ export type Reply =
   | ApplicationError
   | readonly Reply[];
 
-/** Decodes a reply, and throws an error reply. An empty `result` means the reply was too large. */
+/**
+ * Decodes a reply, and throws it if it is an error. An empty `result` means that the reply was too
+ * large.
+ */
 export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   if (result.length === 0) {
     const message = 'the command was executed, but its reply exceeded 64 MiB';

@@ -11,13 +11,13 @@ import {
 } from '../server-commands/command-types.ts';
 import { CommandError } from '../state-commands/command.ts';
 
-/** Client libraries recognize these texts of Redis. */
+/** These messages match Redis exactly, because client libraries recognize them. */
 const notAuthenticatedMessage = 'NOAUTH Authentication required.';
 const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user is disabled.';
 
 export class ClientAccess {
   principal: Principal;
-  /** Who the client is without a password, for example by its certificate. */
+  /** The client's identity before it sends a password, for example from its certificate. */
   readonly #initial: Principal;
   readonly #remote: string;
   readonly #server: ServerContext;
@@ -54,7 +54,10 @@ export class ClientAccess {
     return notAuthenticatedMessage;
   }
 
-  /** Rejects with CommandError or RSL_OVERLOADED, and changes nothing, unless the check passes. */
+  /**
+   * Returns the user for these credentials, without logging in. Rejects with CommandError if they
+   * are wrong, or with RSL_OVERLOADED.
+   */
   async checkPassword({ password, username }: Credentials): Promise<User> {
     const { refusals, users } = this.#server;
     const remote = this.#remote;
@@ -66,7 +69,7 @@ export class ClientAccess {
         throw error;
       });
     if (user !== undefined) return user;
-    // The name is omitted, since a client that swaps the arguments sends its password as the name.
+    // Do not log the user name. A client that swaps the arguments sends its password as the name.
     refusals.add('wrong-password', { remote });
     throw new CommandError(wrongPasswordMessage);
   }
@@ -79,7 +82,7 @@ export class ClientAccess {
     user.revoked.addEventListener('abort', this.#onRevoked);
   }
 
-  /** Also abandons a password check in progress. */
+  /** Restores the client's initial identity, and aborts any password check in progress. */
   logOut(): void {
     this.#passwordCheck?.abort();
     this.#user?.revoked.removeEventListener('abort', this.#onRevoked);

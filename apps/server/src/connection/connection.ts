@@ -42,16 +42,22 @@ import { Pipeline } from './pipeline.ts';
 export const checksPerStall = 3;
 
 const serverFullMessage = 'ERR max number of clients reached';
-/** A closing connection whose client reads nothing is destroyed after this many `lingerMs`. */
+/**
+ * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
+ */
 const lingersMax = 10;
 
-/** How a connection is counted. A *guest* is a connection that has not authenticated. */
+/**
+ * Applies the server's connection limits to one connection. A *guest* is a connection that has not
+ * authenticated. A *surplus* connection is one that the server has no room for; it is served only
+ * so that an operator can manage a full server.
+ */
 export interface Admission {
   /** Who the client is before it sends a password. */
   readonly principal: Principal;
   /** Counts the connection towards `connectionsMax`. Returns false if there is no room for it. */
   admit(): boolean;
-  /** Keeps a connection for which there is no room open for an operator, or renews its time. */
+  /** Keeps a surplus connection open because an operator is using it, and restarts its timeout. */
   admitOperator(): void;
   /** Counts and logs that the connection was refused for lack of room. */
   onRefused(): void;
@@ -78,7 +84,9 @@ export class Connection implements ClientContext {
   libraryVersion = '';
   respVersion: RespVersion = 2;
   readLevel: ReadLevel = 'linearizable';
-  /** There was no room for this connection, so it may run only an operator's commands. */
+  /**
+   * True if the server had no room for this connection. It is then limited to operator commands.
+   */
   isSurplus = false;
 
   readonly #socket: Socket;
@@ -94,7 +102,10 @@ export class Connection implements ClientContext {
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   #isCheckingPassword = false;
-  /** Stops parsing, because the outcome decides which commands the client may send next. */
+  /**
+   * True while a subscribe or unsubscribe command runs. Parsing pauses meanwhile, because the
+   * outcome determines which commands the client may send next.
+   */
   #isChangingSubscriptions = false;
   /** What a guest has sent so far. Undefined unless the client is a guest. */
   #guestUsage: { bytes: number; commands: number } | undefined;
@@ -105,7 +116,10 @@ export class Connection implements ClientContext {
   #isClosed = false;
   readonly #account: BufferAccount;
   #lingerTimer: NodeJS.Timeout | undefined;
-  /** As of the last stall check: the progress of the output if it is pending, else of the input. */
+  /**
+   * The progress counter at the last stall check: the output's `progress` if there was unsent
+   * output, and otherwise the number of bytes read.
+   */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -145,7 +159,7 @@ export class Connection implements ClientContext {
       onReplyOverflow: () => this.#destroy('reply-too-large'),
     });
     this.#account = budget.open(
-      { measure: () => this.#measure(), evict: (reason) => this.#evict(reason) },
+      { measure: () => this.#measureMemoryBytes(), evict: (reason) => this.#evict(reason) },
       limits.outputBytesMax + 4 * limits.commandBytesMax,
     );
     socket.on('data', (chunk) => {
@@ -162,7 +176,9 @@ export class Connection implements ClientContext {
 
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
-    // Input that has arrived takes memory anyway, so it still forms whole bundles between two runs.
+    // Stop parsing if this connection exceeds its share of memory, but only while its commands are
+    // running or its output is blocked. Otherwise parse on, so that commands are still sent in full
+    // batches. The input already occupies memory, whether or not it is parsed.
     if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
@@ -227,7 +243,10 @@ export class Connection implements ClientContext {
     this.#account.close();
   }
 
-  /** Called periodically. Counts a stall only if the server is waiting for the client. */
+  /**
+   * Closes the connection if the client has stalled. Called periodically. Time counts as a stall
+   * only while the server is waiting for the client.
+   */
   closeIfStalled(): void {
     const unsentBytes = this.#output.pendingBytes;
     const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
@@ -264,12 +283,17 @@ export class Connection implements ClientContext {
     this.#account.update();
     if (this.#isClosed) return;
     if (this.#isEnding) this.#endIfIdle();
-    // Only a socket that is being read reveals that a blocked client has disconnected.
+    // Keep reading while a command is blocked, because a paused socket would not report a
+    // disconnect.
     else if (this.#hasCapacity || this.blocked !== undefined) this.#socket.resume();
     else this.#socket.pause();
   }
 
-  /** A client that has finished sending may have gone, so no later item is popped for it. */
+  /**
+   * Fails a blocked command if the connection is closing or too much input is queued behind the
+   * command. A client that has closed its sending side may be gone, so an item popped for it could
+   * be lost.
+   */
   #checkBlocked(): void {
     const { blocked } = this;
     if (blocked === undefined) return;
@@ -285,7 +309,10 @@ export class Connection implements ClientContext {
     );
   }
 
-  /** A client that stays a guest keeps its usage, so that RESET does not renew its allowance. */
+  /**
+   * Applies or lifts the limits for guests. A client that remains a guest keeps its usage counts,
+   * so that RESET does not renew its allowance.
+   */
   #updateGuestLimits(): void {
     const { limits } = this.server;
     if (isGuest(this.principal)) {
@@ -302,7 +329,10 @@ export class Connection implements ClientContext {
     }
   }
 
-  /** `unparsedBytes` are not counted, since they may follow a successful AUTH. */
+  /**
+   * Throws ProtocolError if a guest has sent too much. `unparsedBytes` are not counted, since they
+   * may follow a successful AUTH.
+   */
   #checkGuestUsage(unparsedBytes: number): void {
     const usage = this.#guestUsage;
     if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
@@ -316,13 +346,16 @@ export class Connection implements ClientContext {
     this.#closeWithError(`${reason} before authentication`);
   }
 
-  #measure(): number {
+  #measureMemoryBytes(): number {
     const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
     const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
     return inputBytes + this.#output.memoryBytes + this.subscriber.memoryBytes;
   }
 
-  /** Explains the closing only if the error cannot be taken for the reply to an earlier command. */
+  /**
+   * Closes the connection to free its memory. Sends an error first, unless the client could mistake
+   * the error for the reply to an earlier command.
+   */
   #evict(reason: string): void {
     this.server.refusals.add('buffers-full', { remote: this.address, reason });
     const isAnswered = !this.#isPumping && this.#pipeline.isIdle && this.#output.pendingBytes === 0;
@@ -352,9 +385,10 @@ export class Connection implements ClientContext {
   }
 
   #endIfIdle(): void {
-    // Input is discarded from now on. Closing with unread input could discard the last replies.
+    // Keep reading and discarding input. Closing with unread input could lose the last replies.
     this.#socket.resume();
-    // A client that has only finished sending may take as long to read as any other.
+    // Skip the linger timeout if the client has closed its sending side. Such a client gets the
+    // usual time to read its replies.
     if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.server.broker.remove(this.subscriber);
@@ -362,7 +396,7 @@ export class Connection implements ClientContext {
     this.#socket.end();
   }
 
-  /** Releases the socket even if the client never reads, never closes, or keeps sending. */
+  /** Starts a timer that destroys the socket, in case the client never reads or never closes. */
   #startLingering(): NodeJS.Timeout {
     let [lingers, lastProgress] = [0, NaN];
     const check = (): void => {
@@ -377,7 +411,10 @@ export class Connection implements ClientContext {
     return setInterval(check, this.server.limits.lingerMs).unref();
   }
 
-  /** Whether a surplus connection may run the command. It is admitted if there is room by now. */
+  /**
+   * Whether a surplus connection may run the command. If the server now has room, the connection
+   * becomes a regular connection.
+   */
   #admitsSurplus(command: RedisCommand | undefined): boolean {
     if (this.#admission.admit()) {
       this.isSurplus = false;
@@ -388,7 +425,8 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     const isAdmin =
       matchesArity(command, args.count + 1) && requiredRoleOf(command, args) === 'admin';
-    // Client libraries send these when they connect, so they do not mark an operator.
+    // Allow AUTH, HELLO and INFO without treating the client as an operator, because client
+    // libraries send these commands when they connect.
     if (!isAdmin && !name.startsWith('rsl.')) return ['auth', 'hello', 'info'].includes(name);
     this.#admission.admitOperator();
     return true;
@@ -605,7 +643,8 @@ export class Connection implements ClientContext {
     // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
     if (isGuest(this.principal)) return this.#replyError(this.#access.refuseGuest());
-    // The command may be a misspelled AUTH, so its arguments may contain a password.
+    // If the server uses passwords, do not echo the arguments. The command may be a misspelled
+    // AUTH.
     this.#replyError(
       formatUnknownCommand(name, this.server.users === undefined ? args : undefined),
     );

@@ -5,7 +5,7 @@ import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
 
-/** Any error other than a `CommandError` or an `RslError` indicates a bug. */
+/** Returns the reply text for `error`. Anything but a `CommandError` or `RslError` is a bug. */
 export function formatErrorReply(error: unknown): string {
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;

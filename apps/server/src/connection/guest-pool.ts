@@ -7,12 +7,15 @@ import type { ClientLimits } from '../client-limits.ts';
 
 type GuestLimits = Pick<ClientLimits, 'guestMsMax' | 'guestsMax'>;
 
-/** The server also keeps its surplus connections, those beyond its limits, in such pools. */
+/**
+ * A set of sockets with limits on its size and on how long each socket may stay. The server also
+ * uses this class for connections that exceed its connection limit.
+ */
 export class GuestPool {
   readonly #limits: GuestLimits;
   readonly #onExpelled: (socket: Socket, reason: string) => void;
   readonly #guests = new Map<Socket, { readonly host: string; readonly timer: NodeJS.Timeout }>();
-  /** Each set is in the order of arrival. */
+  /** The sockets from each remote host, oldest first. */
   readonly #byHost = new Map<string, Set<Socket>>();
 
   /** `onExpelled` must close the socket. */
@@ -21,7 +24,7 @@ export class GuestPool {
     this.#onExpelled = onExpelled;
   }
 
-  /** A socket that is already a guest keeps its deadline. */
+  /** Adds a socket and starts its timeout. Does nothing if the socket is already in the pool. */
   add(socket: Socket): void {
     if (this.#guests.has(socket)) return;
     const { guestMsMax, guestsMax } = this.#limits;
@@ -30,7 +33,7 @@ export class GuestPool {
     const timer = setTimeout(() => this.#expel(socket, reason), guestMsMax);
     this.#guests.set(socket, { host, timer });
     this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<Socket>()).add(socket));
-    if (this.#guests.size > guestsMax) this.#expelOneOfBusiestHost();
+    if (this.#guests.size > guestsMax) this.#expelFromBusiestHost();
   }
 
   delete(socket: Socket): void {
@@ -43,8 +46,11 @@ export class GuestPool {
     if (sockets?.size === 0) this.#byHost.delete(guest.host);
   }
 
-  /** Refusing the newest guest instead would let idle connections lock out every new client. */
-  #expelOneOfBusiestHost(): void {
+  /**
+   * Expels the oldest guest from the host with the most guests. Refusing the newest guest instead
+   * would let idle connections lock out every new client.
+   */
+  #expelFromBusiestHost(): void {
     let busiest = new Set<Socket>();
     for (const sockets of this.#byHost.values()) if (sockets.size > busiest.size) busiest = sockets;
     const [oldest] = busiest;

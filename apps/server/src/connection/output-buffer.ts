@@ -5,14 +5,14 @@ import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** Encoded replies up to this size are copied into `reply` if it is not empty, to save a chunk. */
+/** Encoded replies up to this size may be copied into `reply`, to avoid a separate chunk. */
 const copiedBytesMax = 2 * 1024;
 const chunkBytes = 64 * 1024;
-/** The estimated memory of the objects behind a chunk that waits in the socket. */
+/** The estimated memory overhead of each chunk in the socket's write queue. */
 const chunkOverheadBytes = 256;
 
 export interface OutputCallbacks {
-  /** The buffer has become empty after it held replies back. */
+  /** Called when a full or blocked buffer has become empty. */
   onDrained(this: void): void;
   onFlushed(this: void): void;
 }
@@ -32,7 +32,7 @@ export class OutputBuffer {
   readonly #callbacks: OutputCallbacks;
   #chunks: Uint8Array[] = [];
   #queuedBytes = 0;
-  /** The memory that the chunks written since the socket was last empty keep alive. */
+  /** The memory kept alive by the socket's write queue. Reset when that queue becomes empty. */
   #retainedBytes = 0;
   #lastRetained: ArrayBufferLike | undefined;
   #writtenBytes = 0;
@@ -62,7 +62,10 @@ export class OutputBuffer {
     return this.#writtenBytes - socket.writableLength - (socket['_handle']?.writeQueueSize ?? 0);
   }
 
-  /** Omits one slab, which connections usually share, and which counts as their fixed cost. */
+  /**
+   * The memory held by unsent replies. It excludes one slab (a buffer from which replies are
+   * allocated), because connections usually share that slab and it is a fixed cost.
+   */
   get memoryBytes(): number {
     const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
     return inSocket + this.#queuedBytes + this.reply.length;
@@ -76,7 +79,7 @@ export class OutputBuffer {
     return Math.min(this.#pauseBytes, chunkBytes);
   }
 
-  /** True if the kernel has not accepted earlier replies. `onDrained` follows once it has. */
+  /** True while replies wait for the kernel to accept them. `onDrained` is called afterwards. */
   get isBlocked(): boolean {
     return this.#retainedBytes > 0;
   }
@@ -93,8 +96,8 @@ export class OutputBuffer {
     if (this.reply.length > 0 && bytes.length <= copiedBytesMax) this.reply.appendEncoded(bytes);
     else {
       this.#finishChunk();
-      const isSmallPart = bytes.buffer.byteLength > Math.max(slabBytes, 2 * bytes.length);
-      this.#push(isSmallPart ? Buffer.from(bytes) : bytes);
+      const retainsLargeBuffer = bytes.buffer.byteLength > Math.max(slabBytes, 2 * bytes.length);
+      this.#push(retainsLargeBuffer ? Buffer.from(bytes) : bytes);
     }
     this.scheduleFlush();
   }
@@ -106,7 +109,7 @@ export class OutputBuffer {
     this.scheduleFlush();
   }
 
-  /** Appends a pub/sub message. Connections share a long one, and copy a short one. */
+  /** Appends a pub/sub message. Short messages are copied; long ones are shared by connections. */
   appendMessage(bytes: Uint8Array): void {
     if (bytes.length > copiedBytesMax) return this.append(bytes);
     this.reply.appendEncoded(bytes);
@@ -126,7 +129,8 @@ export class OutputBuffer {
     const mayBeFull = this.memoryBytes > this.#scarcePauseBytes;
     this.#finishChunk();
     this.#writeChunks();
-    // `#onWritten` ignores a synchronous write, so report it here, after other connections' work.
+    // `#onWritten` does not call `onDrained` after a synchronous write, so call it from here. Defer
+    // the call, so that other connections can run first.
     if (mayBeFull && !this.isBlocked) setImmediate(this.#callbacks.onDrained);
     this.#callbacks.onFlushed();
   }

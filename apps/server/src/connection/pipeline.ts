@@ -27,7 +27,7 @@ import type { OutputBuffer } from './output-buffer.ts';
 import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
 
 export interface PipelineCallbacks {
-  /** Called when a run has finished or paused, which changes the capacity and the memory use. */
+  /** Called when a run finishes or pauses, which may change `hasCapacity` and `memoryBytes`. */
   onProgress(): void;
   /** A reply exceeded the size limit, so the connection must be closed. */
   onReplyOverflow(): void;
@@ -35,13 +35,14 @@ export interface PipelineCallbacks {
 
 const initialBundleBytes = 128;
 /**
- * Each run takes a round trip, and its timeout is already running while it is queued. A long queue
- * of short runs would therefore expire under load, although the server makes progress.
+ * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
+ * in the queue. In a long queue, runs would time out even while the server makes progress.
  */
 const queuedRunsMax = 8;
 /**
- * A script costs far more than its size suggests, and a bundle executes without a pause. Thousands
- * of pipelined scripts in one bundle would block the replicas for longer than an election timeout.
+ * The maximum number of Lua scripts in a bundle. A script costs far more than its size suggests,
+ * and a bundle executes without yielding. Thousands of scripts in one bundle would block the
+ * replicas for longer than an election timeout.
  */
 const bundleScriptsMax = 32;
 /** One cursor serves all connections, because each use of it is synchronous. */
@@ -58,22 +59,28 @@ export class Pipeline implements ResultListener {
   #currentRun: CommandRun | undefined;
   #isAdvancing = false;
   #isClosed = false;
-  /** Aborts a pending transaction when the client has gone, so that nobody computes its replies. */
-  #abandonment: AbortController | undefined;
+  /** Aborts a pending transaction when the client disconnects, to avoid computing its replies. */
+  #abortController: AbortController | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
   #pendingCommands = 0;
   #pendingBytes = 0;
-  /** The runs in `#runs`, except for encoded replies. */
+  /** The number of runs in `#runs`, excluding runs of kind `reply`. */
   #queuedRuns = 0;
-  /** Set if the last run timed out. It lifts `queuedRunsMax`, so an outage fails all runs soon. */
+  /**
+   * The error of the last run, if it timed out. While this is set, `queuedRunsMax` is ignored, so
+   * that during an outage the remaining runs time out together instead of a few at a time.
+   */
   #timeoutError: unknown;
-  /** Time that a run spends waiting for the client to read does not count towards its timeout. */
+  /** True while waiting for the client to read its replies. Timeouts exclude this time. */
   #isWaitingForClient = false;
   #resumedAtMs = 0;
-  /** Whether `#share` counts this connection. */
+  /** Whether this connection is included in `#share.busyCount`. */
   #isBusy = false;
-  /** An unanswered blocking command. No later command is parsed, so none can time out behind it. */
+  /**
+   * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
+   * later commands cannot time out while they wait for it.
+   */
   #blocking: BlockedCommand | undefined;
 
   constructor(
@@ -100,7 +107,7 @@ export class Pipeline implements ResultListener {
     return this.#currentRun !== undefined;
   }
 
-  /** The command that is waiting for an item, if any. It has no proposal in flight. */
+  /** The blocking command, if it is waiting for an item and so has no proposal in flight. */
   get blocked(): BlockedCommand | undefined {
     return this.#blocking?.isWaiting === true ? this.#blocking : undefined;
   }
@@ -138,7 +145,7 @@ export class Pipeline implements ResultListener {
 
   /** Queues an encoded reply after the pending commands. */
   enqueueReply(bytes: Buffer): void {
-    // A copy, because `bytes` would keep a whole slab alive.
+    // Store a copy, because `bytes` is a slice that would keep a much larger buffer alive.
     this.#addRun({ kind: 'reply', latin1: bytes.toString('latin1') });
   }
 
@@ -194,7 +201,10 @@ export class Pipeline implements ResultListener {
     this.#updateBusy();
   }
 
-  /** A client that is blocked or does not read must not shrink the shares of the others. */
+  /**
+   * Updates the count of busy connections, which share the limits on pending work. A client that is
+   * blocked or is not reading its replies is not counted, so it cannot reduce the others' shares.
+   */
   #updateBusy(): void {
     const isBusy = !this.isIdle && !this.#isWaitingForClient && this.blocked === undefined;
     this.#share.busyCount += Number(isBusy) - Number(this.#isBusy);
@@ -206,7 +216,7 @@ export class Pipeline implements ResultListener {
     this.#isWaitingForClient = false;
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    // The replica may have diverged or stopped during the pause, so it must allow the read again.
+    // Repeat the read barrier, because the replica may have diverged or stopped during the pause.
     if (run !== undefined) {
       this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
     }
@@ -222,11 +232,11 @@ export class Pipeline implements ResultListener {
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
     this.#updateBusy();
-    this.#abandonment?.abort();
+    this.#abortController?.abort();
     this.#blocking?.abandon();
   }
 
-  /** Called with the replies to the current run's writes. Empty `bytes` means they overflowed. */
+  /** Receives the replies to the current run's writes. `bytes` is empty if they were too large. */
   result(_: number, bytes: Uint8Array): void {
     this.resultRange(0, bytes, 0, bytes.length);
   }
@@ -251,7 +261,8 @@ export class Pipeline implements ResultListener {
   /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
   #writeBundleFor(version: RespVersion, length: number, applicationVersion: number): BundleWriter {
     const last = this.#runs.at(-1);
-    const canJoin = last?.kind === 'write' && this.#isRefusedAlike(last.bundle, applicationVersion);
+    const canJoin =
+      last?.kind === 'write' && this.#needsSameVersion(last.bundle, applicationVersion);
     if (canJoin && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
     this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
@@ -259,10 +270,12 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * The group refuses a whole bundle if one command is too new, so such a command must not share a
-   * bundle with older ones. It is still proposed, since this replica may be behind the group.
+   * Returns true if the group supports both the bundle and the new command, or if both need the
+   * same newer version. The group refuses a whole bundle if one command is too new, so that command
+   * must not share a bundle with older commands. It is still proposed, because the group may have
+   * upgraded without this replica knowing yet.
    */
-  #isRefusedAlike(bundle: BundleWriter, applicationVersion: number): boolean {
+  #needsSameVersion(bundle: BundleWriter, applicationVersion: number): boolean {
     const { groupVersion } = this.#machine.keyspace;
     const needed = Math.max(groupVersion, applicationVersion);
     return needed === Math.max(groupVersion, bundle.applicationVersion);
@@ -307,7 +320,7 @@ export class Pipeline implements ResultListener {
   }
 
   #startRun(run: CommandRun): void {
-    // The replica would execute an expired write, but too late for its reply to report success.
+    // Fail an expired run now. If proposed, a write would execute but still report a timeout.
     if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
     switch (run.kind) {
       case 'write':
@@ -343,7 +356,7 @@ export class Pipeline implements ResultListener {
   }
 
   #proposeAbortably(bundle: BundleWriter, timeoutMs: number): void {
-    const { signal } = (this.#abandonment ??= new AbortController());
+    const { signal } = (this.#abortController ??= new AbortController());
     this.#replica.propose(bundle.bytes, { signal, timeoutMs }).then(
       (bytes) => this.result(0, bytes),
       (error: RslError) => this.error(0, error),
@@ -362,7 +375,10 @@ export class Pipeline implements ResultListener {
     );
   }
 
-  /** The replica may have diverged or stopped during the wait, so it must allow the read again. */
+  /**
+   * Continues the run from `offset` in a later turn of the event loop. Repeats the read barrier
+   * first, because the replica may have diverged or stopped in the meantime.
+   */
   #deferReads(run: CommandRun & { kind: 'read' }, offset: number): void {
     run.offset = offset;
     readScheduler.enqueue(async (allowance) => {

@@ -1,25 +1,25 @@
 /**
- * Spreads reads that bypass the log over turns of the event loop, so that no number of clients can
- * keep the process from its heartbeats and votes. Work is measured in the steps of `workLimits`.
+ * Spreads local reads over turns of the event loop, so that clients cannot starve heartbeats and
+ * votes. Work is measured in *steps*, the abstract unit of cost that `workLimits` also uses.
  */
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { bytesPerStep } from '../state/work.ts';
 
 const stepsPerTurn = 100_000;
-/** What any read costs, apart from its items and its reply. */
+/** The fixed cost of a read, in addition to the cost of visiting items and writing the reply. */
 const stepsPerRead = 2;
 /** A read of at most this many steps is cheap. Half of each turn is reserved for cheap reads. */
 const cheapStepsMax = 256;
-/** After queued reads have blocked the event loop for this long, they pause for as long again. */
+/** If queued reads block the event loop for longer than this, an equally long pause follows. */
 const longTurnMs = 20;
 
 export interface ReadAllowance {
-  /** Counts a read that will visit items for `steps`. Returns false if it must wait. */
+  /** Charges for a read with an estimated cost of `steps`, or returns false if it must wait. */
   admit(steps: number): boolean;
   chargeReply(bytes: number): void;
 }
 
-/** The allowance of queued reads for one turn. It admits one read of any size. */
+/** The allowance for queued reads in one turn. The first read is accepted whatever its cost. */
 class QueueTurn implements ReadAllowance {
   spentSteps = 0;
 
@@ -36,7 +36,7 @@ class QueueTurn implements ReadAllowance {
 
 type Resume = (allowance: ReadAllowance) => Promise<void>;
 
-/** Is itself the allowance of the reads that are not queued. */
+/** Acts as the allowance for new reads, and queues the reads that exceed that allowance. */
 class ReadScheduler implements ReadAllowance {
   #spentSteps = 0;
   #isRenewing = false;
@@ -55,13 +55,13 @@ class ReadScheduler implements ReadAllowance {
     this.#spend(bytes / bytesPerStep);
   }
 
-  /** Calls `resume` in a later turn, in order of arrival. It must resolve once it has read. */
+  /** Calls `resume` in a later turn, in FIFO order. `resume` must resolve after doing its reads. */
   enqueue(resume: Resume): void {
     this.#queue.push(resume);
     if (!this.#isServing) void this.#serve();
   }
 
-  /** The allowance is renewed only once it runs low, so that light load needs no timers. */
+  /** Charges `steps`. Schedules a reset only past a threshold, so light load needs no timers. */
   #spend(steps: number): void {
     this.#spentSteps += steps;
     if (this.#isRenewing || this.#spentSteps < stepsPerTurn / 4) return;

@@ -41,13 +41,18 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
-/** A client that overflows the kernel's queue waits for seconds. Node's default is 511. */
+/** The length of the accept queue (511 by default). An overflow delays clients by seconds. */
 const backlog = 4_096;
 
 export class RespServer {
   readonly #server: Server;
   readonly #connections = new Map<Socket, Connection>();
-  /** Each connection is admitted, a guest (a client without a role), surplus, or an operator's. */
+  /**
+   * The connections that count towards `connectionsMax`. Every other connection is in a pool:
+   * - `#guests`: clients that have not authenticated yet.
+   * - `#surplus`: clients beyond the limit, kept briefly in case they send an admin command.
+   * - `#operators`: clients beyond the limit that are administering the server.
+   */
   readonly #admitted = new Set<Socket>();
   readonly #guests: GuestPool;
   readonly #surplus: GuestPool;
@@ -59,7 +64,7 @@ export class RespServer {
   readonly #stallTimer: NodeJS.Timeout;
   #nextClientId = 1;
 
-  /** Rejects with RSL_LISTEN_FAILED. */
+  /** Starts a server. Rejects with RSL_LISTEN_FAILED if it cannot listen on the address. */
   static async listen(options: RespServerOptions): Promise<RespServer> {
     const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
     await new Promise<void>((resolve, reject) => {
@@ -79,7 +84,7 @@ export class RespServer {
     const refusals = new RefusalLog(options.logger);
     this.#guests = new GuestPool(limits, (socket, reason) => {
       refusals.add('guest-closed', { remote: this.#connections.get(socket)?.address, reason });
-      // An error reply would be taken for the reply to the client's next command.
+      // Send no error, because the client would mistake it for the reply to its next command.
       socket.destroy();
     });
     this.#surplus = this.#createSurplusPool(limits.surplusMax, limits.surplusMsMax);
@@ -148,7 +153,7 @@ export class RespServer {
     }
   }
 
-  /** Stops accepting clients, answers pending commands, and disconnects all within `withinMs`. */
+  /** Stops listening, answers pending commands, and closes every connection within `withinMs`. */
   async close(withinMs: number): Promise<void> {
     clearInterval(this.#stallTimer);
     this.#tls?.close();

@@ -46,9 +46,9 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
   ];
 }
 
-/** Overwrites a preallocated file block by block, as the log does. */
+/** Returns the time of each synced write, in ms. Like the log, it uses a preallocated file. */
 async function measureFsync(directory: string): Promise<readonly number[]> {
-  // The file keeps its name until the end, because some file systems do not sync a deleted file.
+  // Delete the file only at the end, because some file systems do not sync a deleted file.
   const file = join(directory, `.rsl-doctor-${randomUUID()}`);
   const descriptor = fs.openSync(file, 'wx', 0o600);
   const onSignal = (signal: NodeJS.Signals): void => {

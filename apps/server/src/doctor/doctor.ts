@@ -92,7 +92,7 @@ async function checkSettings(
   const { electionTimeoutMs, group, lease } = settings;
   if (lease) checkLease(lease, { ...defaultTimings, ...scaleTimings(electionTimeoutMs) });
   if (hasLog(settings)) await checkLogOwner(settings);
-  // These read and validate the files that the settings name, but open no port.
+  // Create these objects only to validate the files that they read. No port is opened.
   const security = new ServerSecurity(settings, silentLogger);
   security.acceptor?.close();
   createTransportFactory(settings, security);

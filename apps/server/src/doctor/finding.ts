@@ -20,7 +20,7 @@ export interface Finding {
   readonly message: string;
   /** What the operator should do. Absent if the result is `ok`. */
   readonly advice?: string;
-  /** The numbers in `message`, for programs. */
+  /** The numbers in `message`, in machine-readable form. */
   readonly values?: Readonly<Record<string, number>>;
 }
 
@@ -33,7 +33,7 @@ export const warn = createWith('warn');
 export const fail = createWith('fail');
 export const skipped = createWith('skipped');
 
-/** Rates a measurement. */
+/** Builds the finding for a measurement. The advice is omitted if the result is `ok`. */
 export function rate(
   { fails, warns }: { readonly fails: boolean; readonly warns: boolean },
   { advice, ...rest }: Required<Omit<Finding, 'result'>>,

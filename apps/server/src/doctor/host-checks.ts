@@ -49,7 +49,7 @@ function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Findi
   );
 }
 
-/** Returns nothing on a machine without systemd. */
+/** Checks that the clock is synchronized by NTP. Returns no findings without systemd. */
 function checkNtp(): readonly Finding[] {
   const args = ['show', '--property=NTPSynchronized', '--value'];
   const { status, stdout } = spawnSync('timedatectl', args, { timeout: networkTimeoutMs });
@@ -58,7 +58,10 @@ function checkNtp(): readonly Finding[] {
   return [warn('this machine is not synchronized by NTP', clockAdvice)];
 }
 
-/** Prefers the limit of a running server, because a service rarely has that of a shell. */
+/**
+ * Checks the limit on open files. Uses the running server's limit if possible, because a service
+ * usually has a different limit from the shell that runs this command.
+ */
 export function checkDescriptors(settings: DoctorSettings, { local }: RunningServers): Finding {
   const { limit, reserve } = local?.status.server.openFiles ?? descriptorBudget;
   const owner = local === undefined ? 'this process' : 'the running server';
@@ -75,7 +78,7 @@ export function checkDescriptors(settings: DoctorSettings, { local }: RunningSer
   );
 }
 
-/** Throws if the server would refuse to start with these files. */
+/** Checks the TLS certificates. Throws if the server would refuse to start with them. */
 export function checkCertificates(settings: DoctorSettings): readonly Finding[] {
   if (!usesTls(settings)) return [skipped('TLS is off', 'to turn it on, run `rsl-server certs`')];
   const { group, id } = settings;
@@ -92,7 +95,10 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   return findings;
 }
 
-/** Never fails: the TLS layer has thrown or logged if an expiry makes the certificate unusable. */
+/**
+ * Warns if a certificate expires soon. The result is never `fail`, because `tlsAcceptor` has
+ * already reported an error if expiry has made the certificate unusable.
+ */
 function rateExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);

@@ -53,7 +53,7 @@ export async function checkPorts(
   return Promise.all(checks);
 }
 
-/** 0.0.0.0 covers every IPv4 address, and :: covers every address. */
+/** Whether listening on `host` also binds `other`. 0.0.0.0 and :: are wildcards. */
 const covers = ({ host }: HostPort, other: HostPort): boolean =>
   host === other.host || host === '::' || (host === '0.0.0.0' && !isIPv6(other.host));
 
@@ -79,7 +79,8 @@ async function checkPort(
     const advice = 'free the port; if this member uses it, check --client, --id, --group and TLS';
     return fail(`${name} is in use${reason}`, advice);
   }
-  // Taking the port itself, even briefly, could fail a server that is just starting.
+  // Bind an ephemeral port, because holding the real port could make a starting server fail. A
+  // privileged port is bound directly, to check that this user has permission.
   const port = address.port < unprivilegedPortMin ? address.port : 0;
   const server = createServer().listen({ host: address.host, port });
   try {
@@ -98,7 +99,7 @@ export async function checkReachability(
 ): Promise<readonly Finding[]> {
   const { local, memberError, peers } = servers;
   const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
-  // A server that has joined no longer needs the member through which it joined.
+  // Only warn if the server is already running: after joining, it no longer needs `--member`.
   const report = local === undefined ? fail : warn;
   if (memberError) findings.push(report(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;
@@ -140,7 +141,7 @@ async function connectOnce({ host, port }: HostPort): Promise<void> {
     await once(socket, 'connect', { signal });
   } catch (cause) {
     if (signal.aborted) throw new Error(`no answer within ${networkTimeoutMs} ms`, { cause });
-    // A host name with several addresses fails with an error that has no message.
+    // If the host has several addresses, Node throws an AggregateError with no message. Unwrap it.
     throw cause instanceof AggregateError ? cause.errors[0] : cause;
   } finally {
     socket.destroy();

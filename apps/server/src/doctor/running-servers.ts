@@ -11,14 +11,14 @@ export const networkTimeoutMs = 3_000;
 interface ServerStatus extends ReplicaStatus {
   readonly server: {
     readonly clockMs: number;
-    /** `limit` is null if there is none. */
+    /** The limit on open files (null if unlimited), and how many descriptors clients cannot use. */
     readonly openFiles: { readonly limit: number | null; readonly reserve: number };
   };
 }
 
 export interface RunningServer {
   readonly status: ServerStatus;
-  /** How far its clock is ahead of this machine's, give or take `uncertaintyMs`. */
+  /** How far the server's clock is ahead of this machine's, give or take `uncertaintyMs`. */
   readonly offsetMs: number;
   readonly uncertaintyMs: number;
 }
@@ -39,8 +39,8 @@ export interface RunningServers {
 export async function findRunningServers(settings: DoctorSettings): Promise<RunningServers> {
   const { client, id } = settings;
   const [local, member] = await Promise.all([
-    ask(client, settings, id),
-    ask(settings.member, settings),
+    queryServer(client, settings, id),
+    queryServer(settings.member, settings),
   ]);
   const known = (local.server ?? member.server)?.status;
   const members = known?.members.length ? known.members : (settings.members ?? []);
@@ -52,7 +52,7 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
     const host = peerHostOf(peer);
     const published = peer.id === known?.leader ? known.leaderCookie : undefined;
     const port = (parseAddress(published ?? '') ?? client)?.port;
-    return ask(host && port ? { host, port } : undefined, settings, peer.id);
+    return queryServer(host && port ? { host, port } : undefined, settings, peer.id);
   });
   const others = [...new Set([member, ...(await Promise.all(asked))])]
     .flatMap(({ server }) => server ?? [])
@@ -60,7 +60,7 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
   return { local: local.server, localError: local.error, memberError: member.error, peers, others };
 }
 
-async function ask(
+async function queryServer(
   address: HostPort | undefined,
   settings: DoctorSettings,
   id?: number,

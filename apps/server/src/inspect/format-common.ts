@@ -22,7 +22,7 @@ export const formatInUseWarning = (usedBy: string): string =>
 export const formatMigration = ({ from, phase, to }: LogMigration): string =>
   `migration from ${from} to ${to}: this log is ${phase}`;
 
-/** A group has an `initialState` if it was created from another group's snapshot. */
+/** Formats a membership as one line, including the snapshot that seeded the group, if any. */
 export function formatMembership({ firstSlot, initialState, members, number }: Membership): string {
   const text = `${number} from slot ${firstSlot}: ${members.map(formatMember).join('; ')}`;
   if (initialState === undefined) return text;

@@ -18,7 +18,7 @@ export function formatRecord(record: LogRecord): string {
     // A replica writes this record each time it starts. `count` is the number of starts so far.
     case 'start':
       return `start ${record.count}, nonce ${record.nonce}`;
-    // A store is one incarnation of a replica's log. Its version is its start count and position.
+    // The start counts and log positions that peers reported, kept to detect a rolled-back log.
     case 'store-versions':
       return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':

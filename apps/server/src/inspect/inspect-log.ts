@@ -16,7 +16,7 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
   const { directory, group, json } = options;
   const visit = (writeGroup: InspectedWriteGroup): Promise<void> =>
     printRecords(writeGroup, options, output);
-  // A bar would garble records that reach the terminal, directly or through a pipe.
+  // Show no progress bar if the records may reach the terminal, where the bar would garble them.
   const onProgress = process.stdout.isTTY || isStdoutPipe() ? undefined : showLogProgress;
   const fullReport = await withProgress(() =>
     withLogReader(parseLogPath(directory), (log) => log.inspectLog({ visit, onProgress })),
@@ -86,5 +86,5 @@ function formatLine(file: string, entry: InspectedRecord, options: InspectLogOpt
   return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }
 
-// Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+// `bigint` avoids a Node bug: after a plain stat of a pipe, the next import ignores symlinks.
 const isStdoutPipe = (): boolean => fstatSync(1, { bigint: true }).isFIFO();

@@ -10,7 +10,7 @@ import {
   parseReplicaId,
 } from '../cli-common/option-parsers.ts';
 
-const changing =
+const applyAndReport =
   (change: (replica: Replica) => Promise<void>) =>
   async (replica: Replica): Promise<object> => {
     await change(replica);
@@ -31,7 +31,7 @@ export const electionSubcommands = {
     argNames: ['<n>'],
     parse([text = '']: readonly string[]) {
       const priority = parsePriority(text);
-      return changing((replica) => replica.setPriority(priority));
+      return applyAndReport((replica) => replica.setPriority(priority));
     },
   },
   veto: {
@@ -39,7 +39,7 @@ export const electionSubcommands = {
     argNames: ['<on|off>'],
     parse([text = '']: readonly string[]) {
       if (!/^(on|off)$/i.test(text)) throw new InvalidArgumentError('Expected on or off.');
-      return changing((replica) => replica.setCanLead(text.toLowerCase() === 'off'));
+      return applyAndReport((replica) => replica.setCanLead(text.toLowerCase() === 'off'));
     },
   },
   evict: {
@@ -47,7 +47,7 @@ export const electionSubcommands = {
     argNames: ['<ids|all|none>'],
     parse([text = '']: readonly string[]) {
       const from = parseTargets(text);
-      return changing((replica) => replica.withholdVotes(from));
+      return applyAndReport((replica) => replica.withholdVotes(from));
     },
   },
   'election-timeout': {
@@ -55,7 +55,7 @@ export const electionSubcommands = {
     argNames: ['<ms>'],
     parse([text = '']: readonly string[]) {
       const timeoutMs = parseBoundedInteger(text, 100, 60_000);
-      return changing((replica) => replica.setElectionTimeout(timeoutMs));
+      return applyAndReport((replica) => replica.setElectionTimeout(timeoutMs));
     },
   },
 };

@@ -10,7 +10,7 @@ export interface LeaderSubcommand {
   readonly description: string;
   /** `<name>` is a required argument, and `[name]` an optional one. */
   readonly argNames: readonly string[];
-  /** Throws if an argument is invalid. The number of arguments has been checked. */
+  /** Returns the operation to run, or throws on an invalid argument. Callers check the count. */
   readonly parse: (args: readonly string[]) => LeaderOperation;
 }
 

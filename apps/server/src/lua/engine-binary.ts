@@ -1,4 +1,7 @@
-/** Provides the Lua engine's WebAssembly. A build replaces this module with its result. */
+/**
+ * Loads and instruments the Lua engine's WebAssembly. The build replaces this module with one that
+ * provides the already instrumented binary.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -1,6 +1,7 @@
 /**
- * The binary formats of the Lua engine. A list of arguments is a count and length-prefixed strings.
- * A value is a tag, a length or item count, and its content. Lengths and counts take 32 bits.
+ * The binary formats of the Lua engine. A list of arguments is a count followed by length-prefixed
+ * strings. A value is a tag, a length or item count, and the content. Lengths and counts are
+ * 32-bit.
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -28,7 +29,10 @@ export class ScriptAbort extends Error {
   }
 }
 
-/** Ranges from the engine are untrusted, because a script may exploit a bug in Lua's C code. */
+/**
+ * Returns `start`, or aborts the script if the range is outside `bytes`. Ranges from the engine are
+ * untrusted, because a script may exploit a bug in Lua's C code.
+ */
 export function checkRange(bytes: Buffer, start: number, length: number): number {
   if (start < 0 || length < 0 || start + length > bytes.length) throw new ScriptAbort('fault');
   return start;

@@ -1,6 +1,7 @@
 /**
- * Facts about the binary of lua-redis-wasm, as `disassemble-wasm` from wasmparser shows them.
- * Another binary would count work differently, so it also needs a new application version.
+ * Function indexes and addresses in the lua-redis-wasm binary, found with `disassemble-wasm` from
+ * wasmparser. Changing the binary requires a new application version, because all replicas must
+ * count the same number of instructions for a script.
  */
 export const engineLayout = {
   sha256: 'c95b450f963b03479fe34da98bfecff67f277708dff89893ce2e40f898a0b42a',

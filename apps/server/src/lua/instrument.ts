@@ -1,6 +1,7 @@
 /**
- * Rewrites the Lua engine's WebAssembly so that it is bounded and deterministic. The result counts
- * its instructions (*fuel*) and its call depth, traps when either runs out, and has only one NaN.
+ * Rewrites the Lua engine's WebAssembly so that it is bounded and deterministic. The rewritten code
+ * traps when it exceeds its instruction budget (*fuel*) or its call depth limit. It also gives
+ * every NaN result the same bit pattern.
  */
 import { createRequire } from 'node:module';
 import type * as WasmParser from 'wasmparser';
@@ -32,7 +33,7 @@ const op = {
 } as const;
 const types = { none: 0x40, i32: 0x7f, f32: 0x7d, f64: 0x7c } as const;
 const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
-/** The engine has the first two globals, and the others are added. */
+/** The indexes of the globals. The original binary has the first two; this module adds the rest. */
 const globals = {
   stackPointer: 0,
   longjmpValue: 1,
@@ -98,7 +99,7 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
   reader.read();
   const body = reader.result as Uint8Array;
   reader.read();
-  // Both extended sections have so few entries that their count takes one byte.
+  // Appends entries to the section. The entry count is small enough to fit in the first byte.
   const extend = (entries: number[][]): Buffer =>
     Buffer.of((body[0] as number) + entries.length, ...body.subarray(1), ...entries.flat());
   if (id === sections.memory)
@@ -147,7 +148,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
       uncharged = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
-    // Redis passes numbers to commands with 17 digits. The engine would round them to 14.
+    // Raise the precision from 14 to 17 digits for numeric command arguments, to match Redis.
     if (
       index === engineLayout.redisCallFunction &&
       operator.funcIndex === engineLayout.toStringFunction

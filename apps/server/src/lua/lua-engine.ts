@@ -1,6 +1,6 @@
 /**
- * Runs Lua in WebAssembly. Every script starts from the same image of the whole memory, so that a
- * used engine equals a fresh one. *Fuel* counts WebAssembly instructions, and *steps* are the
+ * Runs Lua in WebAssembly. The whole memory is restored from a saved image before each script, so
+ * no script can affect the next. *Fuel* counts WebAssembly instructions, and *steps* are the
  * server's unit of work.
  */
 import { createHash } from 'node:crypto';
@@ -26,7 +26,7 @@ type Exports = Record<'fuel' | 'depthLeft' | 'stackPointer' | 'longjmpValue', { 
     __indirect_function_table: { get(index: number): WasmFunction };
   };
 
-/** TypeScript declares this API only together with that of browsers. */
+/** Declared here, because TypeScript provides these types only in its browser libraries. */
 declare const WebAssembly: {
   Module: new (bytes: Uint8Array) => object;
   Instance: new (module: object, imports: object) => { exports: Exports };
@@ -40,9 +40,9 @@ export interface ScriptHost {
 }
 
 const fuelPerStep = 256;
-/** Far fewer frames than fit the native stack, whose capacity differs between replicas. */
+/** Low enough that a script never overflows the native stack, whose size varies by replica. */
 const callDepthMax = 1_200;
-/** The steps for work that happens outside WebAssembly. */
+/** The cost, in steps, of each operation that runs outside WebAssembly. */
 const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256 };
 const copiedBytesPerStep = 32;
 /** Unwinds to the innermost protected call, which is how Lua raises an error. */
@@ -58,7 +58,7 @@ export class LuaEngine {
   readonly #image: Buffer;
   #host: ScriptHost | undefined;
 
-  /** Loads the engine on first use. It keeps nothing between scripts, so one is enough. */
+  /** The process-wide engine, loaded on first use. It keeps no state between scripts. */
   static get shared(): LuaEngine {
     try {
       return (LuaEngine.#shared ??= new LuaEngine());
@@ -72,7 +72,8 @@ export class LuaEngine {
     this.#resetGlobals(1_000_000);
     wasm.__wasm_call_ctors();
     wasm.set_compat(0); // No `os`, `print` or `server`.
-    wasm.set_limits(2 ** 32 - 1, 0, 0); // Lua could catch the engine's own instruction limit.
+    // Lift the engine's built-in instruction limit, because a script could catch its error.
+    wasm.set_limits(2 ** 32 - 1, 0, 0);
     wasm.init();
     this.#evaluate(
       "assert(loadstring(ARGV[1], '=redis'))() collectgarbage() return {}",
@@ -82,7 +83,7 @@ export class LuaEngine {
     this.#image = Buffer.from(this.#memory);
   }
 
-  /** What the current or latest script has left. */
+  /** The remaining work budget of the current or most recent script. */
   get stepsLeft(): number {
     return Math.max(0, Math.floor(this.#wasm.fuel.value / fuelPerStep));
   }
@@ -95,8 +96,9 @@ export class LuaEngine {
   }
 
   /**
-   * prelude.ts describes `words` and the result. Throws IncompatibleError, which must stop the
-   * replica, after a failure that other replicas may not have.
+   * Runs a script with a budget of `steps`. `words` holds KEYS followed by ARGV; prelude.ts
+   * describes ARGV and the result. Throws IncompatibleError after a failure that may be specific to
+   * this replica. That error must stop the replica, which could otherwise diverge.
    */
   run(
     words: readonly string[],
@@ -106,7 +108,7 @@ export class LuaEngine {
   ): string[] | ScriptAbort {
     this.#host = host;
     try {
-      // WebAssembly memory cannot shrink.
+      // If the last script grew the memory, create a new instance, because memory cannot shrink.
       if (this.#memory.length > this.#image.length) {
         this.#wasm = this.#instantiate();
         this.#memory = Buffer.from(this.#wasm.memory.buffer);
@@ -177,6 +179,7 @@ export class LuaEngine {
       host_redis_pcall: call,
       host_redis_props: (result) => void this.#view(result, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setVersion(version === 3 ? 3 : 2),
+      // Logs nothing. During setup, the prelude calls this to set a table's read-only flag.
       host_redis_log: (flag, address, length) => {
         if (this.#host !== undefined) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));
@@ -193,7 +196,7 @@ export class LuaEngine {
       },
       emscripten_resize_heap: (bytes) => this.#grow(bytes >>> 0),
     };
-    // The remaining imports are for files, the clock and exiting.
+    // Calling any other import (for files, the clock or exiting) aborts the script.
     const env = new Proxy(provided, { get: (_, name) => provided[name] ?? refuseImport });
     return new WebAssembly.Instance(this.#module, { env, wasi_snapshot_preview1: env }).exports;
   }

@@ -1,9 +1,11 @@
 /**
  * Lua code that completes the `redis` table and defines how a script is run. It runs once, before
- * the engine's memory is captured. Only then, `redis.log` sets the read-only flag of a table.
+ * the engine saves the memory image from which every script starts. During that run only,
+ * `redis.log` is repurposed to set or clear the read-only flag of a table.
  *
- * Calling `_G` runs a script. The last two items of ARGV are its source, and a random seed (empty
- * to compile only). The result is a flat list of pairs: a kind of reply, and a string or integer.
+ * Calling `_G` runs a script. The last two items of ARGV are the script's source and a random seed.
+ * If the seed is empty, the script is only compiled. The result is a flat list of pairs, each
+ * consisting of a reply kind and a string or integer.
  */
 import { wideIntegers } from './wide-integers.ts';
 

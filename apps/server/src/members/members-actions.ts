@@ -56,14 +56,14 @@ export const membersActions: MembersActions = {
   },
 };
 
-/** The outcome is unknown: the server may have forwarded the change before the connection broke. */
+/** Wraps a connection error to say that the change may still apply, if it was already forwarded. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
   const message = `the change may still apply; check \`members list\`: ${reason}`;
   return new ChangeUnfinishedError(message, { cause: error });
 }
 
-/** Shows the member that is furthest behind. */
+/** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
   const { changeWaitingFor = [], members = [], waitingFor = [] } = (await fetchState(server)) ?? {};
   const added = members
@@ -75,7 +75,7 @@ async function showCatchUp(server: AdminClient): Promise<void> {
   const { behindSlots, id } = slowest;
   if (behindSlots === undefined)
     return showProgress({ label: `waiting for ${formatLag(slowest)}` });
-  // A member executes no slots while it copies or loads a snapshot.
+  // While the member copies or loads a snapshot, it executes no slots, so show bytes instead.
   const overview = await server.requestJson<GroupOverview>('RSL.GROUP');
   const { catchUp, report } = overview.members.find((member) => member.id === id) ?? {};
   const transfer = report?.snapshotOperations.find(({ kind }) => kind !== 'saving');
@@ -89,7 +89,7 @@ async function showCatchUp(server: AdminClient): Promise<void> {
   showProgress({ label: `member ${id}: catching up`, done, total, unit: 'slots' });
 }
 
-/** Without a terminal, the log of a script should still show what delayed a change. */
+/** Returns a function that prints the lagging members, for use when there is no progress bar. */
 function createLagPrinter(): (server: AdminClient) => Promise<void> {
   let lastLine = '';
   return async (server) => {
@@ -103,7 +103,7 @@ function createLagPrinter(): (server: AdminClient) => Promise<void> {
 const formatLag = ({ behindSlots, id }: LaggingMember): string =>
   behindSlots === undefined ? `${id}: no contact yet` : `${id}: ${behindSlots} slots behind`;
 
-/** Even after a change takes effect, new members may still need data from the removed members. */
+/** Warns if members are still catching up, because they may need data from the removed members. */
 function warnIfCatchingUp(reply: string): void {
   const { waitingFor } = JSON.parse(reply) as { readonly waitingFor: readonly number[] };
   if (waitingFor.length === 0) return;

@@ -10,7 +10,7 @@ import type {
 } from '@rsl/config-change';
 import type { Logger, ReplicaStatus } from '@rsl/core';
 
-/** The members as the membership layer knows them. */
+/** The group's status from the membership plugin, with each member's lag added. */
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
   /** The members that must catch up before the pending membership change can take effect. */

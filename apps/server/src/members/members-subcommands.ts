@@ -7,7 +7,7 @@ import { parseMemberList } from './member-list.ts';
 interface MembersSubcommand {
   readonly argNames: readonly `<${string}>`[];
   readonly description: string;
-  /** Throws InvalidArgumentError for invalid arguments. */
+  /** Returns the change that `args` describes. Throws InvalidArgumentError if they are invalid. */
   parse(this: void, args: readonly string[], group: GroupStatus | undefined): MembersEdit;
 }
 
@@ -60,7 +60,7 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
 export const findMembersSubcommand = (name: string): MembersSubcommand | undefined =>
   Object.hasOwn(membersSubcommands, name) ? membersSubcommands[name] : undefined;
 
-/** A member has one address per transport. Keeps its addresses for the other transports. */
+/** Combines a member's new addresses with its current addresses for the other transports. */
 function mergeAddresses(
   { addresses, id }: PeerAddress,
   group: GroupStatus | undefined,

@@ -5,7 +5,7 @@ import type { MembersReport } from './members-admin.ts';
 
 const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'version', 'store'];
 
-/** The `store` column is the random ID of a member's log. `cookie` is free-form text. */
+/** Formats the report. `store` is the random ID of a member's log; `cookie` is free-form text. */
 export function formatMembersTable(state: MembersReport): string {
   const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
   const rows = members.map(

@@ -1,12 +1,13 @@
 /**
- * Makes V8 collect the whole heap less often. V8 counts new buffers toward the next full
- * collection, but sets that threshold from the JavaScript heap alone. A server allocates mostly
- * buffers, so V8 would otherwise mark the whole heap several times per second under load.
+ * Makes V8 run full garbage collections less often. Buffer allocations count toward the threshold
+ * for the next full collection, but V8 derives that threshold only from the size of the JavaScript
+ * heap. A server allocates mostly buffers, so by default it would run several full collections per
+ * second under load.
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { readNodeFlags } from './memory-plan.ts';
 
-/** V8 lowers the growth by itself as the heap nears its limit. */
+/** The minimum growth between full collections. V8 reduces it as the heap nears its limit. */
 const growthBytesMin = 128 * 1024 * 1024;
 const growthPercentMin = 50;
 const updateIntervalMs = 1_000;

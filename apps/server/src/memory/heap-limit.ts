@@ -1,22 +1,25 @@
 /**
- * Raises V8's heap limit to what `--max-memory` needs. V8 reads that limit only at startup, so the
- * process executes Node again. It keeps its ID, which supervisors and signals rely on.
+ * Raises V8's heap limit to fit `--max-memory`. V8 reads that limit only at startup, so the process
+ * restarts Node with `execve`. This preserves the process ID, which supervisors rely on.
  */
 import { hasReadPipe } from '../cli-common/read-secret.ts';
 import { heapBytesFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;
 
-/** Node has this function since version 22.15. */
+/** The type of `process.execve`, which was added in Node 22.15. */
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => never;
 
-/** Returns only if the limit stays as it is. Call it before anything is opened or logged. */
+/**
+ * Restarts Node with a higher heap limit if needed, in which case this function never returns. Call
+ * it before anything is opened or logged.
+ */
 export function raiseHeapLimit(maxMemory: number | undefined): void {
   const { execve } = process as { execve?: Execve };
   if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
   // The operator's own limit has priority.
   if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;
-  // Executing Node again would lose an IPC channel to a supervisor, and settings from a pipe.
+  // Do not restart if that would lose an IPC channel, or settings that were read from a pipe.
   if (process.connected || hasReadPipe()) return;
   const limits = readProcessLimits();
   const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);

@@ -76,8 +76,9 @@ export class LimitMonitor {
   }
 
   /**
-   * A member that is behind may drop the limit of a member that it does not know yet. That member
-   * then proposes its limit again.
+   * Proposes this member's limit if the replicated limits are out of date. The proposal also
+   * removes the limits of non-members. If this replica is behind, it may remove a new member's
+   * limit by mistake. The new member then proposes its limit again.
    */
   #proposeLimit(): void {
     if (this.#isProposing) return;

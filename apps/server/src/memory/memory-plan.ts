@@ -4,13 +4,14 @@ import { getHeapStatistics } from 'node:v8';
 
 const MiB = 1024 * 1024;
 
-/** For code, connections and the session table, in addition to an eighth of the heap. */
+/** Heap space reserved for code, connections and sessions, on top of an eighth of the heap. */
 const reservedHeapBytes = 16 * MiB;
-/** Buffers for clients, sessions, peers and the log lie outside the heap. */
+/** The maximum memory reserved outside the heap for client, session, peer and log buffers. */
 const bufferBytesMax = 1024 * MiB;
 /**
- * The heap must hold three versions of the keys at worst: the current one, the one that a save is
- * reading, and one that is being loaded or compared. Each may exceed the limit by an eighth.
+ * The ratio of heap capacity to a safe memory limit. At worst, the heap holds three copies of the
+ * keys: the live copy, one being saved to a snapshot, and one being loaded or compared. Each copy
+ * may exceed the limit by an eighth.
  */
 const capacityPerLimit = 4;
 
@@ -24,7 +25,7 @@ export interface ProcessLimits {
 }
 
 export interface MemoryPlan {
-  /** The most that the keys can take even once. */
+  /** The total heap space available for keys, including any copies made for snapshots. */
   readonly capacityBytes: number;
   /** The highest limit that leaves room for every snapshot operation. */
   readonly safeBytesMax: number;
@@ -32,7 +33,10 @@ export interface MemoryPlan {
   readonly bytesMax: number;
 }
 
-/** `requestedBytes` is `--max-memory`. It is lowered if it leaves no room for a single save. */
+/**
+ * Computes the memory limits. `requestedBytes` is the value of `--max-memory`. It is capped at half
+ * of the capacity, to leave room for saving a snapshot.
+ */
 export function planMemory(limits: ProcessLimits, requestedBytes?: number): MemoryPlan {
   const { heapBytes, systemBytes } = limits;
   const usableBytes = Math.min(heapBytes, systemBytes - Math.min(bufferBytesMax, systemBytes / 2));
@@ -45,16 +49,16 @@ export function planMemory(limits: ProcessLimits, requestedBytes?: number): Memo
   return { capacityBytes, safeBytesMax, bytesMax };
 }
 
-/** Returns the heap limit with which `bytesMax` is a safe limit. */
+/** Returns the heap size needed to safely hold `bytesMax` bytes of keys. */
 export const heapBytesFor = (bytesMax: number): number =>
   Math.ceil(((capacityPerLimit * bytesMax + reservedHeapBytes) * 8) / 7);
 
-/** The command line comes last, because it overrides NODE_OPTIONS. */
+/** Returns Node's flags. Command-line flags come last, because they override NODE_OPTIONS. */
 export const readNodeFlags = (): string =>
   [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
 
 export function readProcessLimits(): ProcessLimits {
-  // V8 reports only the sum of both generations.
+  // V8 reports one limit for both generations, so derive the old generation's part from the flags.
   const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, readNodeFlags());
   // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
   const containerBytes = process.constrainedMemory() || Infinity;

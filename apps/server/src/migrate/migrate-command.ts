@@ -10,7 +10,7 @@ import { parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts'
 import { printJson, printToStderr, stderrLogger } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
 
-/** `log` is the path that `--log` gives for this store, and is absent for the file log. */
+/** A log store. `log` is the path of a log on persistent memory, and is absent for the file log. */
 interface Store {
   readonly log?: string;
 }
@@ -24,7 +24,7 @@ interface MigrateOptions {
   readonly logBytes: number;
 }
 
-/** `start` is the command whose `--log-bytes` this one shares. */
+/** Adds `migrate` to `root`, reusing the `--log-bytes` option of the `start` command. */
 export function addMigrateCommand(root: Command, start: Command): void {
   root
     .command('migrate')
@@ -68,7 +68,9 @@ async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions):
   printJson(result);
 }
 
-/** A migration opens each store twice, so a store repeats its warnings. */
+/**
+ * Prints each distinct warning once. Warnings repeat because a migration opens each store twice.
+ */
 const warnOnce = (printed: Set<string>) => (fields: object, message: string) => {
   const line = `rsl-server: ${message} ${JSON.stringify(fields)}`;
   if (!printed.has(line)) printToStderr(line);

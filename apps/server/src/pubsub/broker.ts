@@ -1,7 +1,9 @@
 /**
- * Delivers messages to the subscribers on this server. The state machine only appends to a queue,
- * which the broker processes in bounded portions. A change of subscriptions goes through the log
- * and then through the same queue, so it takes effect at a definite position among the messages.
+ * Delivers pub/sub messages to the subscribers on this server. The state machine only appends to a
+ * queue, which the broker processes a portion at a time. A subscription change goes through the log
+ * and then through the same queue, so it is ordered with respect to the messages.
+ *
+ * A *topic* is a channel or pattern. Its *weight* estimates its cost in memory and matching.
  */
 import type { Replica } from '@rsl/core';
 import type { ClientLimits } from '../client-limits.ts';
@@ -35,13 +37,13 @@ interface Message {
   readonly payload: string;
 }
 
-/** Yields the steps of work that it has done since it last yielded. */
+/** A resumable task. It yields the number of *steps* (units of work) done since the last yield. */
 type Task = Generator<number, void, undefined>;
 
 const stepsPerTurn = 200_000;
 const stepsPerPush = 4;
 const stepsPerConfirmation = 20_000;
-/** Several seconds of matching patterns against the queued messages. */
+/** The limit on pending pattern matching for queued messages. It is several seconds of work. */
 const backlogStepsMax = 50_000_000;
 const bytesOf = ({ channel, payload }: Message): number => channel.length + payload.length + 128;
 
@@ -53,7 +55,7 @@ export class Broker implements PubSubListener {
   readonly #topics = new Map<TopicId, Topic>();
   readonly #patterns = new Set<Topic>();
   #weight = 0;
-  /** Those with a subscription or a pending command. */
+  /** The subscribers that have a subscription or a pending command. */
   readonly #subscribers = new Set<Subscriber>();
   #queue: (Message | (() => void))[] = [];
   #queuedBytes = 0;
@@ -69,7 +71,8 @@ export class Broker implements PubSubListener {
     this.#limits = limits;
     this.#registrar = this.#createRegistrar();
     machine.keyspace.pubsub.listener = this;
-    // The first update also clears the counts that this member had before it restarted.
+    // Periodically renew this server's subscriber counts in the replicated state, so that they do
+    // not expire. The first update also clears any counts from before a restart.
     const renew = (): void => {
       const registration = machine.keyspace.pubsub.counts.registrations.get(replica.id);
       if (this.#topics.size + (registration?.counts.size ?? 0) > 0) this.#registrar.update();
@@ -82,7 +85,9 @@ export class Broker implements PubSubListener {
     return this.#topics.size > 0;
   }
 
-  /** Also sends a message to this server's subscribers alone, if the server itself calls it. */
+  /**
+   * Queues a message for local subscribers. If the queue is full, they are disconnected.
+   */
   onMessage(kind: TopicKind, channel: string, payload: string): void {
     if (this.#topics.size === 0) return;
     const topic = this.#topics.get(`${kind}${channel}`);
@@ -106,8 +111,9 @@ export class Broker implements PubSubListener {
   }
 
   /**
-   * Resolves once the confirmations have been pushed, and never if the subscriber is removed first.
-   * A subscriber may have one call pending. Rejects with CommandError if a limit is exceeded.
+   * Subscribes to or unsubscribes from `names`. Resolves once the confirmations have been sent.
+   * Never settles if the subscriber is removed first. Each subscriber may have only one call
+   * pending. Rejects with CommandError if a limit is exceeded.
    */
   async change(subscriber: Subscriber, change: SubscriptionChange, names: string[]): Promise<void> {
     const { isAdding, name: command, topicKind: kind } = change;
@@ -139,7 +145,9 @@ export class Broker implements PubSubListener {
     });
   }
 
-  /** Ends all subscriptions at once, without confirmations. The group's counts follow soon. */
+  /**
+   * Unsubscribes from everything without confirmations. The replicated counts are updated later.
+   */
   remove(subscriber: Subscriber): void {
     if (!this.#subscribers.delete(subscriber)) return;
     if (subscriber.confirm !== undefined) this.#registrar.cancel(subscriber.confirm);
@@ -222,7 +230,10 @@ export class Broker implements PubSubListener {
     this.#queuedChannelBytes += sign * message.channel.length;
   }
 
-  /** All subscribers share the queue, so the patterns of one must not delay it for long. */
+  /**
+   * If too much pattern matching is pending, disconnects the subscriber with the costliest
+   * patterns. All subscribers share the queue, so that subscriber would delay everyone's messages.
+   */
   #dropCostliestIfBehind(): void {
     const stepsOf = ({ id }: Topic): number =>
       globSteps(id.slice(1), this.#queuedMessages, this.#queuedChannelBytes);

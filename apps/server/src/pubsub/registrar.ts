@@ -1,6 +1,7 @@
 /**
- * Keeps this server's subscriber counts in the replicated state. It proposes one numbered update
- * at a time, and repeats the update until its outcome is known.
+ * Keeps this server's subscriber count for each pub/sub topic (channel or pattern) in the
+ * replicated state. Proposes one numbered update at a time, and retries it until its outcome is
+ * known.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -9,12 +10,12 @@ import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { type TopicId, weightOf } from '../state/pubsub/subscription-counts.ts';
 import { registerCommand } from '../state-commands/pubsub.ts';
 
-/** An update ends with the topic that takes it past this size. */
+/** The target size of an update. An update may exceed it by one topic. */
 const updateBytes = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** The total weight of the topics whose counts have not been proposed yet. */
+  /** The total cost (see `weightOf`) of the topics whose counts have not been proposed yet. */
   pendingWeight = 0;
   readonly #token = randomUUID();
   readonly #replica: Replica;
@@ -43,7 +44,7 @@ export class Registrar {
     this.#changes.set(id, count);
   }
 
-  /** Proposes the changes so far. Without changes, it renews the registration. */
+  /** Proposes the pending changes. Even an empty update keeps the counts from expiring. */
   update(callback?: () => void): void {
     if (callback !== undefined) this.#callbacks.add(callback);
     this.#isRequested = true;
@@ -58,7 +59,7 @@ export class Registrar {
     this.#callbacks.delete(callback);
   }
 
-  /** Returns the callbacks whose changes are complete once the given update has been applied. */
+  /** Removes and returns the callbacks that are waiting for the given update to be applied. */
   takeCallbacks(token: string, sequence: number): (() => void)[] {
     const isAwaited = token === this.#token && sequence === this.#sequence;
     return isAwaited ? this.#proposedCallbacks.splice(0) : [];
@@ -103,7 +104,10 @@ export class Registrar {
   }
 }
 
-/** Removals come first, so that no update in between exceeds the limit on a server's topics. */
+/**
+ * Splits the changes into updates of about `updateBytes`. Removals come first, so that the server
+ * does not temporarily exceed its limit on topics between two updates.
+ */
 function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[][] {
   let pairs: (number | string)[] = [];
   const updates = [pairs];

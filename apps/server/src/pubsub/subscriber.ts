@@ -13,7 +13,7 @@ export interface SubscriberConnection {
 /** A channel or pattern that has subscribers on this server. */
 export interface Topic {
   readonly id: TopicId;
-  /** The subscribers according to the commands so far, whether or not they are confirmed. */
+  /** The subscribers that have asked for this topic, including those not yet confirmed. */
   readonly requested: Set<Subscriber>;
   /** The subscribers that receive messages. */
   readonly confirmed: Set<Subscriber>;
@@ -21,11 +21,11 @@ export interface Topic {
 
 export class Subscriber {
   readonly connection: SubscriberConnection;
-  /** The topics that have this subscriber as requested, confirmed or both. */
+  /** The topics whose `requested` or `confirmed` set contains this subscriber. */
   readonly topics = new Set<Topic>();
-  /** The confirmed subscriptions. */
+  /** The number of confirmed subscriptions to channels (c), patterns (p) and shard channels (s). */
   readonly counts: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
-  /** Completes the command that is waiting for the log, if there is one. */
+  /** Completes the subscribe or unsubscribe command that is being replicated, if any. */
   confirm: (() => void) | undefined;
 
   constructor(connection: SubscriberConnection) {
@@ -36,12 +36,15 @@ export class Subscriber {
     return this.topics.size > 0;
   }
 
-  /** A subscription is an entry in three sets. */
+  /** The estimated memory use. Each subscription has an entry in three sets. */
   get memoryBytes(): number {
     return 128 * this.topics.size;
   }
 
-  /** As in Redis, channels and patterns are counted together, and shard channels apart. */
+  /**
+   * Confirms a subscription change, and includes the number of subscriptions. As in Redis, channels
+   * and patterns are counted together, and shard channels separately.
+   */
   pushConfirmation(command: string, kind: TopicKind, name: string | null): void {
     const { connection, counts } = this;
     const { channel, pattern, shard } = topicKinds;

@@ -17,7 +17,7 @@ export interface RecoverOptions {
   /** `id` and `group` default to those of the surviving replica. */
   readonly id?: number;
   readonly group?: string;
-  /** Slots to skip in addition to those that the log records. */
+  /** Slots to skip, in addition to those already marked as skipped in the log. */
   readonly skipSlot: readonly number[];
   /** Skips the confirmation prompt. */
   readonly yes: boolean;

@@ -7,7 +7,7 @@ export interface ReplySink {
   readonly version: 2 | 3;
   /** The number of bytes written so far. */
   readonly length: number;
-  /** Discards what was written since `length` had this value, such as the start of a reply. */
+  /** Discards all output after the first `length` bytes, for example to undo a partial reply. */
   truncate(length: number): void;
   simple(text: string): void;
   /** An error reply. The first word of `text` is the error code, such as `WRONGTYPE`. */
@@ -17,7 +17,7 @@ export interface ReplySink {
   integerString(digits: string): void;
   /** A floating-point number in decimal form. RESP2 sends it as a bulk string. */
   double(text: string): void;
-  /** RESP2 sends it as 1 or 0. */
+  /** A boolean. RESP2 sends it as 1 or 0. */
   boolean(value: boolean): void;
   /** An integer of any size. RESP2 sends it as a bulk string. */
   bigNumber(digits: string): void;

@@ -53,7 +53,9 @@ export class RequestParser {
     return this.#end - this.#commandStart;
   }
 
-  /** The whole input buffer, and the offsets of the arguments. Both grow by doubling. */
+  /**
+   * The estimated memory used by the input buffer and the argument offsets, with spare capacity.
+   */
   get memoryBytes(): number {
     return this.#bytes.length + 16 * this.args.count;
   }

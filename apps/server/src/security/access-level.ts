@@ -1,11 +1,11 @@
-/** What a client must have proved before it may run a command. */
+/** Defines the access levels that commands require, and determines a client's initial level. */
 import type { Role } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
- * Each level includes those before it. `anyone` needs no credentials. `member` is the level of a
- * member's certificate, which may only ask for the status, as `rsl-server join` does.
+ * The levels, from lowest to highest. `anyone` needs no credentials. A client with a member's
+ * certificate has the level `member`, and may only read the status, as `rsl-server join` does.
  */
 export type AccessLevel = 'anyone' | 'member' | Role;
 
@@ -26,20 +26,20 @@ export interface Principal {
   readonly level: AccessLevel;
 }
 
-/** A *guest* has no role yet, so it may do little more than authenticate. */
+/** Whether the client is a *guest*: it has no role yet, and may do little except authenticate. */
 export const isGuest = ({ level }: Principal): boolean => !includesLevel(level, 'read-only');
 
 /** A client that has presented no credentials to a server that requires them. */
 export const anonymous: Principal = { name: 'default', level: 'anyone' };
 /** The holder of a member's certificate. */
 export const member: Principal = { name: 'member', level: 'member' };
-/** A client in plaintext, if the server has no users. */
+/** An unencrypted client of a server that has no users configured. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
 /** What is known about a connection to a server without TLS. */
 export const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
 
-/** Returns who a client is before it sends a password. */
+/** Returns a connection's initial principal, which applies until the client sends a password. */
 export function principalOf(connection: AcceptedConnection, users: Users | undefined): Principal {
   const { identity, isEncrypted, isMember } = connection;
   if (identity?.role !== undefined) return { name: identity.name, level: identity.role };

@@ -36,7 +36,10 @@ export function addSecurityOptions(command: Command): void {
 export const acceptsPlaintext = (settings: SecuritySettings): boolean =>
   !usesTls(settings) || (settings.tlsMode ?? 'tls-only') !== 'tls-only';
 
-/** `addresses` holds the TCP listen addresses, by option. Throws RSL_INVALID_OPTION. */
+/**
+ * Throws RSL_INVALID_OPTION if the settings conflict, or would expose a plaintext port without
+ * `--allow-plaintext`. `addresses` maps option names to TCP listen addresses.
+ */
 export function checkSecuritySettings(
   settings: SecuritySettings,
   addresses: Readonly<Record<string, HostPort | undefined>>,

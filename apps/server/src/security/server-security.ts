@@ -60,7 +60,10 @@ export class ServerSecurity {
     return port;
   }
 
-  /** Logs the outcome, and never rejects. Calls during a reload cause one more reload after it. */
+  /**
+   * Reloads the users and certificates, and logs the outcome. Never rejects. Calls made during a
+   * reload are combined into one further reload.
+   */
   reload(): Promise<void> {
     if (this.#isReloadQueued) return this.#reloading;
     this.#isReloadQueued = true;
@@ -71,7 +74,7 @@ export class ServerSecurity {
     return this.#reloading;
   }
 
-  /** The parts are independent, so that a bad certificate cannot delay the removal of a user. */
+  /** Reloads users and certificates separately, so that an error in one cannot block the other. */
   async #reloadFiles(): Promise<void> {
     const parts = { users: () => this.#reloadUsers(), certificates: () => this.#reloadTls() };
     let hasFailed = false;
@@ -96,7 +99,7 @@ export class ServerSecurity {
     if (usersFile !== undefined) this.users?.reload(readUsersFile(usersFile));
   }
 
-  /** All ports validate in the same way, so an invalid file is rejected by the first one. */
+  /** Reloads every port. An invalid file fails on the first port, before any port has changed. */
   async #reloadTls(): Promise<void> {
     if (this.tls === undefined) return;
     const files = readTlsFiles(this.#settings);

@@ -1,4 +1,4 @@
-/** Reads the files that the `--tls-…` options name, for a server or for a subcommand. */
+/** Reads the files given by the `--tls-…` options of a server or a subcommand. */
 import { InvalidOptionError } from '@rsl/core';
 import type { TlsOptions } from '@rsl/transport-tcp';
 import { readOptionFile } from '../cli-common/read-secret.ts';
@@ -15,8 +15,9 @@ export const usesTls = ({ tlsCa, tlsCert, tlsIdentities, tlsKey }: TlsFiles): bo
   (tlsCa ?? tlsCert ?? tlsIdentities ?? tlsKey) !== undefined;
 
 /**
- * Throws RSL_INVALID_OPTION. Every field is present, even if undefined, because a reload keeps the
- * previous value of an omitted one. The library checks the contents.
+ * Reads the files into the library's `tls` option, or throws RSL_INVALID_OPTION. The library
+ * validates the contents. Unused fields are explicitly set to undefined, because a reload keeps the
+ * previous value of an omitted field.
  */
 export function readTlsFiles(files: TlsFiles): TlsOptions {
   const read = (option: string, path: string | undefined): string | undefined =>
@@ -47,7 +48,10 @@ function parseIdentities(text: string): Identities {
   throw new InvalidOptionError('--tls-identities', `${reason}; see docs/guide/security.md`);
 }
 
-/** Drops the error, because it quotes the text, and a key may have been passed by mistake. */
+/**
+ * Returns undefined if the JSON is invalid. The parse error is discarded because it quotes the
+ * input, which could be a private key that was passed by mistake.
+ */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -56,7 +60,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** If `error` is about an option of the library, returns one that names the server's option. */
+/** Rewrites an error about a library option to refer to the matching command-line flag. */
 export function toFlagError(error: unknown): unknown {
   if (!(error instanceof InvalidOptionError)) return error;
   const rename = (text: string): string =>

@@ -60,7 +60,7 @@ export const aclCommand: ConnectionCommand = {
   },
 };
 
-/** Client libraries recognize these texts of Redis. */
+/** These messages are copied from Redis, because client libraries match on their text. */
 const noUsersMessage =
   'ERR AUTH <password> called without any password configured for the default user. ' +
   'Are you sure your configuration is correct?';
@@ -112,7 +112,7 @@ function parseHello(context: ClientContext, args: Args): Login {
 const utf8At = (args: Args, i: number): string =>
   args.bytes.toString('utf8', args.start(i), args.end(i));
 
-/** Replies are written with one byte per character. */
+/** Returns the UTF-8 bytes of `text` as a latin1 string, which is the form that replies use. */
 const toLatin1 = (text: string): string => Buffer.from(text).toString('latin1');
 
 function writeServerProperties(context: ClientContext, reply: ReplySink): void {

@@ -129,7 +129,7 @@ const killFilters: Readonly<Record<string, (client: ClientContext) => string>> =
   USER: (client) => userOf(client),
 };
 
-/** The name in a certificate may contain any character, so it is escaped. */
+/** Returns the user name, escaped because a name from a certificate may contain any character. */
 const userOf = ({ principal }: ClientContext): string =>
   principal.name.replace(/[^!-~]+/g, (text) => encodeURIComponent(Buffer.from(text).toString()));
 

@@ -3,13 +3,16 @@ import { CommandError, type CommandSpec } from '../state-commands/command.ts';
 
 const keyFollowsSubcommand = (name: string): boolean => name === 'object' || name === 'memory';
 
-/** A shard channel has a key position, by which Cluster clients route it, but is not a key. */
+/**
+ * Whether the command has key arguments. Sharded pub/sub commands do not: they declare the channel
+ * as a key only so that Redis Cluster clients can route them.
+ */
 export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
   (keys[0] > 0 && group !== 'pubsub') ||
   flags.includes('movablekeys') ||
   keyFollowsSubcommand(name);
 
-/** `words` includes the command name. */
+/** Returns the keys in `words`, which holds the command name followed by the arguments. */
 export function keysOfCommand(command: CommandSpec, words: readonly string[]): string[] {
   if (keyFollowsSubcommand(command.name)) return words.slice(2, 3);
   const [first, last, step] = command.keys;
@@ -23,7 +26,10 @@ export function keysOfCommand(command: CommandSpec, words: readonly string[]): s
   );
 }
 
-/** The number of keys is the first argument, or follows a script, a timeout or a destination. */
+/**
+ * Returns the keys that follow a `numkeys` argument. `numkeys` is the first argument, unless the
+ * command starts with a script, a timeout or a destination key.
+ */
 function countedKeys({ flags, group, keys }: CommandSpec, words: readonly string[]): string[] {
   const isScript = group === 'scripting';
   const index = isScript || flags.includes('blocking') || keys[0] > 0 ? 2 : 1;

@@ -35,13 +35,13 @@ export interface Credentials {
 /** AUTH or HELLO. The connection parses no later command until it has checked the password. */
 export interface LoginCommand extends ServerCommandSpec {
   readonly kind: 'login';
-  /** Changes nothing. Throws CommandError. */
+  /** Parses the arguments without side effects. Throws CommandError if they are invalid. */
   parse(context: ClientContext, args: Args): Login;
 }
 
 export interface Login {
   readonly credentials: Credentials | undefined;
-  /** Called unless the credentials are wrong. Writes exactly one reply. */
+  /** Finishes the command and writes exactly one reply. Not called if the credentials are wrong. */
   complete(this: void, reply: ReplyWriter): void;
 }
 
@@ -57,7 +57,7 @@ export interface TransactionCommand extends ServerCommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** Subscribes or unsubscribes. The connection parses no later command until it is confirmed. */
+/** Subscribes or unsubscribes. The connection pauses parsing until the change is confirmed. */
 export interface SubscriptionCommand extends ServerCommandSpec, SubscriptionChange {
   readonly kind: 'subscription';
 }
@@ -103,7 +103,7 @@ export interface ClientContext {
   readLevel: ReadLevel;
   readonly principal: Principal;
   readonly subscriber: Subscriber;
-  /** The command that is waiting for an item, if any. */
+  /** The blocking command, such as BLPOP, that is waiting for an item, if any. */
   readonly blocked: BlockedCommand | undefined;
   readonly server: ServerContext;
   /** Restores the state that the connection had when it was opened. */
@@ -140,7 +140,7 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** Open connections, without guests. The next four fields are totals since startup. */
+  /** Open connections, except unauthenticated ones. The next four fields count since startup. */
   connections: number;
   accepted: number;
   rejected: number;

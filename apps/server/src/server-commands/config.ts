@@ -31,7 +31,8 @@ export const configCommand: AsyncCommand = {
 async function getSettings(server: ServerContext, globs: string[]): Promise<DeferredReply> {
   if (globs.length === 0) throw new CommandError(formatWrongArity('config|get'));
   const patterns = globs.map((glob) => glob.toLowerCase());
-  // Only a request by name waits for the group, so that `CONFIG GET *` works without a quorum.
+  // This setting is replicated, so an up-to-date read needs a quorum. Wait for one only if the
+  // exact name was given, so that `CONFIG GET *` still works during an outage.
   if (patterns.includes(eventsSetting)) {
     await server.replica.barrier('linearizable', { timeoutMs: server.limits.timeoutMs });
   }

@@ -1,7 +1,7 @@
 /**
- * SENTINEL and CLUSTER, through which Redis clients find a working server. Every replica accepts
- * writes, so a server names itself as the only master, but only after it has reached a majority.
- * Otherwise it replies with an error, and the client asks the next server in its list.
+ * SENTINEL and CLUSTER, which Redis clients use to find a working server. Every replica accepts
+ * writes, so each server reports itself as the only master. It first checks that it can reach a
+ * majority. If it cannot, it replies with an error, and the client tries the next server.
  */
 import { createHash } from 'node:crypto';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
@@ -29,7 +29,7 @@ type Value = string | number | Value[] | { readonly [field: string]: Value };
 interface Subcommand {
   /** The name of the only argument, if there is one. */
   readonly argument?: string;
-  /** Set if the reply does not recommend this server, and therefore needs no majority. */
+  /** Set if the reply does not direct clients to this server, so no majority check is needed. */
   readonly isLocal?: true;
   readonly format?: 'simple' | 'verbatim';
   answer(self: Self, argument: string): Value;
@@ -89,7 +89,7 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     ...commonFields,
     name: 'cluster',
     summary: 'Names this server as the owner of all hash slots, if it can reach a majority.',
-    difference: 'Supports only discovery. Each server reports a cluster with itself as only node.',
+    difference: 'Supports only discovery. Each server reports itself as the only cluster node.',
     run: createRunner('cluster', clusterSubcommands),
   },
 ];

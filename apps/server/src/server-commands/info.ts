@@ -133,7 +133,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // Redis clients wait until this is 0. It is always 0, since a starting replica queues commands.
+    // Clients wait for this to be 0. They need not wait, since a starting replica queues commands.
     loading: 0,
     rdb_bgsave_in_progress: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
@@ -197,7 +197,7 @@ const sections: Readonly<
   },
 };
 
-/** Only the leader knows the health of the members. -1 stands for never or unknown. */
+/** Formats a member's health, which only the leader knows. -1 means never or unknown. */
 function healthInfoField({ health, id }: MemberStatus): [string, string][] {
   if (health === undefined) return [];
   const fields = {
@@ -238,7 +238,7 @@ function expiryInfoFields(prefix: string, expiresAt: Date | undefined): InfoFiel
   };
 }
 
-/** The message comes last in each line, because it may contain commas. */
+/** Returns one field per alarm. The message comes last, because it may contain commas. */
 function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {
   const lines = alarms.map(({ kind, member, message }, i) => [
     `rsl_alarm_${i}`,

@@ -24,7 +24,7 @@ export const membersCommand: AsyncCommand = {
     const request = parseRequest(args);
     if (request.name === 'list') return jsonReply(list(server));
     if (request.name === 'init') return jsonReply(await init(server, request));
-    return jsonReply(await change(requireAdmin(server), request));
+    return jsonReply(await change(requireMembersAdmin(server), request));
   },
 };
 
@@ -67,7 +67,7 @@ function parseOptions(words: readonly string[]): ChangeOptions {
 }
 
 function list(server: ServerContext): MembersReport | null {
-  const { state } = requireAdmin(server);
+  const { state } = requireMembersAdmin(server);
   if (state === undefined) return null;
   const { alarms, members: statuses, settings } = server.replica.status();
   const members = state.members.map((member) => ({
@@ -95,9 +95,10 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // A member that was restarted at a new address has usually stored that address by itself.
-    const isDone = error instanceof IllegalChangeError && error.rule === 'is-change';
-    if (!isDone || edit.move === undefined || group === undefined) throw error;
+    // Treat an address change that changes nothing as a success. A member that was restarted at a
+    // new address has usually updated the configuration already.
+    const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
+    if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };
   });
   const { firstSlot, members, number } = membership;
@@ -113,7 +114,7 @@ function withCommandError<T>(parse: () => T): T {
   }
 }
 
-function requireAdmin({ members }: ServerContext): MembersAdmin {
+function requireMembersAdmin({ members }: ServerContext): MembersAdmin {
   if (members !== undefined) return members;
   throw new CommandError('ERR membership changes are disabled on this server');
 }

@@ -32,8 +32,8 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
     run({ server }, args, reply) {
       const isValid = args.count === 0 || (args.count === 1 && args.is(0, 'SCHEDULE'));
       if (!isValid) throw new CommandError(syntaxError);
-      // The outcome is reported in the server log and in INFO.
-      const saving = requireAdmin(server).save();
+      // Ignore a rejection here, because the server log and INFO report the outcome.
+      const saving = requireSnapshots(server).save();
       saving.catch(() => undefined);
       reply.simple('Background saving started');
     },
@@ -46,7 +46,9 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
     arity: 1,
     summary: 'Returns the Unix time of the last save, or of server startup if there was none.',
     run({ server }, _, reply) {
-      reply.integer(Math.floor((requireAdmin(server).lastSaveMs || server.startedAtMs) / 1_000));
+      reply.integer(
+        Math.floor((requireSnapshots(server).lastSaveMs || server.startedAtMs) / 1_000),
+      );
     },
   },
 ];
@@ -60,7 +62,7 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     arity: 1,
     summary: 'Saves a snapshot and replies once it is durable.',
     async run(server) {
-      await requireAdmin(server).save();
+      await requireSnapshots(server).save();
       return okReply;
     },
   },
@@ -83,7 +85,7 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
           `ERR wrong number of arguments for 'rsl.snapshot|${name.toLowerCase()}'`,
         );
       }
-      return run(requireAdmin(server), args, server);
+      return run(requireSnapshots(server), args, server);
     },
   },
 ];
@@ -130,7 +132,7 @@ async function readChunk(
 
 const okReply: DeferredReply = (reply) => reply.simple('OK');
 
-function requireAdmin({ snapshots }: ServerContext): SnapshotAdmin {
+function requireSnapshots({ snapshots }: ServerContext): SnapshotAdmin {
   if (snapshots !== undefined) return snapshots;
   throw new CommandError('ERR snapshots are disabled on this server');
 }

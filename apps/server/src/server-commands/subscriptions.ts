@@ -40,11 +40,14 @@ const commandsWithSubcommands = [
   'script',
 ];
 
-/** RESP2 cannot distinguish a message from a reply, so a subscriber may run only a few commands. */
+/**
+ * Whether a subscribed RESP2 client may run the command normally. Few commands qualify, because in
+ * RESP2 a client cannot distinguish a published message from a reply.
+ */
 export const runsWhileSubscribed = ({ kind, name }: RedisCommand): boolean =>
   kind === 'subscription' || name === 'quit' || name === 'reset';
 
-/** Answers any other command of a RESP2 subscriber. */
+/** Answers a command that `runsWhileSubscribed` excludes. All except PING get an error. */
 export function replyWhileSubscribed({ name }: RedisCommand, args: Args, reply: ReplySink): void {
   if (name !== 'ping') {
     const hasSubcommand = args.count > 0 && commandsWithSubcommands.includes(name);

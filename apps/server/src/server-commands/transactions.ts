@@ -1,7 +1,9 @@
 /** Metadata for MULTI, EXEC, DISCARD and WATCH. `Connection` implements the commands themselves. */
 import type { TransactionCommand } from './command-types.ts';
 
-/** Each command in a transaction needs its own role as well. */
+/**
+ * `read-only` is enough here, because the client's role is also checked for each queued command.
+ */
 const common = {
   keys: [0, 0, 0],
   flags: ['noscript', 'fast'],

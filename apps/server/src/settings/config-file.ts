@@ -4,21 +4,21 @@ import { readOptionFile } from '../cli-common/read-secret.ts';
 import type { FlagsByScope } from './scopes.ts';
 import { suggestBriefly } from './variables.ts';
 
-/** The parser's search for duplicate keys takes quadratic time. */
+/** The file size is limited because the YAML parser's duplicate key check takes quadratic time. */
 const configBytesMax = 64 * 1024;
 
 type Section = Readonly<Record<string, unknown>>;
 
 export interface ConfigFile {
   readonly path: string;
-  /** The sections under `commands`, by name. The top level has the empty name. */
+  /** The sections under `commands`, by command name. The top-level settings are under `''`. */
   readonly sections: ReadonlyMap<string, Section>;
 }
 
 export const describeKey = (path: string, scope: string, key: string): string =>
   `${scope === '' ? '' : `commands.${scope}.`}${key} in ${path}`;
 
-/** Checks the keys of every section, but no values. Throws RSL_INVALID_OPTION. */
+/** Reads the file and validates its keys, but not their values. Throws RSL_INVALID_OPTION. */
 export async function readConfigFile(path: string, known: FlagsByScope): Promise<ConfigFile> {
   const { commands, ...shared } = toSection(await parseFile(path), path);
   const sections = new Map<string, Section>([['', shared]]);

@@ -9,16 +9,18 @@ import { findUnusedVariables, readVariable, variableOf } from './variables.ts';
 /** The value of a flag that is not on the command line. */
 interface Setting {
   readonly value: unknown;
-  /** The variable, or the key and the file, for error messages. */
+  /** Where the value came from, for error messages: a variable name, or a key and file name. */
   readonly source: string;
   /** The directory of the config file. Absent for a variable. */
   readonly directory?: string;
 }
 
 /**
- * A root command that fills in missing flags before an action runs. The declaration of a flag
- * determines how: `<path>` and `<directory>` are relative to the config file, a `<list>` may be
- * written as a list, and any other flag whose default is an array is repeatable.
+ * A root command that fills in missing flags before an action runs. A flag's declaration determines
+ * how its value is read:
+ * - A `<path>` or `<directory>` in the config file is relative to that file.
+ * - A `<list>` may be written as a YAML list.
+ * - Any other flag whose default is an array may have several values.
  */
 export class ConfigurableProgram extends Command {
   readonly #warn: (message: string) => void;
@@ -35,7 +37,7 @@ export class ConfigurableProgram extends Command {
   }
 
   override async parseAsync(argv?: readonly string[], options?: ParseOptions): Promise<this> {
-    // Commander would check for required options before the hook has filled them in.
+    // Check required options in `#fillIn`. Commander would check them before they are filled in.
     for (const option of runnableCommandsOf(this).flatMap((command) => command.options)) {
       if (option.mandatory) this.#requiredOptions.add(option.makeOptionMandatory(false));
     }
@@ -72,7 +74,7 @@ export class ConfigurableProgram extends Command {
     }
   }
 
-  /** Names the variable or key behind each flag that an error message mentions. */
+  /** Returns a note that says which variable or config key set each flag mentioned in `message`. */
   #describeSources(message: string): string {
     const notes = [...new Set(message.match(/--[a-z-]+/g))]
       .filter((flag) => this.#sourceByFlag.has(flag))
@@ -89,7 +91,7 @@ function findVariable(scopes: readonly string[], flag: string): Setting | undefi
 }
 
 function findKey(scopes: readonly string[], flag: string, file: ConfigFile): Setting | undefined {
-  // RSL_PASSWORD belongs to no flag, but overrides the file like any other variable.
+  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set.
   const isLogin = flag === 'password-file' && scopes.includes('');
   if (isLogin && readVariable('RSL_PASSWORD') !== undefined) return undefined;
   return scopes
@@ -115,7 +117,7 @@ function parseSetting(option: Option, { directory, source, value }: Setting): un
   }
 }
 
-/** Returns the argument of each occurrence that the flag would have on a command line. */
+/** Converts a setting to command-line arguments, one for each time the flag would be passed. */
 function toArguments(option: Option, value: unknown): readonly string[] {
   const isList = option.flags.endsWith('<list>');
   const takesMany = isList || Array.isArray(option.defaultValue);

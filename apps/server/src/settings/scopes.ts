@@ -1,10 +1,11 @@
 /**
- * Decides which commands a variable or a key of the config file applies to. The *scope* of such a
- * setting is one command (`members add`), a family of commands (`members`), or all commands (``).
+ * Decides which commands an environment variable or config file key applies to. The *scope* of a
+ * setting is one command (`members add`), a family of commands (`members`), or all commands (the
+ * empty string).
  */
 import type { Command } from 'commander';
 
-/** Flags that can be set only for one command. An entry is `FLAG` or `COMMAND --FLAG`. */
+/** Flags that must be set per command, not in a wider scope. Each is `FLAG` or `COMMAND --FLAG`. */
 const unsharedFlags = new Set([
   // These override a safety check or grant access, so no command may inherit them.
   'force',
@@ -20,7 +21,7 @@ const unsharedFlags = new Set([
   'from',
   'through',
   'slot',
-  // These mean something else in the other commands.
+  // Other commands have flags with the same names but different meanings.
   'recover --id',
   'recover --group',
   'inspect log --group',
@@ -38,11 +39,11 @@ export const fullNameOf = (command: Command): string =>
 export const runnableCommandsOf = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.flatMap(runnableCommandsOf);
 
-/** Returns the scopes from which `command` takes `flag`, in order of precedence. */
+/** Returns the scopes that can set `flag` for `command`, in order of precedence. */
 export function scopesOf(command: Command, flag: string): readonly string[] {
   const name = fullNameOf(command);
   if (unsharedFlags.has(flag) || unsharedFlags.has(`${name} --${flag}`)) return [name];
-  // `doctor` checks the settings with which the server would run.
+  // `doctor` also reads the scopes `start` and `join`, because it checks their settings.
   const checked = (name === 'doctor' ? (command.parent?.commands ?? []) : [])
     .filter((other) => ['start', 'join'].includes(other.name()))
     .filter((other) => other.options.some((option) => option.name() === flag));

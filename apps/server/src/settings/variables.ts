@@ -1,10 +1,10 @@
-/** Names the environment variable of each flag, and finds `RSL_` variables that set nothing. */
+/** Maps flags to environment variables, and detects unrecognized `RSL_` variables. */
 import { suggestName } from '@rsl/core/internal';
 import type { FlagsByScope } from './scopes.ts';
 
 const prefix = 'RSL_';
 
-/** These match `NAME=VALUE` of the variables that are meant for another program. */
+/** Patterns for `RSL_` variables that belong to other programs. Tested against `NAME=VALUE`. */
 const foreignVariables = [
   // Kubernetes sets these for every service whose name starts with `rsl`.
   /^\w+_(SERVICE_(HOST|PORT\w*)=|PORT_\d+_(TCP|UDP|SCTP)|PORT=(tcp|udp|sctp):)/,
@@ -13,14 +13,14 @@ const foreignVariables = [
   /^RSL_(PROPERTY_RUNS|CONTRACT_REPORTS|WITHOUT_CONTRACTS)=/,
 ];
 
-/** `scope` is the name of a command, or empty for the variable that all commands share. */
+/** Returns the variable name for `flag`. `scope` is a command name, or empty for all commands. */
 export const variableOf = (scope: string, flag: string): string =>
   prefix + `${scope} ${flag}`.trim().replaceAll(/[ -]/g, '_').toUpperCase();
 
-/** An empty variable counts as unset, because that is how templates pass a missing value. */
+/** Reads a variable. Empty means unset, because deployment templates leave missing values empty. */
 export const readVariable = (name: string): string | undefined => process.env[name] || undefined;
 
-/** Returns one warning per variable. A warning omits the value, which may be a secret. */
+/** Returns a warning for each unrecognized variable, without its value, which may be a secret. */
 export function findUnusedVariables(flagsByScope: FlagsByScope): readonly string[] {
   const names = Object.entries(process.env)
     .filter(([name, value]) => name.startsWith(prefix) && value !== '')
@@ -44,6 +44,6 @@ function explainUnused(name: string, known: readonly string[], flagsByScope: Fla
   return `no flag has this variable; ${suggestBriefly(name, known)}`;
 }
 
-/** Refers to the help if no name is similar, because there are too many to list. */
+/** Suggests a similar name. If there is none, points to `--help` instead of listing all names. */
 export const suggestBriefly = (name: string, known: readonly string[]): string =>
   suggestName(name, known).replace(/^expected .*/, 'see the --help of the command');

@@ -29,7 +29,8 @@ export const snapshotActions: SnapshotActions = {
     else printJson({ ...summarize(fetched.meta), location: fetched.location });
   },
   async listSnapshots(client) {
-    for (const meta of await withAdminClient(client, fetchSnapshots)) printJson(summarize(meta));
+    for (const meta of await withAdminClient(client, requestSnapshotList))
+      printJson(summarize(meta));
   },
   async pauseSnapshots(client) {
     await withAdminClient(client, (server) => server.request('RSL.SNAPSHOT', 'PAUSE'));
@@ -45,7 +46,7 @@ export const snapshotActions: SnapshotActions = {
 async function copyNewest(server: AdminClient, directory: string): Promise<void> {
   const { group } = await server.requestJson<{ group: string }>('RSL.STATUS');
   for (let attempt = 1; ; attempt++) {
-    const [meta] = await fetchSnapshots(server);
+    const [meta] = await requestSnapshotList(server);
     if (meta === undefined) {
       throw new Error('the server has no snapshot yet; run `rsl-server snapshot save` first');
     }
@@ -62,7 +63,7 @@ async function copyNewest(server: AdminClient, directory: string): Promise<void>
   }
 }
 
-const fetchSnapshots = (server: AdminClient): Promise<readonly SnapshotMeta[]> =>
+const requestSnapshotList = (server: AdminClient): Promise<readonly SnapshotMeta[]> =>
   server.requestJson('RSL.SNAPSHOT', 'LIST');
 
 function requestWithProgress(client: ServerAddress, subcommand: 'SAVE' | 'FETCH'): Promise<Buffer> {

@@ -56,7 +56,7 @@ export class SnapshotAdmin {
     return this.#attachedSnapshots.saveNow();
   }
 
-  /** Resolves with undefined if no connected member has a newer snapshot. */
+  /** Downloads a newer snapshot. Resolves with undefined if no connected member has one. */
   async fetch(): Promise<SavedSnapshot | undefined> {
     return this.#attachedSnapshots.fetchNow();
   }

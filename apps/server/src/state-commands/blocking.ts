@@ -1,6 +1,7 @@
 /**
- * The blocking commands. In the state machine they never block, and reply with null if there is
- * nothing to pop. A connection waits and proposes them again; see `blocking/waiters.ts`.
+ * The blocking commands, such as BLPOP. In the state machine they never block, but reply with null
+ * if there is nothing to pop. The client's connection then waits for an item and proposes the
+ * command again; see `blocking/waiters.ts`.
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -33,7 +34,7 @@ const sortedSets: typeof lists = {
   countItems: (value) => (value instanceof SortedSet ? value.size : 0),
 };
 
-/** Builds the behavior of a command. Its timeout is the first or the last argument. */
+/** Builds a blocking command from a pop operation. `timeoutAt` locates the timeout argument. */
 function popOrBlock<Request extends PopRequest>(
   { countItems, estimate, group }: typeof lists,
   timeoutAt: 'first' | 'last',
@@ -73,7 +74,7 @@ function parseTimeoutMs(text: string): number {
   return ms;
 }
 
-/** Redis reads a long double, so a value outside the range of a double is clamped to that range. */
+/** Accepts any long double, as Redis does, and clamps it to the range of a double. */
 function parseSeconds(text: string): number | undefined {
   const seconds = parseDouble(text);
   if (seconds !== undefined || parseLongDouble(text) === undefined) return seconds;
@@ -188,7 +189,10 @@ export const blockingCommands: readonly StateCommand[] = [
   },
 ];
 
-/** Only servers propose it. The arguments are a key, and the slot in which the wait began. */
+/**
+ * An internal command that a server proposes for a blocked client. The arguments are the key, and
+ * the slot at which the client began to wait.
+ */
 export const claimCommand: StateCommand = {
   name: 'rsl.claim',
   id: 214,

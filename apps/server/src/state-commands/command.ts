@@ -15,7 +15,7 @@ export interface CommandSpec {
   readonly name: string;
   /** The number of arguments, including the name. −n means at least n. */
   readonly arity: number;
-  /** By lower-case name. Lets a wrong subcommand abort a transaction before it executes. */
+  /** Arities by lower-case subcommand, so that an invalid call aborts a transaction before EXEC. */
   readonly subcommandArities?: Readonly<Record<string, number>>;
   readonly keys: KeyPositions;
   /**
@@ -31,10 +31,11 @@ export interface CommandSpec {
 }
 
 /**
- * - `write` goes through the log.
- * - `timed-read` changes nothing, but goes through the log to get the leader's current time.
- * - `read` is served from this replica's state.
- * - `pure` needs no state, but may be part of a transaction.
+ * A command that runs in the state machine. Its `kind` is one of:
+ * - `write`: goes through the log.
+ * - `timed-read`: changes nothing, but goes through the log to get the leader's current time.
+ * - `read`: is served from this replica's state.
+ * - `pure`: needs no state, but may be part of a transaction.
  */
 export interface StateCommand extends CommandSpec {
   readonly kind: 'write' | 'timed-read' | 'read' | 'pure';
@@ -42,12 +43,13 @@ export interface StateCommand extends CommandSpec {
   readonly id: number;
   /** The application version that introduced the command. A group at a lower version refuses it. */
   readonly version: number;
-  /** Set if the command needs a different role than others of its kind. */
+  /** The role required to run the command, if it differs from the default for `kind`. */
   readonly role?: Role;
   /**
-   * Adds to `work` what `execute` would cost in the current state: the items that it visits, the
-   * stored strings that it returns, and any growth that its arguments do not contain. Must be
-   * cheap, change nothing and never throw. `arguments` states that none of these apply.
+   * Adds the cost of running `execute` in the current state to `work`. The cost includes the items
+   * visited, the stored strings returned, and any memory growth beyond the size of the arguments.
+   * Must be cheap, change nothing and never throw. Use `'arguments'` if the command has none of
+   * these costs.
    */
   readonly estimate: 'arguments' | ((keyspace: Keyspace, args: Args, work: Work) => void);
   /**
@@ -55,7 +57,10 @@ export interface StateCommand extends CommandSpec {
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
-  /** Set if a connection waits and retries when `execute` replies null. Throws CommandError. */
+  /**
+   * Returns what a blocking command waits for, or throws CommandError. If this method is present,
+   * the connection waits and retries whenever `execute` replies with null.
+   */
   readonly parseBlocking?: (args: Args) => BlockingRequest;
 }
 
@@ -80,16 +85,16 @@ const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
 /** Returns the lowest role that may run the command. */
 export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
-/** `count` includes the command name. */
+/** Whether `count` arguments, including the command name, are valid for the command. */
 export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: number): boolean {
   return arity < 0 ? count >= -arity : count === arity;
 }
 
-/** Assumes that every key is new, and that every other argument is stored. */
+/** Estimates memory growth, assuming that every key is new and every other argument is stored. */
 export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
   const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
   const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
-  // 20 more bytes cover a counter, which can be longer than its arguments.
+  // Add 20 bytes, because the number that a command like INCR stores can outgrow its arguments.
   const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
   if (group === 'string') return keyCount * keyBytes + textBytes;
   return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
@@ -113,7 +118,7 @@ export function findSubcommandError(command: CommandSpec, args: Args): string | 
 export class CommandError extends Error {
   override readonly name = 'CommandError';
 
-  /** Has no stack trace, which would cost more than most commands do. */
+  /** Captures no stack trace, because doing so takes longer than most commands. */
   constructor(message: string) {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;

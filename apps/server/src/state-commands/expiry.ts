@@ -124,7 +124,7 @@ export const expiryCommands: readonly StateCommand[] = [
   },
 ];
 
-/** Deletes the key if the time has passed. */
+/** Sets the expiry of a key, or deletes the key if that time has already passed. */
 export function expireAt(keyspace: Keyspace, existing: ReadonlyEntry, expireAtMs: number): void {
   const hasPassed = expireAtMs <= keyspace.timeMs;
   if (hasPassed) keyspace.remove(existing);
@@ -181,7 +181,7 @@ function parseCondition(args: Args): (existing: ReadonlyEntry, timeMs: number) =
   };
 }
 
-/** Returns −1 if the key does not expire, and −2 if it is missing. */
+/** Returns the key's expiry relative to `originMs`, −1 if it has none, or −2 for a missing key. */
 function expiryMsSince(originMs: number, keyspace: Keyspace, args: Args): number {
   const entry = keyspace.find(args.text(0));
   if (entry === undefined) return -2;

@@ -229,7 +229,7 @@ function estimateFields(keyspace: Keyspace, args: Args, work: Work): void {
   for (let i = 1; i < args.count; i++) work.addString(fields.get(args.text(i)));
 }
 
-/** A small hash keeps its order, so deleting a field moves all later fields. */
+/** Estimates HDEL. A small hash keeps its order, so deleting a field moves all later fields. */
 function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   if (!(fields instanceof HashValue)) return;
@@ -238,7 +238,7 @@ function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
   work.itemSteps += Math.floor((Math.max(0, smallSize - sizeAfter) * smallSize) / movesPerStep);
 }
 
-/** Returns the number of new fields. */
+/** Sets the field-value pairs in `args`, and returns the number of new fields. */
 function setFields(keyspace: Keyspace, args: Args, command: string): number {
   if (args.count % 2 !== 1) throw new CommandError(formatWrongArity(command));
   const entry = openForAdding(keyspace, args.text(0), HashValue, (args.count - 1) / 2);
@@ -270,7 +270,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
   const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
-  // The steps grow with the number of digits, and so bound the length of the sum.
+  // `steps` grows with the number of digits, so it also gives an upper bound on the sum's length.
   const sumBytesMax = 3 * steps;
   work.itemSteps += steps;
   work.replyBytes += sumBytesMax + framingBytes;
@@ -283,7 +283,7 @@ function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (delta === 'infinite') throw new CommandError('ERR value is NaN or Infinity');
   const old = parseLongDouble(findField(keyspace, args) ?? '0');
   if (old === undefined) throw new CommandError('ERR hash value is not a float');
-  // The copy does not retain the strings from which the sum was sliced.
+  // Copy the string, so that the stored value does not keep a longer parent string alive.
   const sum = Buffer.from(addLongDoubles(old, delta), 'latin1').toString('latin1');
   storeSum(keyspace, args, sum, 'hincrbyfloat');
   reply.bulk(sum);

@@ -1,4 +1,4 @@
-/** PUBLISH, SPUBLISH and PUBSUB, and the commands with which servers change pub/sub's state. */
+/** PUBLISH, SPUBLISH and PUBSUB, and the internal commands that update replicated pub/sub state. */
 import type { Args } from '../args.ts';
 import { globSteps, matchesGlob } from '../glob.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -73,9 +73,13 @@ const internal = {
 } as const;
 
 /**
- * The arguments are the member's ID, its token, the number of the update, OPEN or UPDATE, and pairs
- * of a topic and its new count. UPDATE fails if the member's earlier counts have been dropped.
- * Repeating an update has no effect. The reply is the number of topics that the member has.
+ * Updates a member's subscriber count for each topic (channel or pattern), and replies with the
+ * member's number of topics. Repeating an update has no effect. The arguments are:
+ * - The member's ID.
+ * - A random token, which changes when the member restarts or drops all its subscribers.
+ * - The sequence number of the update.
+ * - OPEN or UPDATE. UPDATE fails if the member's earlier counts have been dropped.
+ * - Pairs of a topic and its new count.
  */
 export const registerCommand: StateCommand = {
   ...internal,
@@ -101,7 +105,7 @@ export const eventFlagsCommand: StateCommand = {
 function publish(kind: TopicKind): StateCommand['execute'] {
   return ({ pubsub }, args, reply) => {
     const channel = args.text(0);
-    // Even a message without counted receivers is reported, since local counts may have expired.
+    // Deliver even if the count is 0: this server may have subscribers whose counts have expired.
     pubsub.listener?.onMessage(kind, channel, args.text(1));
     reply.integer(pubsub.counts.countReceivers(kind, channel));
   };
@@ -212,7 +216,7 @@ function parseChanges(args: Args): Map<TopicId, number> {
   return changes;
 }
 
-/** With at most 13 digits, the sum of all members' counts is exact. */
+/** Parses a non-negative integer. The limit of 13 digits keeps sums over all members exact. */
 function requireNatural(args: Args, index: number): number {
   const text = args.text(index);
   if (!/^\d{1,13}$/.test(text)) throw new CommandError(notAnInteger);

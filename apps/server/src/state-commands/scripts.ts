@@ -10,7 +10,10 @@ import { CommandError, findSubcommandError, type StateCommand } from './command.
 import { checkScript, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
-/** Even a read-only script is a `write`, because it changes the script cache and the work meter. */
+/**
+ * Even a read-only script is a `write`, because it updates the script cache and the work budget,
+ * which are both replicated.
+ */
 const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'scripting' } as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
 const noScript = 'NOSCRIPT No matching script. Please use EVAL.';

@@ -68,7 +68,7 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   else reply.simple('OK');
 }
 
-/** Stores a string and emits the events of SET. An `expireAtMs` of 0 means never. */
+/** Stores a string and emits the keyspace events of SET. An `expireAtMs` of 0 means no expiry. */
 export function setString(
   keyspace: Keyspace,
   key: string,

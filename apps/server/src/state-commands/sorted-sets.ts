@@ -23,7 +23,10 @@ import { sortedSetOf } from './values.ts';
 const read = { kind: 'read', keys: [1, 1, 1], group: 'sorted-set' } as const;
 const write = { ...read, kind: 'write' } as const;
 
-/** Changing the tree takes much longer than reading the arguments, so it counts as work. */
+/**
+ * Returns a work estimator that charges for one tree update per member. Updating a sorted set's
+ * tree takes much longer than reading the arguments.
+ */
 const estimateChanges =
   (argumentsPerMember: number) =>
   (_: Keyspace, args: Args, work: Work): void => {

@@ -31,7 +31,7 @@ export const stateCommands: readonly StateCommand[] = [
 
 const stateCommandByName = new Map(stateCommands.map((command) => [command.name, command]));
 
-/** Also has the commands that only servers propose. */
+/** All commands, indexed by ID. Includes the internal commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>

@@ -1,4 +1,4 @@
-/** Checks and estimates that several commands share. A failed check throws CommandError. */
+/** Checks and work estimates that several commands share. A failed check throws CommandError. */
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry, Collection, ReadonlyList } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
@@ -42,18 +42,21 @@ export const setOf = (entry: ReadonlyEntry | undefined): SetValue | undefined =>
 export const sortedSetOf = (entry: ReadonlyEntry | undefined): SortedSet | undefined =>
   collectionOf(entry, SortedSet);
 
-/** For estimates, which must not throw: a missing key or another type counts as empty. */
+/**
+ * Returns the string at `key`, or '' if the key is missing or has another type. Work estimates use
+ * this function because they must not throw.
+ */
 export function stringOrEmpty(keyspace: Keyspace, key: string): string {
   const value = keyspace.find(key)?.value;
   return typeof value === 'string' ? value : '';
 }
 
-/** The estimate of a command that replies with the string at its first argument. */
+/** Estimates the work of replying with the string whose key is the first argument. */
 export function estimateString(keyspace: Keyspace, args: Args, work: Work): void {
   work.addString(keyspace.find(args.text(0))?.value);
 }
 
-/** The estimate of a command that replies with the whole hash or set at its first argument. */
+/** Estimates the work of replying with the whole hash or set whose key is the first argument. */
 export function estimateAllItems(keyspace: Keyspace, args: Args, work: Work): void {
   work.addAllItems(keyspace.find(args.text(0)));
 }

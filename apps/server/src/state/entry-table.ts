@@ -13,7 +13,10 @@ const shardEntries = 1 << shardBits;
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /** For each shard, `#viewsOpened` at its creation. Only views opened later share that shard. */
+  /**
+   * For each shard, the value of `#viewsOpened` when the shard was created or last copied. Only
+   * views opened after that share the shard.
+   */
   #generations: number[] = [];
   #size = 0;
   #viewsOpened = 0;
@@ -63,7 +66,8 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // A shard is copied even if the views that shared it have ended. This takes only microseconds.
+    // Copy the shard if any view was opened since its last copy, even a view that has since been
+    // closed. A copy takes only microseconds.
     if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
     const copy = shard?.slice() ?? [];
     this.#shards[index] = copy;

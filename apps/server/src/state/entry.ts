@@ -25,8 +25,9 @@ export interface ReadonlyEntry {
 }
 
 /**
- * Change a value only through the methods here, which keep `itemTextBytes` correct, and then call
- * `Keyspace.markChanged`. Each method requires a value of the matching type.
+ * A key with its value and metadata. Change the value only through these methods, which keep
+ * `itemTextBytes` correct, and then call `Keyspace.markChanged`. Each method assumes the right type
+ * of value, such as a list for `pushItem`.
  */
 export class Entry implements ReadonlyEntry {
   readonly key: string;
@@ -45,7 +46,10 @@ export class Entry implements ReadonlyEntry {
   itemTextBytes = 0;
   /** This entry's part of `Keyspace.usedBytes`. */
   countedBytes = 0;
-  /** The number of saves begun before this object was created. Only later saves can read it. */
+  /**
+   * The number of snapshot saves begun before this object was created. Only saves that begin later
+   * can read it.
+   */
   readonly generation: number;
 
   constructor(key: string, value: Value, generation: number) {
@@ -54,7 +58,7 @@ export class Entry implements ReadonlyEntry {
     this.generation = generation;
   }
 
-  /** An upper estimate of the heap that the entry takes. It depends only on the key and value. */
+  /** An upper estimate of the entry's heap usage. It depends only on the key and value. */
   get estimatedBytes(): number {
     const { key, value } = this;
     const { keyBytes, collectionBytes } = memoryModel;
@@ -120,7 +124,7 @@ export class Entry implements ReadonlyEntry {
     return true;
   }
 
-  /** Returns a replacement for this entry, which only a snapshot save may read afterwards. */
+  /** Returns a copy that replaces this entry. Afterwards only snapshots may read the original. */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
   }

@@ -1,4 +1,4 @@
-/** Error replies. Those that Redis also has match it exactly, because clients compare them. */
+/** Error replies. Errors that also exist in Redis use its exact text, which clients compare. */
 
 export const wrongType = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 export const notAnInteger = 'ERR value is not an integer or out of range';

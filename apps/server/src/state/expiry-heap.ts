@@ -24,7 +24,7 @@ export class ExpiryHeap {
     this.#sift(entry);
   }
 
-  /** Does not reset `expireAtMs`, because a snapshot in progress may still read the entry. */
+  /** Removes the entry but keeps its `expireAtMs`, which a snapshot in progress may still read. */
   remove(entry: Entry): void {
     const index = entry.heapIndex;
     if (index < 0) return;

@@ -2,7 +2,7 @@
 
 const int64Min = -(2n ** 63n);
 const int64Max = 2n ** 63n - 1n;
-/** An integer of up to this many characters is exact as a `number`, and so is the sum of two. */
+/** Integers of up to this many characters, and the sum of any two, are exact as a `number`. */
 const safeCharactersMax = 15;
 const charactersMax = 20;
 const integerPattern = /^(?:0|-?[1-9][0-9]{0,18})$/;
@@ -11,7 +11,7 @@ export type Integer = number | bigint;
 
 /** Returns undefined on overflow, whitespace, a plus sign or leading zeros, as Redis does. */
 export function parseInteger(text: string): Integer | undefined {
-  // The length comes first, because a pattern copies a string that APPEND has left in fragments.
+  // Check the length first: a regex test makes V8 copy a string that APPEND has left in fragments.
   if (text.length > charactersMax || !integerPattern.test(text)) return undefined;
   if (text.length <= safeCharactersMax) return Number(text);
   const value = BigInt(text);

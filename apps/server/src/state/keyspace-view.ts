@@ -6,7 +6,7 @@ import type { PubSubState } from './pubsub/pubsub-state.ts';
 import type { ScriptState } from './scripts/script-state.ts';
 import type { WorkMeter } from './work.ts';
 
-type Copied = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
+type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
 
 export class KeyspaceView {
   readonly timeMs: number;
@@ -27,7 +27,7 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, Copied> & {
+    source: Pick<KeyspaceView, CopiedField> & {
       readonly removedKeys: RemovedKeys;
       readonly workMeter: WorkMeter;
       readonly pubsub: PubSubState;

@@ -17,7 +17,7 @@ import { stateLimits } from './state-limits.ts';
 import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
-/** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
+/** Each batch removes at most this many expired keys. Lookups ignore expired keys that remain. */
 const expiredPerBatchMax = 10_000;
 
 /** The classes of Redis's keyspace notifications. */
@@ -31,7 +31,7 @@ export type EventClass =
   | 'expired'
   | 'new';
 
-/** Follows the keys on which this server's clients may be blocked. It must not change any. */
+/** Receives events about keys on which local clients may be blocked. Must not change any key. */
 export interface KeyObserver {
   readonly hasWaiters: boolean;
   /** A collection was created or changed. */
@@ -52,15 +52,18 @@ export class Keyspace {
   readonly expiries = new ExpiryHeap();
   /** The application version that the group runs, as of the last executed batch. */
   groupVersion = 1;
-  /** The clock for expiry: replicated time plus `timeOffsetMs`. It never decreases. */
+  /**
+   * The clock for expiry: replicated time, which comes from the timestamps in the log, plus
+   * `timeOffsetMs`. It never decreases.
+   */
   timeMs = 0;
   /** How far operators have set replicated time back, in total. */
   timeOffsetMs = 0;
   changes = 0; // The number of changes to the keyspace so far.
-  /** An upper estimate of the heap that the keys take. It is the same on all replicas. */
+  /** An upper estimate of the heap usage of all entries. It is the same on all replicas. */
   usedBytes = 0;
   memoryLimits = new MemoryLimits();
-  /** Limits the work of replicated commands. It drains with the expiry clock. */
+  /** Limits the rate of work of replicated commands. It allows more as `timeMs` advances. */
   readonly workMeter = new WorkMeter();
   keyObserver: KeyObserver | undefined;
   readonly #index = new KeyIndex();
@@ -89,19 +92,24 @@ export class Keyspace {
     return this.#isExpired(entry) ? undefined : entry;
   }
 
-  /** For WATCH: the value of `changes` at the key's last change, or now if the key is missing. */
+  /**
+   * Returns the key's version for WATCH: the value of `changes` when the key last changed. For a
+   * missing key, returns the current value of `changes`.
+   */
   versionOf(key: string): number {
     return this.#find(key)?.version ?? this.changes;
   }
 
   /**
-   * Whether the key has changed since `versionOf` returned `version`. For a key that stayed
-   * missing, the result can also be true once `removedKeys` has forgotten a key written since then.
+   * Returns whether the key has changed since `versionOf` returned `version`. The result can be a
+   * false positive for a key that was missing all along, because `removedKeys` remembers only a
+   * limited number of keys.
    */
   hasChangedSince(key: string, version: number): boolean {
     const entry = this.#index.get(key);
     if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-    // A removal counts as a change, so a key removed before WATCH had a lower version.
+    // Each removal increments `changes`. If the key was last removed before WATCH, its last version
+    // is therefore lower than `version`.
     const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
     return lastVersion > 0 && lastVersion >= version;
   }
@@ -113,7 +121,10 @@ export class Keyspace {
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 
-  /** Creates the key or replaces its value, but not its expiry. A collection must be empty. */
+  /**
+   * Creates the key, or replaces its value and keeps its expiry. If `value` is a list or a
+   * collection, it must be empty.
+   */
   put(key: string, value: Value): Entry {
     const current = this.#index.get(key);
     if (current !== undefined && !this.#isExpired(current)) {
@@ -136,8 +147,8 @@ export class Keyspace {
   }
 
   /**
-   * Gives the key the value of `source`, which neither the keyspace nor a view may hold. A key that
-   * exists keeps its place in the table, so that a scan does not miss it.
+   * Stores the value of `source` under `key`. `source` must not belong to the keyspace or to a
+   * view. An existing key keeps its place in the table, so that a scan does not miss it.
    */
   adopt(key: string, source: Entry, expireAtMs: number): void {
     const entry = this.put(key, '');
@@ -154,14 +165,14 @@ export class Keyspace {
     this.adopt(key, source, expireAtMs);
   }
 
-  /** Call it after changing an entry. */
+  /** Updates the version and memory usage of an entry. Call it after every change to the entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
     this.recount(entry);
     if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
   }
 
-  /** Commands call this after a change, with the events that Redis emits and in the same order. */
+  /** Emits a keyspace notification. Commands must emit the same events as Redis, in its order. */
   notify(eventClass: EventClass, event: string, key: string): void {
     this.pubsub.notify(eventClass, event, key);
   }
@@ -201,15 +212,18 @@ export class Keyspace {
     this.changes++;
   }
 
-  /** The replicated time at which a key next expires, or must be removed if it has expired. */
+  /**
+   * The replicated time at which the next key expires. If expired keys still await removal, this is
+   * one millisecond from now.
+   */
   get nextExpiryMs(): number | undefined {
     const first = this.expiries.first;
     return first && Math.max(first.expireAtMs, this.timeMs + 1) - this.timeOffsetMs;
   }
 
   /**
-   * Lets the expiry clock continue from its current value after replicated time has moved back.
-   * Every key keeps its time to live, and no entry changes, however many keys there are.
+   * Lets the expiry clock continue from its current value after replicated time has been set back.
+   * Only the clock's offset is adjusted, so every key keeps its time to live without being updated.
    */
   resetTime(previousTimeMs: number, replicatedTimeMs: number): void {
     this.timeMs = Math.max(this.timeMs, previousTimeMs + this.timeOffsetMs);
@@ -232,7 +246,7 @@ export class Keyspace {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.#expire(first);
-      // Removing a long key hashes it, so each KiB counts as another key.
+      // Removal hashes the key, so count each KiB of a long key as one more removal.
       removed += Math.floor(first.key.length / 1_024);
     }
   }

@@ -100,7 +100,7 @@ export class List {
     return (this.#front?.length ?? 0) + blockItems * (this.#middle?.length ?? 0);
   }
 
-  /** Returns to the short form, in which `#back` holds all items. They are now all in `deque`. */
+  /** Switches to the short form, which uses only `#back`. `deque` must hold all remaining items. */
   #collapseTo(deque: Deque<string> | undefined): void {
     this.#back = deque ?? this.#back;
     this.#front = undefined;

@@ -13,8 +13,9 @@ import { snapshotEntryKinds } from './save.ts';
 const blockBytesMax = 128 * 1024 * 1024;
 
 /**
- * Chunks may be split anywhere. Throws MalformedError if the snapshot is truncated or invalid.
- * `checkSize` receives the memory that the keys will take, before any of them is loaded.
+ * Loads a keyspace from `chunks`, which may be split anywhere. Before loading any key, calls
+ * `checkSize` with the memory that the keys will need. Throws MalformedError if the snapshot is
+ * truncated or invalid.
  */
 export async function loadKeyspace(
   chunks: AsyncIterable<Uint8Array>,

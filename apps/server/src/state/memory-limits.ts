@@ -1,18 +1,19 @@
 /**
- * The `--max-memory` of each member, as replicated state. Whether a write fails must not depend on
- * the options or the heap of the replica that executes it, so each member proposes its limit.
+ * The `--max-memory` of each member, as replicated state. A write must succeed or fail on all
+ * replicas alike, whatever their local options and heaps. Each member therefore proposes its limit
+ * to the log, and all replicas enforce the lowest limit.
  */
 
-/** The first write that passes the limit may pass it by an eighth of it, or by this if more. */
+/** The write that crosses the limit may exceed it by 12.5% or this much, whichever is more. */
 const overshootBytesMin = 1024 * 1024;
 
 /** Immutable, so that a snapshot in progress can share it. */
 export class MemoryLimits {
-  /** In bytes, in ascending order of member ID. */
+  /** Each member's limit in bytes, in ascending order of member ID. */
   readonly byMember: ReadonlyMap<number, number>;
-  /** The lowest limit of any member. Infinity until the first one is in the log. */
+  /** The lowest limit of any member, or Infinity if the log has no limit yet. */
   readonly bytesMax: number;
-  /** No write takes the keyspace past this. */
+  /** The hard limit, which no write may exceed: `bytesMax` plus the allowed overshoot. */
   readonly overshootBytesMax: number;
 
   constructor(limits: Iterable<readonly [member: number, bytes: number]> = []) {
@@ -21,12 +22,15 @@ export class MemoryLimits {
     this.overshootBytesMax = overshootBytesMaxOf(this.bytesMax);
   }
 
-  /** Redis reports 0 if there is no limit. */
+  /** The limit to report to clients. As in Redis, 0 means no limit. */
   get reportedBytesMax(): number {
     return this.byMember.size === 0 ? 0 : this.bytesMax;
   }
 
-  /** Sets the limit of `member`, and drops the limits of other replicas that are not `members`. */
+  /**
+   * Returns a copy that has the limit `bytes` for `member`. The copy keeps another replica's limit
+   * only if that replica is in `members`.
+   */
   with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => members.includes(id));
     return new MemoryLimits([...kept, [member, bytes]]);

@@ -1,6 +1,7 @@
 /**
- * The bytes that the keyspace counts for its keys and values. The numbers are upper estimates for a
- * 64-bit V8 heap. They decide which writes fail, so a change needs a new application version.
+ * The sizes from which the keyspace computes its memory usage. They are upper estimates for a
+ * 64-bit V8 heap. They decide which writes fail, so changing them requires a new
+ * `applicationVersion`.
  */
 
 /** A string has a 16-byte header, and is padded to a multiple of 8 bytes. */
@@ -15,11 +16,11 @@ export const memoryModel = {
   keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
   /** An empty list, hash, set or sorted set. */
   collectionBytes: 768,
-  /** An array takes 8 bytes per slot, and shrinks like a Map. */
+  /** A string header and four 8-byte array slots, because the array may be only a quarter full. */
   listItemBytes: 32 + stringHeaderBytes,
   setMemberBytes: tableItemBytes,
   hashFieldBytes: tableItemBytes + stringHeaderBytes,
-  /** Also a tree node, and an object with a boxed score. */
+  /** A table item, a tree node, and an object with a boxed score. */
   sortedSetMemberBytes: tableItemBytes + 72 + 56,
 } as const;
 
@@ -35,6 +36,9 @@ export const withSlack = (textBytes: number): number => textBytes + Math.floor(t
 /** V8 stores a concatenated string as a tree of fragments, each with this much overhead. */
 const fragmentBytes = 32 + stringHeaderBytes;
 
-/** False if a string of this many fragments must be copied into one piece, to fit its estimate. */
+/**
+ * Returns whether a string with this many fragments still fits in its estimated size. If not, the
+ * caller must copy the string into one piece.
+ */
 export const fitsFragments = (length: number, fragmentCount: number): boolean =>
   length + fragmentCount * fragmentBytes <= withSlack(length);

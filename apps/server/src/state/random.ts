@@ -1,6 +1,6 @@
 /** Random numbers that are the same on every replica. They are predictable, so not for secrets. */
 
-/** The finalizer of MurmurHash3 (A. Appleby). Its output reaches the state, so never change it. */
+/** The finalizer of MurmurHash3 (A. Appleby). Never change it: replicated state depends on it. */
 function mix(value: number): number {
   let x = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
   x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
@@ -8,9 +8,10 @@ function mix(value: number): number {
 }
 
 /**
- * The sequence of a logged command depends only on the command's position in the log. It therefore
- * needs no place in a snapshot, and does not depend on reads that only some replicas execute. A
- * read that bypasses the log continues the latest sequence.
+ * A generator that is reseeded for each logged command, from the command's position in the log and
+ * its slot's time. Snapshots therefore need not store the generator, and reads that only some
+ * replicas execute cannot affect a logged command. A read that bypasses the log continues the
+ * latest command's sequence.
  */
 export class ReplicatedRandom {
   #slotSeed = 0;
@@ -22,14 +23,19 @@ export class ReplicatedRandom {
     this.#slotSeed = mix(mix(slot) ^ timeMs);
   }
 
-  /** `position` tells the commands of one bundle apart. */
+  /**
+   * Reseeds for one command. A slot holds *bundles* of commands: `bundleIndex` identifies the
+   * bundle within the slot, and `position` identifies the command within the bundle.
+   */
   beginCommand(bundleIndex: number, position: number): void {
     this.#bundleIndex = bundleIndex;
     this.#position = position;
     this.#drawCount = 0;
   }
 
-  /** Lets an estimate see the numbers that its command will draw. */
+  /**
+   * Returns a copy, with which a work estimate can preview the numbers that a command will draw.
+   */
   copy(): ReplicatedRandom {
     const copy = new ReplicatedRandom();
     copy.#slotSeed = this.#slotSeed;

@@ -11,7 +11,7 @@ export const snapshotEntryKinds = {
   list: 2,
   hash: 3,
   set: 4,
-  /** Loaded like `hash` and `set`, and never written. */
+  /** `largeHash` and `largeSet` are loaded like `hash` and `set`, but are never written. */
   largeHash: 5,
   largeSet: 6,
   zset: 7,
@@ -29,15 +29,15 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     header  application version, expiry clock, its offset from replicated time, number of
  *             changes so far, key count, used memory, steps and cheap steps in the work meter,
  *             count of memory limits, (member ID, bytes) per limit
- *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
+ *     entry   kind, key, version (change count at its last write), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash, member and
  *             decimal score for a sorted set)
- *     removed kind 10, then the numbers of `RemovedKeys`; present once a key has been removed
+ *     removed kind 10, then the output of `RemovedKeys.save`; present once a key has been removed
  *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts the records of `ScriptState`, which have the kinds 16 and 17
  *     end     kind 0, key count
  *
- * `version` is the group's application version, and selects the format. So far there is only one.
+ * `version` is the group's application version, and selects the format. Only one format exists.
  */
 export const saveKeyspace = (keyspace: Keyspace, version: number): Iterable<Uint8Array> =>
   encodeBlocks(keyspace.freeze(), version);

@@ -1,32 +1,39 @@
 /**
  * Measures the work of commands in *steps*, which depend only on the state and the arguments, so
- * that all replicas refuse the same commands. A step is about the work of replying with one short
- * list item. A change to these numbers needs a new application version.
+ * that all replicas refuse the same commands. A step is roughly the work of replying with one short
+ * list item. Changing the numbers in this file requires a new `applicationVersion`.
  */
 import type { ReadonlyEntry } from './entry.ts';
 import type { List } from './list.ts';
 
 export const workLimits = {
   /**
-   * For one command or transaction, and for one burst of a `WorkMeter`. The event loop is blocked
-   * meanwhile, so this work must take well under the default election timeout.
+   * The limit for one command or transaction, and the largest burst that a `WorkMeter` allows. This
+   * work blocks the event loop, so it must take well under the default election timeout.
    */
   stepsMax: 1_500_000,
-  /** For the replies of one bundle, which are copied several times. The longest string fits. */
+  /**
+   * The limit on the replies of one *bundle*, a group of commands that are executed together.
+   * Replies are copied several times. The limit leaves room for the longest string.
+   */
   replyBytesMax: 40 * 1024 * 1024,
-  /** The rate at which the log's `WorkMeter` allows work. */
+  /** The sustained rate of work that is allowed for commands in the log. */
   stepsPerMs: 2_000,
-  /** Each slot also allows this much, because replicated time stops advancing if it is ahead. */
+  /**
+   * An extra allowance for each slot. `stepsPerMs` alone is not enough, because it uses the log's
+   * clock, which pauses while it is ahead of real time.
+   */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,
   /**
-   * Cheap commands in the log have a budget of their own. Its rate is above what a server can
-   * execute, so that a steady load is slowed down by flow control instead of being refused.
+   * The burst size and rate of the separate budget for cheap commands in the log. The rate is
+   * higher than a server can execute, so that flow control slows a steady load before it is
+   * refused.
    */
   cheapBurstStepsMax: 400_000,
   cheapStepsPerMs: 20_000,
-  /** Replicas compare a summary, instead of the replies, of a bundle that does more work. */
+  /** If a bundle exceeds this many steps, replicas compare a summary instead of its replies. */
   comparedStepsMax: 4_096,
 } as const;
 
@@ -36,16 +43,18 @@ export const framingBytes = 16;
 
 /** Adds up what a command would cost, apart from the work that is proportional to its arguments. */
 export class Work {
-  /** The sum of the estimates, in steps that are not for copying the reply. */
+  /** The estimated steps, excluding the steps for copying the reply. */
   itemSteps = 0;
   replyBytes = 0;
-  /** The most that the keyspace can grow, in the bytes of `memoryModel`. */
+  /** The most that the keyspace can grow, in bytes as counted by `memoryModel`. */
   growthBytes = 0;
-  /** The list items that the estimate itself has visited. */
+  /** The number of list items that were visited to compute the estimate. */
   scannedItems = 0;
   /** The part of `steps` that is for the writes of a transaction. */
   writeSteps = 0;
-  /** True if the work includes a script that the meter for scripts does not admit now. */
+  /**
+   * True if the work includes a script that cannot start now because of the scripts' rate limit.
+   */
   isBusy = false;
   #stepsAvailable = 0;
 
@@ -53,12 +62,15 @@ export class Work {
     return this.itemSteps + Math.floor(this.replyBytes / bytesPerStep);
   }
 
-  /** The steps that can be added before the work is refused. Negative once it will be. */
+  /** The steps that can still be added before the work is refused. Negative if over the limit. */
   get stepsLeft(): number {
     return this.#stepsAvailable - this.steps;
   }
 
-  /** Work beyond `stepsAvailable` will be refused, so its estimate may be too low. */
+  /**
+   * Starts a new estimate. Work that exceeds `stepsAvailable` will be refused anyway, so estimators
+   * may stop counting at that point.
+   */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;
     this.isBusy = false;
@@ -66,12 +78,12 @@ export class Work {
     return this;
   }
 
-  /** Counts a reply of a stored value, if it is a string. */
+  /** Adds the cost of replying with `value`, if it is a string. */
   addString(value: unknown): void {
     if (typeof value === 'string') this.replyBytes += value.length + framingBytes;
   }
 
-  /** Counts a reply of all items, if the entry is a hash or a set. */
+  /** Adds the cost of replying with all items, if the entry is a hash or a set. */
   addAllItems(entry: ReadonlyEntry | undefined): void {
     if (entry === undefined) return;
     const { value } = entry;
@@ -82,7 +94,7 @@ export class Work {
     this.replyBytes += itemTextBytes + stringCount * framingBytes;
   }
 
-  /** Counts a reply of `count` items from index `first`. They must exist. */
+  /** Adds the cost of replying with `count` items from index `first`. The items must exist. */
   addListItems(list: List, first: number, count: number): void {
     this.itemSteps += count;
     if (this.steps > this.#stepsAvailable) return;
@@ -95,7 +107,7 @@ export class Work {
 export class WorkMeter {
   /** The steps that were spent and have not drained yet. */
   steps = 0;
-  /** The same for the budget of cheap commands. */
+  /** Like `steps`, but for the separate budget of cheap commands. */
   cheapSteps = 0;
 
   get stepsAvailable(): number {

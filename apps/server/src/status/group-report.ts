@@ -25,7 +25,7 @@ export interface GroupReport {
   readonly exitCode: 0 | 1 | 3;
 }
 
-/** Rejects only with RSL_INVALID_OPTION. */
+/** Fetches one server's status. Failures are returned, except that RSL_INVALID_OPTION is thrown. */
 export async function askEndpoint(
   address: ServerAddress,
   timeoutMs: number,
@@ -43,7 +43,7 @@ export async function askEndpoint(
   });
 }
 
-/** Checks only enough of the reply to recognize another kind of server. */
+/** Fetches a JSON document, and validates it just enough to detect the wrong kind of server. */
 async function requestDocument<T extends GroupOverview | ReplicaStatus>(
   server: AdminClient,
   command: string,
@@ -71,7 +71,10 @@ export function compareAnswers(endpoints: readonly EndpointResult[]): GroupRepor
 const isAvailable = ({ overview }: Answer): boolean =>
   ['healthy', 'degraded'].includes(overview.health.kind);
 
-/** Many groups are named `default`, but no two groups share the random ID of a member's log. */
+/**
+ * Returns whether two answers come from the same group. Many groups are named `default`, so this
+ * also looks for a common `store`, the random ID of a member's log.
+ */
 function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
   if (a.group !== b.group) return false;
   if (a.members.length === 0 || b.members.length === 0) return true;
@@ -79,13 +82,13 @@ function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
 }
 
 function findDisagreements(answer: Answer, shown: Answer): readonly string[] {
-  const both = `${shown.endpoint} and ${answer.endpoint}`;
+  const endpointPair = `${shown.endpoint} and ${answer.endpoint}`;
   const valuesOf = (field: 'group' | 'leader' | 'configuration'): string =>
     `${shown.overview[field] ?? 'none'} and ${answer.overview[field] ?? 'none'}`;
   if (!isSameGroup(answer, shown)) {
-    return [`${both} are in different groups, named ${valuesOf('group')}; check --client`];
+    return [`${endpointPair} are in different groups, named ${valuesOf('group')}; check --client`];
   }
   return (['leader', 'configuration'] as const)
     .filter((field) => answer.overview[field] !== shown.overview[field])
-    .map((field) => `${both} disagree about the ${field}: ${valuesOf(field)}`);
+    .map((field) => `${endpointPair} disagree about the ${field}: ${valuesOf(field)}`);
 }

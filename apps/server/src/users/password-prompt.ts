@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { InvalidOptionError } from '@rsl/core';
 import { trimLineEnd } from '../cli-common/read-secret.ts';
 
-/** On a terminal, asks twice. Otherwise the password is the whole input. */
+/** Prompts for the password twice on a terminal. Otherwise reads all of stdin as the password. */
 export async function askForPassword(): Promise<string> {
   if (!process.stdin.isTTY) return trimLineEnd(await text(process.stdin));
   // `terminal` turns off the terminal's echo, and without `output` readline echoes nothing either.

@@ -22,19 +22,19 @@ const reloadAdvice = 'Copy the file to every server, and send SIGHUP to those th
 
 export async function addUser(name: string, options: AddUserOptions): Promise<void> {
   const { passwordFile, replace, role, usersFile } = options;
-  const readOthers = (): string[] => {
+  const readOtherLines = (): string[] => {
     const lines = existsSync(usersFile) ? readLines(usersFile) : ['# NAME ROLE HASH'];
     const others = withoutUser(lines, name);
     if (replace || others.length === lines.length) return others;
     const reason = `${usersFile} already has the user ${name}; pass --replace to change it`;
     throw new InvalidOptionError('--users-file', reason);
   };
-  // Fail before the prompt, but read the file again after it, since it may have changed meanwhile.
-  readOthers();
+  // Check the file now, to fail before prompting. It is read again below in case it has changed.
+  readOtherLines();
   const password =
     passwordFile === undefined ? await askForPassword() : readPasswordFile(passwordFile);
   const hash = await hashPassword(password);
-  writeLines(usersFile, [...readOthers(), `${name} ${role} ${hash}`]);
+  writeLines(usersFile, [...readOtherLines(), `${name} ${role} ${hash}`]);
   printLine(`Saved the user ${name} with the role ${role}. ${reloadAdvice}`);
 }
 
@@ -54,7 +54,7 @@ export function listUsers({ usersFile }: UsersOptions): void {
   }
 }
 
-/** Throws RSL_INVALID_OPTION if a server would reject the file. */
+/** Reads the users file. Throws RSL_INVALID_OPTION if a server would reject the file. */
 function readLines(path: string): string[] {
   const contents = readOptionFile('--users-file', path);
   try {

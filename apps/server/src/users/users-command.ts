@@ -1,4 +1,4 @@
-/** Defines the `users` subcommands, which edit the file that `--users-file` names. */
+/** Defines the `users` subcommands, which edit the file given by `--users-file`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { roleOption } from '../cli-common/option-parsers.ts';
 import { addUser, listUsers, removeUser } from './users-actions.ts';

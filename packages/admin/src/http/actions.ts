@@ -17,7 +17,7 @@ const newMember = {
   role: v.optional(v.picklist(['voter', 'observer']), 'voter'),
 };
 
-/** Any other error of the library is reported as 503. */
+/** HTTP statuses by error code. Any other `RslError` is reported as 503. */
 const statusByCode: Partial<Record<RslError['code'], number>> = {
   RSL_INVALID_OPTION: 400,
   RSL_ILLEGAL_CHANGE: 409,
@@ -54,7 +54,7 @@ export class Actions {
     return [...this.#actions.keys()];
   }
 
-  /** Resolves with a sentence for the operator. `action` must be one of `names`. */
+  /** Runs `action`, which must be one of `names`. Resolves with a message for the operator. */
   async run(action: ActionName, body: unknown, user: AdminUser): Promise<string> {
     const perform = (this.#actions.get(action) as Action)(body);
     if (this.#running >= runningMax)

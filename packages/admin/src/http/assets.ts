@@ -15,7 +15,7 @@ const mediaTypes = new Map([
 /** The paths of the dashboard's files, relative to the handler's mount point. */
 export const assetPaths: readonly string[] = [...mediaTypes.keys()];
 
-/** `path` must be one of `assetPaths`. */
+/** Returns the dashboard file at `path`, which must be one of `assetPaths`. */
 export async function loadAsset(path: string): Promise<Asset> {
   // Most processes never serve the dashboard, so it is loaded on first use.
   const { files } = await import('./dashboard-bundle.ts');

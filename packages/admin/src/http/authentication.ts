@@ -8,7 +8,7 @@ import { HttpError } from './reply.ts';
 const challenge = { 'www-authenticate': 'Basic realm="RSL", charset="UTF-8"' };
 const roles: readonly unknown[] = ['read-only', 'read-write', 'admin'];
 
-/** Rejects with an HttpError if the sender has no role. */
+/** Returns the sender's name and role. Rejects with an HttpError if authentication fails. */
 export async function identify(
   request: IncomingMessage,
   response: ServerResponse,

@@ -3,14 +3,15 @@ import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 
 /**
- * Returns why a request must be refused with status 403, or undefined. The handler makes this check
- * itself; call it to protect a proxy or routes of your own in the same way.
+ * Returns why a request must be refused with status 403, or undefined if it is allowed.
+ * `adminHandler` already calls this function. Call it yourself to protect a proxy or your own
+ * routes against the same attacks:
  *
  * - DNS rebinding: without TLS, the Host header must be an IP address, `localhost`, or in `hosts`.
  *   With TLS, the browser has already compared the name with the certificate.
  * - Cross-site requests: unless the method is GET or HEAD, `Sec-Fetch-Site` and `Origin` must not
- *   name another origin. Only browsers send these headers. Go's `CrossOriginProtection` uses the
- *   same approach.
+ *   indicate another origin. Only browsers send these headers. Go's `CrossOriginProtection` uses
+ *   the same approach.
  */
 export function findForgery(
   { headers, method, socket }: IncomingMessage,
@@ -26,7 +27,7 @@ export function findForgery(
   }
   if (method === 'GET' || method === 'HEAD') return undefined;
   const { origin, 'sec-fetch-site': site } = headers;
-  // A proxy may rewrite the Host header, so `Sec-Fetch-Site` takes precedence.
+  // Prefer `Sec-Fetch-Site`. Comparing `Origin` with Host fails if a proxy has rewritten Host.
   const isSameOrigin =
     site === undefined
       ? origin === undefined || origin.replace(/^https?:\/\//, '') === authority.toLowerCase()

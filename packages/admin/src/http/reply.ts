@@ -1,4 +1,4 @@
-/** The responses of the handler. */
+/** Builds and sends the admin handler's HTTP responses. */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 
@@ -40,12 +40,13 @@ export function send(request: IncomingMessage, response: ServerResponse, reply: 
     ...commonHeaders,
     'content-type': contentType,
     'content-length': Buffer.byteLength(body),
-    // To reuse the connection, Node would read the rest of the body, however long it is.
+    // Close the connection. Otherwise Node would read the rest of the body, however long it is.
     ...(hasUnreadBody(request) && { connection: 'close' }),
     ...headers,
   });
   response.end(request.method === 'HEAD' ? undefined : body);
-  // Node keeps an HTTP/2 stream open for as long as a partly read body has not ended.
+  // Destroy an HTTP/2 stream after the response if its request body was only partly read. Otherwise
+  // Node would keep the stream open until that body ends.
   const { stream } = request as Partial<Pick<Http2ServerRequest, 'stream'>>;
   if (request.httpVersionMajor === 2 && request.readableFlowing !== null && !request.complete)
     stream?.once('wantTrailers', () => setImmediate(() => stream.destroy()));

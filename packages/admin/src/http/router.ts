@@ -21,7 +21,7 @@ export class Router {
     this.#basePath = (options.basePath ?? '').replace(/\/$/, '');
   }
 
-  /** Rejects with an HttpError if the request is refused. */
+  /** Runs the request's route and returns the reply. Rejects with an HttpError on refusal. */
   async answer(request: IncomingMessage, response: ServerResponse): Promise<Reply> {
     checkBodySize(request);
     const [path = '', query] = (request.url ?? '').split('?');
@@ -57,8 +57,8 @@ export class Router {
 }
 
 /**
- * The dashboard uses relative URLs, so the page's URL must end in a slash. Express strips the mount
- * path from `url`, and keeps the full path in `originalUrl`.
+ * Returns a redirect if the page's URL lacks a trailing slash, which the dashboard's relative URLs
+ * need. Prefers `originalUrl`, because Express strips the mount path from `url`.
  */
 function redirectToTrailingSlash(
   request: IncomingMessage & { originalUrl?: string },

@@ -19,23 +19,29 @@ export interface Call {
 }
 
 /**
+ * A route's `kind` selects its access checks:
  * - `probe`: open to anyone, since load balancers and the kubelet have no credentials.
- * - `scrape`: needs a role, but works under any host name that service discovery produces.
- * - `read`: also needs an allowed host name.
- * - `action`: also needs the role `admin`, the method POST, and the same origin.
+ * - `scrape`: needs a user with any role. Accepts any host name, for service discovery.
+ * - `read`: needs a user with any role, and an allowed host name.
+ * - `action`: needs the role `admin`, an allowed host name, and a same-origin POST.
  */
 export type Route =
   | { readonly kind: 'probe'; run(): Promise<Reply> }
   | { readonly kind: 'scrape' | 'read' | 'action'; run(call: Call): Promise<Reply> };
 
-interface Parts {
+interface RouteDependencies {
   readonly replica: AdminTarget['replica'];
   readonly monitor: GroupMonitor;
   readonly registry: Registry;
   readonly actions: Actions;
 }
 
-export function createRoutes({ actions, monitor, registry, replica }: Parts): Map<string, Route> {
+export function createRoutes({
+  actions,
+  monitor,
+  registry,
+  replica,
+}: RouteDependencies): Map<string, Route> {
   const livez = async (): Promise<Reply> => {
     if (replica.ended.aborted) throw new HttpError(503, 'The replica has stopped.');
     return json({ message: 'ok' });
@@ -43,11 +49,11 @@ export function createRoutes({ actions, monitor, registry, replica }: Parts): Ma
   const readyz = async (): Promise<Reply> => {
     const error = await monitor.tryRead();
     const isMember = replica.status().members.some(({ id }) => id === replica.id);
-    // A removed member can still read, but it is about to disconnect its clients.
+    // Report a removed member as not ready: it can still read, but will soon drop its clients.
     if (error === undefined && !isMember)
       throw new HttpError(503, 'The replica is not a member of the group.');
     if (error === undefined) return json({ message: 'ok' });
-    // The error's message lists the members' addresses, and this route needs no credentials.
+    // Reveal only the code: the message lists member addresses, and this route is open to anyone.
     const code = error instanceof RslError ? error.code : error.name;
     throw new HttpError(503, `A linearizable read failed (${code}). See /status for the cause.`);
   };

@@ -16,7 +16,7 @@ export interface Announcement {
   readonly lagSlots: Readonly<Record<number, number>>;
 }
 
-/** Timed by the sender's uptime, so that a wrong wall clock does not reorder the timeline. */
+/** An event timestamped with the sender's uptime, so that clock skew cannot reorder events. */
 export interface AnnouncedEvent extends Omit<TimelineEvent, 'atMs'> {
   /** A sequence number. It starts again at 1 when the sender restarts. */
   readonly number: number;
@@ -28,7 +28,10 @@ export const announcedEventsMax = 6;
 export const announcedAlarmsMax = 6;
 const messageCharactersMax = 300;
 
-/** Returns text that takes at most two bytes per character in JSON, and is safe on a terminal. */
+/**
+ * Truncates `message` and replaces everything but printable ASCII with `?`. The result is safe to
+ * print on a terminal, and takes at most two bytes per character in JSON.
+ */
 export function shorten(message: string): string {
   const text = message.replaceAll(/[^ -~]/g, '?');
   return text.length > messageCharactersMax

@@ -22,7 +22,10 @@ import { Timeline } from './timeline.ts';
 
 const sampleIntervalMs = 1_000;
 const samplesMax = 300;
-/** Longer than a default election, so that a failover does not make every member unready. */
+/**
+ * The timeout of the health check's read. It is longer than an election with default timings, so
+ * that a failover does not fail `/readyz` on every member.
+ */
 const readTimeoutMs = 900;
 /** A connected peer counts as unreachable once a status request has waited this long. */
 const unansweredMsMax = 2_000;
@@ -31,7 +34,7 @@ const unchangedMsMax = 4_000;
 /** A member is catching up if it lacks a slot that was already decided this many samples ago. */
 const catchUpSamples = 3;
 
-/** The latest information on one replica, which may be this one. */
+/** The latest information about one replica, local or remote. */
 interface ReplicaRecord extends PeerReport {
   readonly announcement: Announcement | undefined;
   /** When `announcement` arrived, on the monotonic clock. */
@@ -42,7 +45,7 @@ type ListedReplica = Pick<MemberStatus, 'connected' | 'id'> & Partial<MemberStat
 
 export class GroupMonitor {
   readonly timeline: Timeline;
-  /** Oldest first. */
+  /** The samples for the charts, oldest first. */
   readonly samples: Sample[] = [];
   version: string | undefined;
   readonly #target: AdminTarget;
@@ -55,7 +58,7 @@ export class GroupMonitor {
   /** The result of the previous `#refresh`. */
   #members: readonly MemberOverview[] = [];
 
-  /** Runs until the replica stops, and does not keep the process alive. */
+  /** Starts sampling until the replica stops. The timer does not keep the process alive. */
   constructor(target: AdminTarget, version: string | undefined, logger: Logger) {
     const { replica } = target;
     this.#target = target;
@@ -102,7 +105,7 @@ export class GroupMonitor {
       if (measurements && !isStale && reportAgeMs < unchangedMsMax) measured[id] = measurements;
     }
     const atMs = Date.now();
-    // Charts need ascending times, even after the wall clock has been set back.
+    // If the wall clock was set back, drop the later samples, because charts need ascending times.
     while ((this.samples.at(-1)?.atMs ?? -Infinity) >= atMs) this.samples.pop();
     this.samples.push({ atMs, leader: status.leader, members: measured });
     if (this.samples.length > samplesMax) this.samples.shift();
@@ -110,7 +113,7 @@ export class GroupMonitor {
 
   async #refresh() {
     const { replica } = this.#target;
-    // The call fails only once the replica is closing, which its status then shows.
+    // Ignore a failure. It only means that the replica is closing, which `status` also shows.
     const reports = await replica.peerReports().catch(() => []);
     const status = replica.status();
     this.timeline.onAlarms(status.alarms);
@@ -190,10 +193,10 @@ export class GroupMonitor {
     const gap = Math.max(0, decidedThrough - executedThrough);
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
     const previous = this.#members.find((other) => other.id === id)?.catchUp;
-    // An old reply does not show that its sender is behind now.
+    // Only a recent reply can start a catch-up report. An old reply says little about current lag.
     const canJudgeLag = ageMs < sampleIntervalMs || previous !== undefined;
-    // Until `catchUpSamples` samples exist, no peer counts as catching up. This member does if it
-    // lags by more than `slotsInFlightMax`.
+    // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,
+    // and only if it lags by more than `slotsInFlightMax`.
     const { id: self, limits } = this.#target.replica;
     const startupThresholdSlot = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
     if (
@@ -203,7 +206,8 @@ export class GroupMonitor {
       const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
       return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
     }
-    // `gap` includes the slots that were decided since the reply, so the leader's figure is better.
+    // Prefer the lag that the leader measured. `gap` overstates the lag, because it includes slots
+    // that were decided after the member's reply.
     const measured = this.#records.get(leader)?.announcement?.lagSlots[id];
     return { executedThrough, lagSlots: Math.min(gap, measured ?? gap) };
   }

@@ -11,7 +11,7 @@ export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quo
   return { voters: voters.length, needed: Math.floor(voters.length / 2) + 1, reachable };
 }
 
-/** `readError` is the error of a linearizable read that was just tried, if the read failed. */
+/** Returns the group's health. `readError` is set if a linearizable read has just failed. */
 export function judgeHealth(
   status: ReplicaStatus,
   members: readonly MemberOverview[],
@@ -37,7 +37,7 @@ export function judgeHealth(
     return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
   }
   const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
-  // The error may end with a sentence that lists the connections, which `problems` covers.
+  // Strip any list of connections from the end of the error, since `problems` reports them too.
   const failure = readError.message.replace(/\. [^.]*:\n.*/s, '');
   const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? failure}`;
   return verdict('unavailable', `Member ${self} cannot serve linearizable reads${cause}.`);
@@ -53,11 +53,12 @@ function describeProblems(member: MemberOverview, _: number, all: readonly Membe
   if (role === 'voter' && (report?.state === 'non-voter' || report?.state === 'waiting'))
     problems.push('is not voting');
   for (const other of all) {
-    const isCut = other.id > id && lacksLink(member, other) && lacksLink(other, member);
-    if (isCut) problems.push(`is not connected to member ${other.id}`);
+    const isDisconnected =
+      other.id > id && lacksConnection(member, other) && lacksConnection(other, member);
+    if (isDisconnected) problems.push(`is not connected to member ${other.id}`);
   }
   return problems.map((problem) => `Member ${id} ${problem}.`);
 }
 
-const lacksLink = (from: MemberOverview, to: MemberOverview): boolean =>
+const lacksConnection = (from: MemberOverview, to: MemberOverview): boolean =>
   from.role !== 'non-member' && !from.isStale && from.report?.connectedTo.includes(to.id) === false;

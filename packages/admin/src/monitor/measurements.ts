@@ -17,7 +17,10 @@ export function measure(
   };
 }
 
-/** Each percentile is the upper bound of its bucket, which is at most 25% too high. */
+/**
+ * Returns the percentiles of the samples recorded between two readings. Each is the upper bound of
+ * its bucket, and so may be up to 25% too high.
+ */
 function percentilesMs(before: HistogramTotals, after: HistogramTotals): Percentiles | undefined {
   const samples = after.count - before.count;
   if (samples === 0) return undefined;

@@ -1,4 +1,4 @@
-/** Builds what a member reports about itself and, if it leads, about the others' progress. */
+/** Builds a member's report about itself, and the leader's report of each member's lag. */
 import type { ReplicaStatus } from '@rsl/core';
 import type { AdminTarget } from '../api.ts';
 import type { MemberReport } from '../overview.ts';
@@ -36,7 +36,7 @@ export function ownReportOf(
   };
 }
 
-/** The decided slots that each member has not executed, by ID. Empty unless this replica leads. */
+/** Returns each member's number of decided but unexecuted slots. Empty except on the leader. */
 export function lagSlotsOf({ dispatchedThrough, members }: ReplicaStatus): Record<number, number> {
   const lagSlots: Record<number, number> = {};
   for (const { health, id } of members) {

@@ -1,6 +1,6 @@
 /**
  * Records a group's recent events. This member observes elections, membership changes and lost
- * connections itself. Snapshots and alarms are local, so each member announces its own to the rest.
+ * connections directly. It learns of other members' snapshots and alarms from their announcements.
  */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Alarm, MemberStatus, ReplicaId } from '@rsl/core';
@@ -61,7 +61,7 @@ export class Timeline {
   }
 
   onMembers(members: readonly MemberOverview[]): void {
-    // A member that has never replied is still starting, which is not worth an entry.
+    // Skip members that have never replied, so that their startup is not recorded as an outage.
     const known = members.filter(({ executedThrough }) => executedThrough !== undefined);
     for (const { id, isReachable } of known) {
       if (isReachable === (this.#wasReachable.get(id) ?? true)) continue;
@@ -71,7 +71,7 @@ export class Timeline {
     this.#wasReachable = new Map(known.map(({ id, isReachable }) => [id, isReachable]));
   }
 
-  /** Adds the events of a peer that its previous announcement did not have. */
+  /** Adds the events that are new in a peer's latest announcement. */
   onAnnouncement(latest: Announcement, previous: Announcement | undefined, ageMs: number): void {
     const isSameRun = previous?.report.startedAtMs === latest.report.startedAtMs;
     const knownThrough = (isSameRun ? previous.events.at(-1)?.number : undefined) ?? 0;
@@ -90,7 +90,7 @@ export class Timeline {
           : `Member ${this.#self} stopped following member ${previous}.`;
       return this.#add({ kind: 'election', severity: 'warning', message });
     }
-    // The first leader that this member sees may have been elected long before.
+    // Say "is" for the first leader that this member sees, which may have been elected long ago.
     const verb = this.leaderChanges++ === 0 ? 'is' : 'became';
     const message = `Member ${leader} ${verb} the leader.`;
     this.#add({ kind: 'election', severity: 'info', message });

@@ -15,13 +15,13 @@ export interface Reading extends ReplicaStatus {
 /** A series is omitted while its value is undefined. */
 type Value = boolean | number | undefined;
 
-/** A counter if its name ends in `_total`, and otherwise a gauge. */
+/** Defines a metric: a counter if the metric's name ends in `_total`, and otherwise a gauge. */
 export type ScalarDefinition = { readonly help: string } & (
   | { readonly label?: undefined; read(reading: Reading): Value }
   | { readonly label: string; read(reading: Reading): (readonly [string | number, Value])[] }
 );
 
-/** Inactive alarms are exported as 0, so that a rule can distinguish them from missing data. */
+/** Inactive alarms are exported as 0, so that alerting rules can tell them from missing data. */
 const noAlarms: Readonly<Record<Alarm['kind'], number>> = {
   diverged: 0,
   'clock-skew': 0,

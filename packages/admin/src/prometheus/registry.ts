@@ -1,6 +1,6 @@
 /**
- * Exposes a replica's metrics through prom-client. The replica counts its samples itself, so the
- * metrics are collectors that read it during a scrape, and cost nothing per command.
+ * Exposes a replica's metrics through prom-client. The replica already keeps its own counters and
+ * histograms. They are read only during a scrape, so exporting them adds no cost per command.
  */
 import type { HistogramTotals, ReplicaHistograms } from '@rsl/core';
 import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
@@ -27,7 +27,8 @@ export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Regi
   const labels = { group: replica.status().group, replica: replica.id };
   const registry = new Registry();
   let reading: Reading | undefined;
-  // A registry calls all collectors synchronously, so they share one consistent reading.
+  // Cache the reading until the next microtask. A registry calls all collectors synchronously, so
+  // all metrics of one scrape come from the same reading.
   const read = (): Reading => {
     if (reading !== undefined) return reading;
     queueMicrotask(() => (reading = undefined));
@@ -80,7 +81,10 @@ function histogramSeries(
   ];
 }
 
-/** Created at the first scrape and then shared, because prom-client cannot stop its observers. */
+/**
+ * The process metrics, created at the first scrape. All handlers share this registry, because
+ * prom-client cannot stop the performance observers that it starts.
+ */
 let processRegistry: Registry | undefined;
 
 function createProcessRegistry(): Registry {
@@ -93,12 +97,12 @@ function createProcessRegistry(): Registry {
   return register;
 }
 
-/** Returns the metrics of `registry`, and those of the process that `registry` does not have. */
+/** Returns the metrics of `registry` as text, plus any process metrics that it lacks. */
 export async function scrape(registry: Registry): Promise<string> {
-  const ofProcess = (processRegistry ??= createProcessRegistry());
-  const missing = ofProcess
+  const processMetrics = (processRegistry ??= createProcessRegistry());
+  const missing = processMetrics
     .getMetricsAsArray()
     .filter(({ name }) => registry.getSingleMetric(name) === undefined)
-    .map(({ name }) => ofProcess.getSingleMetricAsString(name));
+    .map(({ name }) => processMetrics.getSingleMetricAsString(name));
   return (await Promise.all([...missing, registry.metrics()])).join('\n\n');
 }

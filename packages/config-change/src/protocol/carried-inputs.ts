@@ -1,4 +1,7 @@
-/** Each configuration has its own Paxos instance. This carries unfinished inputs to the next. */
+/**
+ * Each configuration has its own Paxos instance. This class carries pending reads and the disk-full
+ * flag from one instance to the next.
+ */
 import type { Input, ReadId } from '@rsl/core/protocol';
 
 export class CarriedInputs {

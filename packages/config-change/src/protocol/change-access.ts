@@ -1,4 +1,7 @@
-/** Says which classes of peers may send and receive each reconfiguration message. */
+/**
+ * Defines which classes of peers (see `PeerClass`) may send and receive each reconfiguration
+ * message. `readers` may read the log, and `sources` are trusted to report what was decided.
+ */
 import {
   type Membership,
   type MessageAccess,
@@ -11,7 +14,7 @@ import type { ConfigMessage } from '../messages.ts';
 import { anyStore, isRenewalOf } from './change-rules.ts';
 
 const members: PeerClasses = ['member'];
-/** A former member learns of its removal, and of when the members no longer need its log. */
+/** Includes former members, which must learn that they were removed and when they can shut down. */
 const readersAndFormer: PeerClasses = [...readers, 'former'];
 
 const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
@@ -23,24 +26,24 @@ const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
   change: { from: members, to: members },
   progress: { from: members, to: readers },
   refused: { from: members, to: readers },
-  // This message admits the joiners that it names.
+  // Only members may send this message, because it grants access to the replicas being added.
   'change-status': { from: members, to: readers },
 };
 
 export const recipientsOf = ({ kind }: ConfigMessage): PeerClasses => messageAccess[kind].to;
 
-/** Applies the table, and its exceptions, which depend on what the message says. */
+/** Returns who may send `message`: its entry in `messageAccess`, with content-based exceptions. */
 export function sendersOf(
   message: ConfigMessage,
   sender: PeerIdentity,
   current: Membership,
 ): PeerClasses {
-  // A peer reports only on its own store.
+  // A peer may report only its own store ID (the random ID of its log), or the placeholder.
   if ('store' in message && message.store !== sender.store && message.store !== anyStore) return [];
-  // Only a source can say that a later configuration exists.
+  // Only `sources` may claim that a later configuration exists.
   if (message.kind === 'announce' && message.membership.number > current.number) return sources;
   if (message.kind === 'status' && message.number > current.number) return sources;
-  // A member that has lost its disk may ask for its own renewal, and for nothing else.
+  // A member that has lost its log may request only one change: recording its new store ID.
   if (message.kind === 'change' && !message.isForced)
     if (isRenewalOf(sender.id, message.target, current)) return ['member', 'new-store'];
   return messageAccess[message.kind].from;

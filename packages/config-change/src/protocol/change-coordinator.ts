@@ -54,7 +54,10 @@ export class ChangeCoordinator {
   #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
-  /** When this replica tried to hand over, in this configuration, because a change removes it. */
+  /**
+   * When this leader began a leadership transfer because a change takes away its vote. Reset in
+   * each configuration.
+   */
   #transferredAtMs: number | undefined;
 
   constructor(context: ChangeCoordinatorContext) {
@@ -147,9 +150,9 @@ export class ChangeCoordinator {
   }
 
   /**
-   * A leader that loses its vote in the change hands over to a voter that stays, which then makes
-   * the change. Returns true while that may still happen. If it does not, this leader proposes the
-   * stop, and the next leader that the stop names campaigns at once.
+   * If the change takes away this leader's vote, transfers leadership to a remaining voter, which
+   * then makes the change. Returns true while waiting for the transfer. If the transfer times out,
+   * this leader proposes the stop itself, and the stop's `nextLeader` campaigns at once.
    */
   #handOverFirst({ target }: MembershipChange, { current, nowMs, self }: ChangeContext): boolean {
     const staying = target.members
@@ -164,19 +167,20 @@ export class ChangeCoordinator {
   }
 
   /**
-   * Returns true if it refused the current change. Must also be called between ticks, because a new
-   * replica that is incompatible stops, and so disconnects, soon after it has reported.
+   * Refuses the current change and returns true if a replica is incompatible with the change. Must
+   * also be called between ticks, because an incompatible new replica shuts down and disconnects
+   * soon after reporting its capabilities.
    */
   refuseIfIncompatible(current: Membership, freeSlots: number, nowMs: number): boolean {
     const change = this.#change;
-    // If `freeSlots` is 0, a stop may be in flight and could still be decided.
+    // Never refuse if `freeSlots` is 0: a stop may be in flight, and could still be decided.
     if (change === undefined || freeSlots === 0) return false;
     const refusal = checkCompatibility(current, change.target, this.#context);
     if (refusal !== undefined) this.#refuse(change, refusal, nowMs);
     return refusal !== undefined;
   }
 
-  /** True if a replica that the change concerns is up, but has not yet said what it supports. */
+  /** True if a current or future member is up, but has not yet reported its capabilities. */
   #isAwaitingCapabilities(
     { target }: MembershipChange,
     { current, nowMs }: ChangeContext,

@@ -12,7 +12,7 @@ import {
 } from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
-/** Stands for a new member's store ID (the random ID of its log) until the leader fills that in. */
+/** A placeholder for a new member's store ID (the random ID of its log). The leader fills it in. */
 export const anyStore: StoreId = '0000000000000000';
 
 /**

@@ -5,7 +5,10 @@ import type { Refusal } from './change-rules.ts';
 
 export type CompatibilityContext = Pick<LayerContext, 'capabilitiesOf' | 'groupSettings'>;
 
-/** Members that are down are not checked, so that an unsuitable one can be stopped and removed. */
+/**
+ * Returns a refusal if a current or new member is incompatible with the change. Members that are
+ * down are not checked, so that an operator can shut down an incompatible member and remove it.
+ */
 export function checkCompatibility(
   current: Membership,
   target: Membership,

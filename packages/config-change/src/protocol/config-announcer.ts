@@ -33,7 +33,10 @@ export class ConfigAnnouncer {
     this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /** The sender must have the member's store ID (log ID) or be in a later configuration. */
+  /**
+   * Marks the sender as confirmed if it has all earlier slots. The report must come from a later
+   * configuration, or carry the store ID (log ID) that this configuration lists for the sender.
+   */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
     const isMember = memberOf(this.#membership, from, store) !== undefined || number > ownNumber;
@@ -46,7 +49,7 @@ export class ConfigAnnouncer {
     );
   }
 
-  /** A member has reported that all members have confirmed. */
+  /** Marks all members as confirmed. Called when a member reports that they have all caught up. */
   confirmAll(): void {
     this.#unconfirmed.clear();
   }
@@ -56,7 +59,10 @@ export class ConfigAnnouncer {
     return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];
   }
 
-  /** Returns true once, when this replica has all earlier slots and must send itself a report. */
+  /**
+   * Returns true if this replica should now confirm by sending itself a status report. That happens
+   * at most once, when the replica has all earlier slots.
+   */
   takeOwnStatusIfDue(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
     if (this.#hasConfirmed || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;

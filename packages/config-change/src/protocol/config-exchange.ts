@@ -36,7 +36,7 @@ export interface ConfigExchangeContext {
   readonly membership: Membership;
   /** If true, a member that restarts with a new store ID automatically regains its vote. */
   readonly renewsLostStores: boolean;
-  /** How long a removed member keeps running after the hand-over. */
+  /** How long a removed member keeps running once no member needs its log. */
   readonly lingerMs: number;
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
@@ -49,7 +49,7 @@ export interface ConfigExchangeContext {
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
-/** Without a leader, it is assumed to go on for this long, so that joiners can keep catching up. */
+/** Replaces `changeStatusTtlMs` while there is no leader, so new replicas can keep catching up. */
 const leaderlessChangeTtlMs = 10 * statusIntervalMs;
 
 export class ConfigExchange {
@@ -136,7 +136,10 @@ export class ConfigExchange {
     return isRenewalOf(this.#context.layerContext.self, target, this.#membership);
   }
 
-  /** Sends status to a new peer, which may be the only one that knows of a change we missed. */
+  /**
+   * Records a connection change. Sends `status` to a newly connected peer, which may be the only
+   * peer that knows of a configuration that this replica has missed.
+   */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
@@ -203,13 +206,19 @@ export class ConfigExchange {
     }
   }
 
-  /** Sends our configuration to a peer that is behind, or requests that of a peer that is ahead. */
+  /**
+   * Announces our configuration to a peer that is behind. Sends `status` to a peer that is ahead,
+   * which then announces its configuration to us.
+   */
   #reconcileConfiguration(from: ReplicaId, peerConfiguration: number): void {
     if (peerConfiguration < this.#membership.number) this.#announce(from);
     else if (peerConfiguration > this.#membership.number) this.#sendStatus(from);
   }
 
-  /** A non-voter switches at once. A voter first learns the stop, as peers may need its votes. */
+  /**
+   * Handles an announced configuration. A non-voter switches to it at once. A voter switches only
+   * when it learns the stop, because peers may need its votes until then.
+   */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
     if (next.number > this.#membership.number) {
@@ -252,7 +261,10 @@ export class ConfigExchange {
     this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
   }
 
-  /** A retired replica hides its store ID, which the leader would need in order to add it again. */
+  /**
+   * The store ID to report. A removed replica that is shutting down reports a placeholder, so that
+   * the leader cannot add the replica back.
+   */
   get #storeToSend(): StoreId {
     return this.#isRetired ? anyStore : this.#context.layerContext.store;
   }
@@ -289,12 +301,16 @@ export class ConfigExchange {
     this.#extraPeers.onHandedOver(nowMs);
   }
 
-  /** Every member admits the joiners, because a joiner may choose any of them as a source. */
+  /**
+   * Gives the replicas that a pending change adds (joiners) access to this replica's log. Every
+   * member does this, because a joiner may catch up from any member.
+   */
   #admitJoiners({ leader, role }: ReplicaView, nowMs: number): void {
     if (leader === undefined) this.#leaderlessAtMs = nowMs;
     const active = this.#coordinator.activeChange;
     if (active?.target !== this.#broadcastTarget) {
-      // The next leader may continue the change, so only a leader declares that it has ended.
+      // Broadcast only while leading. A deposed leader must not report that the change has ended,
+      // because the next leader may continue it.
       if (role === 'phase2')
         this.#broadcast(active ?? { target: this.#membership, lagging: [] }, nowMs);
       this.#broadcastTarget = active?.target;
@@ -309,7 +325,10 @@ export class ConfigExchange {
     this.#reportHandOver();
   }
 
-  /** A member that has skipped configurations does not know, and so never answers, these peers. */
+  /**
+   * Tells the removed members that all members have caught up. They cannot always find out by
+   * asking: a member that skipped configurations does not know them, and never answers them.
+   */
   #reportHandOver(): void {
     if (!this.#areAllMembersCaughtUp || !this.#isMember) return;
     const message = { kind: 'handed-over', number: this.#membership.number } as const;

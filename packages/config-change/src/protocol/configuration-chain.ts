@@ -42,7 +42,7 @@ export interface ConfigurationChainOptions {
   readonly layerContext: LayerContext;
   /** Whether to automatically re-add a member that lost its log, and so has a new store ID. */
   readonly renewsLostStores: boolean;
-  /** How long a removed member keeps running after the hand-over. */
+  /** How long a removed member keeps running once no member needs its log. */
   readonly lingerMs: number;
 }
 
@@ -125,8 +125,9 @@ export class ConfigurationChain implements Protocol {
         return this.#stepInner(input, nowMs);
       case 'tick':
         this.#stepInner(input, nowMs);
-        // A replica that has lost its snapshots counts the truncated slots as dispatched. It must
-        // not report them, or removed members could shut down while they hold the only copy.
+        // Send no periodic reports while awaiting or loading a snapshot. A replica that has lost
+        // its snapshots counts its truncated slots as dispatched. If it reported having those
+        // slots, removed members could shut down while they hold the only copy.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -176,8 +177,8 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#startConfiguration(next, slot, nowMs);
-    // The leader named in the stop campaigns at once, to shorten the pause. If it was lagging and
-    // reaches the stop late, it must not, because it could depose a leader elected in the meantime.
+    // The stop's `nextLeader` campaigns at once, to shorten the pause. It skips the campaign if it
+    // reached the stop late, because it could depose a leader that was elected in the meantime.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
@@ -201,7 +202,8 @@ export class ConfigurationChain implements Protocol {
     // Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
-    // An existing log may be an outdated copy, so a new voter votes only once peers rule that out.
+    // A new voter with an existing log waits to vote until its peers confirm that the log has not
+    // been replaced by an older copy.
     const isAwaitingAdmission =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
     this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });
@@ -216,7 +218,10 @@ export class ConfigurationChain implements Protocol {
     );
   }
 
-  /** Log writes are ordered, so `next` is durable before any promise or vote made under `next`. */
+  /**
+   * Writes `next` to the log. Log writes are ordered, so `next` is durable before any promise or
+   * vote made in that configuration.
+   */
   #persistConfiguration(next: Membership, through: Slot): void {
     const decided = through === 0 ? [] : [{ kind: 'decided-through', slot: through } as const];
     const records = [...decided, { kind: 'configuration', membership: next } as const];

@@ -5,15 +5,16 @@ import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * A replica whose data was lost or rolled back gets a new store ID, and so stops being a member.
-   * If true, it is re-added once it has caught up. By default, `change({ renew })` must be called.
+   * Whether to re-add a member automatically after its data was lost or rolled back. Such a replica
+   * gets a new store ID (the random ID of its log), and so stops being a member. If true, it is
+   * re-added once it has caught up. By default, you must call `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
   /**
    * How long a removed replica keeps running, so that its pending commands can complete, before it
-   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. The
-   * members admit a removed replica for as long, so give them all the same value. From 0 to
-   * 3,600,000 ms; defaults to 5,000.
+   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. Each
+   * member uses its own `lingerMs` to decide how long to keep serving a removed replica, so use the
+   * same value everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs: number;
 }

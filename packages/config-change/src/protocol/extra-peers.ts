@@ -1,6 +1,8 @@
 /**
- * Decides which non-members this replica admits: *joiners*, which a pending change adds, and
- * *leaving* members, which were removed but still hand over their log and serve their clients.
+ * Decides which non-members have access to this replica:
+ * - *Joiners*, which a pending change adds.
+ * - *Leaving* members, which were removed but still serve their log and their clients. Their
+ *   *hand-over* is complete once every member has the slots of earlier configurations.
  */
 import {
   type ExtraPeer,
@@ -45,7 +47,7 @@ export class ExtraPeers {
     this.#set([], removed);
   }
 
-  /** Admits the replicas that `target` adds to `current`, and no other joiners. */
+  /** Replaces the joiners with the replicas that `target` adds to `current`. */
   setPendingChange(target: Membership | undefined, current: Membership): void {
     if (target === undefined && this.#joiners.length === 0) return;
     const isNew = ({ id, store }: Member): boolean => memberOf(current, id, store) === undefined;
@@ -54,13 +56,17 @@ export class ExtraPeers {
       this.#set(joiners, this.#leaving);
   }
 
-  /** Called on each tick after the hand-over. Ends the admission of removed members in due time. */
+  /**
+   * Revokes each leaving member's access once it disconnects or its linger period has passed.
+   * Called on each tick after the hand-over.
+   */
   onHandedOver(nowMs: number): void {
     this.#handedOverAtMs = Math.min(this.#handedOverAtMs, nowMs);
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;
     const isOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
-    // A removed member that has stopped has no commands left to complete, even if it restarts.
+    // Drop a disconnected member early. If it has stopped, it has no commands left to complete,
+    // even after a restart.
     const kept = this.#leaving.filter(({ id }) => !isOver && peers.isConnected(id));
     if (kept.length < this.#leaving.length) this.#set(this.#joiners, kept);
   }

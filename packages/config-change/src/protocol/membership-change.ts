@@ -123,7 +123,9 @@ export class MembershipChange {
     return this.#isCaughtUp(id, context);
   }
 
-  /** A peer counts as up only if its store ID matches the one in the target, if there is one. */
+  /**
+   * True if the replica is up. If the target lists a store ID for a peer, the peer must have it.
+   */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);
@@ -145,9 +147,10 @@ export class MembershipChange {
 }
 
 /**
- * Returns the store ID that replaces `anyStore`. Returns undefined if the peer's store is already a
- * member, if the peer was removed and is shutting down, or if the peer is down. A peer that is down
- * could return with a new store, and the stop would then name a store that no longer exists.
+ * Returns the store ID that replaces `anyStore`, or undefined in these cases:
+ * - The current configuration already lists the peer with that store ID.
+ * - The peer was removed and is shutting down.
+ * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */
 function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);
@@ -156,8 +159,9 @@ function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): 
 }
 
 /**
- * Prefers the current leader, and then the current voter that is up and has the most slots. New
- * voters come last, because they do not learn promptly that the stop has been decided.
+ * Chooses the next configuration's first leader. Prefers the current leader, and then the live
+ * current voter with the most slots. New voters come last, because they do not learn promptly that
+ * the stop has been decided.
  */
 function chooseNextLeader(members: readonly Member[], context: ChangeContext): ReplicaId {
   const voters = members.filter(({ role }) => role === 'voter');

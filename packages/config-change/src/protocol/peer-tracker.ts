@@ -12,7 +12,7 @@ export interface PeerState {
   lastContactMs: number;
   /** True from a disconnect until the next report, because the store ID may change meanwhile. */
   isStale: boolean;
-  /** When this replica last replied to a frame in which the peer named another configuration. */
+  /** When this replica last replied to the peer about a mismatch of their configurations. */
   lastMismatchReplyMs: number;
 }
 
@@ -33,7 +33,7 @@ export class PeerTracker {
     this.#timings = timings;
   }
 
-  /** A peer that is silent for this long is considered down. It follows `setElectionTimeout`. */
+  /** A peer that is silent for this long is considered down. `setElectionTimeout` can change it. */
   get peerTimeoutMs(): number {
     return Math.max(peerTimeoutMsMin, this.#timings.electionTimeoutMsMin);
   }

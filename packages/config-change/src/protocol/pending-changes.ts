@@ -56,8 +56,9 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
 }
 
 /**
- * A caller may shut down the removed members once its call resolves, so a removal waits for every
- * member. Other changes do not wait for an old member that is down, which may never return.
+ * Returns whether the call must wait for member `id` to catch up. A caller may shut down removed
+ * members once the call resolves, so a removal waits for every member. Other changes do not wait
+ * for an existing member that is down, because it may never return.
  */
 function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
   const keepsAll = base.members.every((old) => memberOf(target, old.id, old.store) !== undefined);
@@ -115,7 +116,8 @@ export class PendingChanges {
     if (change === undefined || change.isApplied) return;
     this.#changes.delete(requestId);
     const { hasLeaderChanged, lagging } = change;
-    // An earlier leader may have proposed the change, so it may be decided despite this refusal.
+    // After a leader change, report an unknown outcome instead of the refusal. An earlier leader
+    // may have proposed the change, and that proposal could still be decided.
     if (hasLeaderChanged) this.#notify({ kind: 'unfinished', requestId, lagging });
     else this.#notify({ kind: 'refused', requestId, rule, reason });
   }

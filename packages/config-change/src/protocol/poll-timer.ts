@@ -1,6 +1,6 @@
 /**
- * A non-member gets no heartbeats, so it polls for decided slots by sending `poll` messages. This
- * timer schedules the polls. They go to every member, so that a future leader knows the non-member.
+ * Schedules the `poll` messages with which a non-member, which gets no heartbeats, asks for decided
+ * slots. Polls go to every member, so that any future leader already knows the non-member.
  */
 import type { Slot } from '@rsl/core/protocol';
 

@@ -20,7 +20,7 @@ import { PolledHook } from './polled-hook.ts';
 
 export interface ElectionSettingsOptions extends Pick<ElectionOptions, 'acceptLeader' | 'canLead'> {
   readonly self: ReplicaId;
-  /** What the engine started with. */
+  /** The election policy that the engine was started with. */
   readonly policy: ElectionPolicy;
   readonly timings: Timings;
   readonly lease?: LeaseOptions | undefined;
@@ -33,10 +33,10 @@ export interface ElectionSettingsOptions extends Pick<ElectionOptions, 'acceptLe
 export class ElectionSettings implements ElectionControls {
   readonly #options: ElectionSettingsOptions;
   readonly #canLeadHook: PolledHook<boolean> | undefined;
-  /** Answers with the members that `acceptLeader` refuses. */
+  /** Its answer is the list of members that `acceptLeader` refuses. */
   readonly #acceptLeaderHook: PolledHook<readonly ReplicaId[]> | undefined;
   readonly #stopPolling: (() => void) | undefined;
-  /** The settings without the hooks' answers. */
+  /** The configured policy, before the hooks' answers are applied to it. */
   #settings: ElectionPolicy;
   #lastSent: string;
 
@@ -48,7 +48,7 @@ export class ElectionSettings implements ElectionControls {
     if (typeof canLead === 'function') {
       const call = async (): Promise<boolean> => checkFlag('canLead()', await canLead());
       this.#canLeadHook = new PolledHook({ ...common, name: 'canLead', initial: false, call });
-      this.#answerHandovers(this.#canLeadHook).catch(ignoreStop);
+      this.#answerHandovers(this.#canLeadHook).catch(ignoreStoppedError);
     }
     if (acceptLeader !== undefined) {
       const call = (): Promise<readonly ReplicaId[]> => this.#findRefused(acceptLeader);
@@ -103,10 +103,10 @@ export class ElectionSettings implements ElectionControls {
     return { ...this.#settings, canLead: canLead && isAllowed, withholdsVotesFrom };
   }
 
-  /** An unchanged answer must not reach the engine, because each call ends quiescence. */
+  /** Sends the policy only if it has changed, because every call wakes up an idle engine. */
   #sendIfChanged(): void {
     const policy = this.#policy();
-    if (JSON.stringify(policy) !== this.#lastSent) this.#send(policy).catch(ignoreStop);
+    if (JSON.stringify(policy) !== this.#lastSent) this.#send(policy).catch(ignoreStoppedError);
   }
 
   #send(policy: ElectionPolicy): Promise<void> {
@@ -114,7 +114,10 @@ export class ElectionSettings implements ElectionControls {
     return this.#options.engine.call('setElectionPolicy', policy);
   }
 
-  /** Asks the hook again whenever a leader hands over, as its last answer may be out of date. */
+  /**
+   * Polls `canLead` whenever a leader asks this replica to take over, because the hook's last
+   * answer may be out of date.
+   */
   async #answerHandovers(hook: PolledHook<boolean>): Promise<void> {
     for (;;) {
       await this.#options.engine.call('awaitHandover');
@@ -124,7 +127,7 @@ export class ElectionSettings implements ElectionControls {
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // A member that has never replied is left out, because its cookie is unknown.
+    // Skip any member that has never replied, because its `leaderCookie` is still unknown.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];
@@ -136,5 +139,7 @@ export class ElectionSettings implements ElectionControls {
   }
 }
 
-/** These calls fail only once the replica has stopped, which it reports by itself. */
-function ignoreStop(): void {}
+/**
+ * Ignores a failed engine call. The only cause is a stopped replica, which is reported elsewhere.
+ */
+function ignoreStoppedError(): void {}

@@ -48,7 +48,10 @@ export class ExecutedSlots {
     return this.#waiters.size;
   }
 
-  /** A stream that is handling the latest slot counts too, as it will soon wait for the next. */
+  /**
+   * True if a stream is waiting for a slot. Also true if a stream was waiting when the latest slot
+   * was added, because that stream will soon wait for the next slot.
+   */
   get hasReaders(): boolean {
     return this.#waiters.size > 0 || this.#wasLastSlotAwaited;
   }
@@ -66,7 +69,10 @@ export class ExecutedSlots {
     this.#next = slot + 1;
   }
 
-  /** Like `reset`, but also wakes the waiting streams. Those that need a skipped slot fail. */
+  /**
+   * Like `reset`, but also wakes the waiting streams. A stream fails if it still needs `slot` or an
+   * earlier slot.
+   */
   skipThrough(slot: Slot): void {
     this.reset(slot);
     this.#wake();
@@ -88,8 +94,8 @@ export class ExecutedSlots {
   }
 
   /**
-   * Returns undefined if the slot has not executed yet. Throws RSL_STREAM_BEHIND if it was evicted,
-   * and RSL_CLOSED if the replica has stopped.
+   * Returns the retained slot, or undefined if it has not executed yet. Throws RSL_STREAM_BEHIND if
+   * it was evicted, and RSL_CLOSED if the replica has stopped.
    */
   at(slot: Slot): RetainedSlot | undefined {
     if (this.#closed !== undefined) throw this.#closed;
@@ -126,7 +132,10 @@ export class ExecutedSlots {
     for (const wake of this.#waiters) wake();
   }
 
-  /** Never evicts the newest slot, however large, so that a reader that keeps up misses nothing. */
+  /**
+   * Evicts the oldest slots to stay within the byte limit. Always keeps the newest slot, however
+   * large, so that a reader that keeps up misses nothing.
+   */
   #evict(): void {
     while (this.#bytes > this.#limits.streamBytesMax && this.#first < this.#next - 1) {
       this.#bytes -= retainedBytesOf(this.#slots.get(this.#first) as RetainedSlot);

@@ -11,7 +11,7 @@ export interface StreamOptions<C> {
   readonly from: Slot;
   readonly signal: AbortSignal | undefined;
   readonly decode: (command: Uint8Array) => C;
-  /** Used in place of `decode`, if a command can bundle several. */
+  /** Replaces `decode` if one command in the log can contain several of the caller's commands. */
   readonly decodeMany?: ((command: Uint8Array) => C[]) | undefined;
   readonly clock: Clock;
 }
@@ -43,7 +43,7 @@ export async function* streamExecutedSlots<C>(
   }
 }
 
-/** `positions` holds the indexes of the batch's commands that executed; undefined means all. */
+/** Decodes the commands that executed. `positions` holds their indexes; undefined means all. */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,
@@ -58,7 +58,7 @@ function decodeSlot<C>(
       const bytes = reader.bytes.subarray(reader.start(position), reader.end(position));
       for (const command of decode(bytes)) commands.push(command);
     } catch {
-      // The command failed with RSL_COMMAND_UNREADABLE, so it did not execute.
+      // Omit an undecodable command. It failed with RSL_COMMAND_UNREADABLE and did not execute.
     }
   }
   return { slot, timeMs, commands };

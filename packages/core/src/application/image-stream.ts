@@ -6,7 +6,10 @@ export const imageChunkBytes = 256 * 1024;
 
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 
-/** A caller that stops early must call `return`, so the state machine can release its snapshot. */
+/**
+ * Iterates over the chunks of an image. A caller that stops early must call `return`, so that the
+ * state machine can release its snapshot.
+ */
 export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
   readonly #requestChunk = withFreezeCheck(() => this.#chunks.next());
@@ -36,7 +39,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
       else this.#remainingBytes = value;
     }
     if (this.#isDone) return doneResult;
-    // An empty chunk is passed on, because the reader can pause only between two chunks.
+    // Return empty chunks too, because the consumer can pause only between chunks.
     const value = this.#remainingBytes.subarray(0, imageChunkBytes);
     this.#remainingBytes = this.#remainingBytes.subarray(value.length);
     return { done: false, value };

@@ -32,11 +32,14 @@ export interface ImageHeader {
   readonly slot: Slot;
   /** Replicated time: the clock that leaders advance by timestamping their batches. */
   readonly timeMs: number;
-  /** Each batch records the ballot of the leader that built it. This is the highest executed. */
+  /** The highest ballot of any executed batch. Each batch records its leader's ballot. */
   readonly highestBatchBallot: Ballot;
   readonly sessions: SessionTable;
   readonly settings: GroupSettings;
-  /** The running checksums, unless the replica that saved the image did not know them. */
+  /**
+   * The running checksums of all executed slots, which replicas compare to detect divergence.
+   * Undefined if the image was saved without them.
+   */
   readonly checksums: Checksums | undefined;
 }
 
@@ -88,7 +91,7 @@ export class ImageReader {
     const fields = new ByteReader(header);
     if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
     const settings = readGroupSettings(fields);
-    // A later protocol version may lay out the remaining fields differently.
+    // Check the protocol version now: a later version may lay out the other fields differently.
     const problem = versionProblemOf(settings, applicationVersionMax);
     if (problem !== undefined) throw new IncompatibleError(problem);
     const slot = fields.slot();
@@ -146,7 +149,7 @@ export const createEmptyImage = (
     checksums: { values: 0, outcomes: 0 },
   });
 
-/** What `toInitialStateImage` changes in addition to the ballot. */
+/** Optional changes that `toInitialStateImage` makes to an image. */
 export interface ImageChanges {
   readonly slot?: Slot | undefined;
   /** Returns the new body, given the old one and the application version that it was saved in. */

@@ -15,7 +15,9 @@ export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
   #controller: AbortController | undefined;
-  /** Maintained only in builds that check contracts, for the check in `begin`. */
+  /**
+   * The ballot of the latest leadership. Updated only if contracts (debug assertions) are enabled.
+   */
   #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {

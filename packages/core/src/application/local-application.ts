@@ -1,4 +1,7 @@
-/** Runs the state machine and serves callers, while the engine runs the protocol. */
+/**
+ * Runs the state machine and serves callers, while the engine runs the protocol. A *layer* is a
+ * protocol plug-in, such as snapshots, and is identified by its *channel* number.
+ */
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
@@ -46,7 +49,10 @@ export interface LocalApplicationOptions {
   readonly limits: Limits;
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
-  /** The difference that the log records. Calls are refused until the engine ends the refusal. */
+  /**
+   * An unresolved divergence from another member, recorded in the log before the restart. Reads and
+   * commands are rejected until the engine clears it with `setDivergence`.
+   */
   readonly difference?: RecordedDifference | undefined;
   /** True if a layer truncates the log. */
   readonly truncatesLog?: boolean | undefined;
@@ -68,7 +74,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
-  /** Lets layers (protocol plug-ins) save and load snapshots. */
+  /** Lets layers save and load snapshots. */
   readonly state: LocalReplicatedState;
   readonly #options: LocalApplicationOptions;
   readonly #engine: LocalApplicationOptions['engine'];
@@ -76,11 +82,11 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
   #layers: ApplicationLayers | undefined;
-  /** The unresolved divergences, by the channel of the layer that found each. The engine's is 0. */
+  /** The unresolved divergences, keyed by the reporting layer's channel, or by 0 for the engine. */
   readonly #divergences = new Map<number, RslError>();
   /** The members that a layer found to differ from a quorum, by the layer's channel. */
   readonly #divergedPeers = new Map<number, DivergedError>();
-  /** The other alarms of each layer, by its channel. */
+  /** Each layer's alarms other than divergences, keyed by the layer's channel. */
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   #exceptionLoggedAtMs = -Infinity;
@@ -109,7 +115,8 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
-    if (options.difference !== undefined) this.setDivergence(inheritedError(options.difference));
+    if (options.difference !== undefined)
+      this.setDivergence(recordedDivergenceError(options.difference));
   }
 
   get progress(): StateMachineRunner {
@@ -166,7 +173,7 @@ export class LocalApplication implements Application, ProposalSink {
     }
   }
 
-  /** The refused caller may be a remote client, so the operator would not otherwise see this. */
+  /** Logs a refused call. The caller may be remote, so the operator might never see the error. */
   #logOverload({ limit, message }: OverloadedError): void {
     const { clock, logger } = this.#options;
     if (clock.nowMs() - this.#overloadLoggedAtMs < overloadLogIntervalMs) return;
@@ -194,7 +201,8 @@ export class LocalApplication implements Application, ProposalSink {
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
-    // A partly loaded snapshot must not be read. A later slot executes only once the load is done.
+    // A partly loaded snapshot must not be read. During a load, wait for at least the next slot,
+    // which is not reached until the load has finished.
     const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
@@ -206,7 +214,10 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#isClosing) throw closedError(undefined);
   }
 
-  /** A replica that may be wrong rejects reads, and also commands, whose results expose state. */
+  /**
+   * Throws if this replica's state may have diverged. Commands are rejected as well as reads,
+   * because their results also expose the state.
+   */
   throwIfDiverged(): void {
     if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
   }
@@ -233,7 +244,7 @@ export class LocalApplication implements Application, ProposalSink {
   #setLayerDivergence(error: DivergedError | undefined, channel: number): void {
     if (error === undefined && !this.#divergences.has(channel)) return;
     this.setDivergence(error, channel);
-    // An engine thread would not receive the fields of an Error.
+    // Use a plain object, because an Error loses its custom fields when sent to another thread.
     const finding = error && {
       slot: error.slot,
       of: error.of,
@@ -284,7 +295,7 @@ export class LocalApplication implements Application, ProposalSink {
     logger.warn({ slot, code, err, total }, 'a command failed with an exception');
   }
 
-  /** `live` is false while the log is replayed at startup. */
+  /** Executes a decided slot. `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
     if (live && slotChannel.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
@@ -325,13 +336,14 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    // The engine may have held the read since before a load began; see `ReadGate`.
+    // A snapshot load may have begun while the engine's `ReadGate` was holding this read. If so,
+    // defer the read until the state is valid again.
     if (this.isLoading) this.#barriers.deferRead(read);
     else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
 
   expire(nowMs: number): readonly ReadId[] {
-    // Thousands of calls may expire together, so they share one description.
+    // Describe the connections at most once, because thousands of calls may expire together.
     let connections: string | undefined;
     const explain = (): string | undefined =>
       (connections ??= this.#engine()?.describeConnections());
@@ -339,7 +351,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs, explain);
   }
 
-  /** Does nothing, because there are no buffered events to flush when both sides share a thread. */
+  /** Does nothing. Events need flushing only if the engine runs on another thread. */
   onTurnEnd(): void {}
 
   /** Rejects new calls and unsent commands. Commands that were sent may still get their results. */
@@ -357,7 +369,10 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.executedSlots.close(failure);
   }
 
-  /** `voids` counts batches that were not executed because a newer leader's batch came first. */
+  /**
+   * Returns event counts. `voids` is the number of batches that were not executed because a newer
+   * leader's batch came first.
+   */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return {
@@ -369,7 +384,7 @@ export class LocalApplication implements Application, ProposalSink {
   }
 }
 
-function inheritedError({ after, of, slot }: RecordedDifference): DivergedError {
+function recordedDivergenceError({ after, of, slot }: RecordedDifference): DivergedError {
   const remedy =
     'it serves again once a quorum agrees with its rebuilt state; if this error persists, stop ' +
     'it, delete the state that its state machine persists, move away its snapshots of slots ' +
@@ -382,7 +397,10 @@ function closedError(failure: RslError | undefined): ClosedError {
   return new ClosedError(`the replica ${reason}`, { cause: failure });
 }
 
-/** An unknown command requires a version that no group reaches, so every replica refuses it. */
+/**
+ * Returns a function that finds the application version that a command requires. For an unknown
+ * command, the function returns a version above the maximum, so every replica refuses the command.
+ */
 function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
   const commandVersion = machine.commandVersion?.bind(machine);
   if (commandVersion === undefined) return undefined;

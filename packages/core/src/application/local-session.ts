@@ -134,7 +134,9 @@ export class LocalSession<C, R> implements Session<C, R> {
     return first;
   }
 
-  /** The caller has this command's outcome, so the group need no longer retain its result. */
+  /**
+   * Records that the caller has this command's outcome, so that the group can discard the result.
+   */
   #finish(sequence: number): void {
     this.#finished.add(sequence);
     while (this.#finished.delete(this.#session.acknowledged + 1)) this.#session.acknowledged += 1;

@@ -32,7 +32,9 @@ export class OfflineState {
     return new OfflineState(machine, runner);
   }
 
-  /** `slot` must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED. */
+  /**
+   * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED.
+   */
   execute(slot: Slot, value: Value): void {
     this.#runner.execute(slot, value, false);
   }

@@ -1,15 +1,15 @@
-/** Calls a user's hook repeatedly and keeps its last answer, whatever the hook does. */
+/** Calls a user's hook repeatedly. Keeps the last answer if the hook throws or hangs. */
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 
-/** A call that has not answered for this long no longer holds back the next call. */
+/** If a call has been pending for this long, the next poll starts a new call anyway. */
 const answerMsMax = 5_000;
 
 export interface PolledHookOptions<T> {
   readonly name: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Applies until the hook has answered. */
+  /** The answer to use until the hook first answers. */
   readonly initial: T;
   readonly call: () => Promise<T>;
   readonly onAnswer: () => void;

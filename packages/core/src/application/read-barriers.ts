@@ -24,7 +24,7 @@ interface Waiter {
   cleanUp: () => void; // Removes the abort listener.
 }
 
-/** Returns sentences that say why no leader may have answered. */
+/** Returns the possible reasons why no leader answered, as text for an error message. */
 type Explain = () => string | undefined;
 
 export class ReadBarriers {
@@ -32,7 +32,7 @@ export class ReadBarriers {
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
-  /** Ready reads that wait until the state is valid again. */
+  /** Reads that became ready during a snapshot load, and wait until the state is valid again. */
   readonly #deferredReads: ReadId[] = [];
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
@@ -90,7 +90,7 @@ export class ReadBarriers {
     for (const read of this.#deferredReads.splice(0)) this.onReadReady(read, slot);
   }
 
-  /** Must be called for every slot, in order. */
+  /** Resolves the reads that were waiting for `slot`. Must be called for every slot, in order. */
   onExecuted(slot: Slot): void {
     this.#resolveDeferred(slot);
     for (const waiter of this.#waitersBySlot.get(slot) ?? []) this.#resolve(waiter, slot);

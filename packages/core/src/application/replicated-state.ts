@@ -56,14 +56,18 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.isSnapshotRequested;
   }
 
-  /** True if other replicas would save the same bytes. False while a session lacks a result. */
+  /**
+   * True if other replicas would save the same bytes. False while a client session on this replica
+   * is missing one of the command results that it should retain.
+   */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;
   }
 
   /**
-   * A state machine that persists its own state does not replay its log, so it loses the running
-   * checksums at every restart. Its images always omit them, to be equal on all replicas.
+   * True if the state machine persists its own state. Such a state machine does not re-execute the
+   * log, so the running checksums are lost at every restart. Its images always omit the checksums,
+   * so that they are identical on all replicas.
    */
   get #isPersistent(): boolean {
     return this.#machine.open !== undefined;

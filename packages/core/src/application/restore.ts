@@ -10,7 +10,7 @@ import type { LogStore } from '../ports/log-store.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 
-const replayBytesMax = 1024 * 1024;
+const replayReadBytesMax = 1024 * 1024;
 /** The replay lets the event loop run this often, because other replicas may share the process. */
 const replaySliceMs = 10;
 
@@ -39,8 +39,8 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // Check for a gap even if the state machine has persisted its own state. That state lacks what
-    // the library tracks for it: the sessions, and the timestamp and ballot of the latest batch.
+    // Check for a gap before the log even if the state machine persists its own state. That state
+    // does not include the sessions, or the timestamp and ballot of the latest batch.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot')
@@ -55,8 +55,9 @@ export async function openStateMachine(
 }
 
 /**
- * Refuses to start skipping a slot that the restored state already includes. This replica executed
- * such a slot, so skipping it in a later replay would discard commands that have taken effect.
+ * Throws if the restored state already includes a slot that was newly added to the `skip` option.
+ * This replica has executed that slot, so skipping it in a later replay would discard commands that
+ * have taken effect.
  */
 export function checkAddedSkips(addedSlots: readonly Slot[], runner: StateMachineRunner): void {
   const slot = addedSlots.find((added) => runner.hasApplied(added));
@@ -97,7 +98,7 @@ async function replay(
   let sliceStartMs = clock?.nowMs() ?? 0;
   while (runner.executedThrough < through) {
     const next = runner.executedThrough + 1;
-    const stored = await log.read(next, through, replayBytesMax);
+    const stored = await log.read(next, through, replayReadBytesMax);
     if (stored.length === 0) throw missingSlotError(next);
     for (const { slot, value } of stored) {
       runner.execute(slot, value, false);

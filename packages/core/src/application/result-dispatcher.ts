@@ -1,6 +1,10 @@
 /**
  * Collects the results of a slot's commands, then passes them to the callers on this replica. Also
- * hashes the slot's outcomes, which replicas compare to detect divergence.
+ * hashes the slot's outcomes, which replicas compare to detect divergence. Errors are always
+ * hashed, but results are hashed only in a sample of the slots.
+ *
+ * A `position` is an index into all commands of the slot. `i` is an index into only the commands
+ * that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import { crc32 } from '../codec/checksum.ts';
@@ -21,7 +25,10 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /** True if some slots are skipped, so the original of a duplicate may never have executed. */
+  /**
+   * True if the `skip` option lists any slots. A command that appears to be a duplicate may then
+   * never have executed, because its first copy may have been skipped.
+   */
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
@@ -33,7 +40,7 @@ export class ResultDispatcher implements BatchResults {
   #isSampled = false;
   /** The index of the last command in this slot that has failed, or -1. */
   #lastFailed = -1;
-  /** The index of the last command in this slot whose result is compared by a summary, or -1. */
+  /** The index of the last command in this slot for which `summarize` was called, or -1. */
   #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
@@ -63,7 +70,8 @@ export class ResultDispatcher implements BatchResults {
    */
   begin(live: boolean, valueChecksum: number, previousTimeMs: number): void {
     this.resultCount = 0;
-    // The count reveals a command that only some replicas refuse, for example as a duplicate.
+    // Hash the number of executing commands, to detect a command that only some replicas refuse
+    // (for example, as a duplicate).
     this.outcomesHash = mixHash(0, this.#plan.count);
     const startsInterval = intervalOf(this.#plan.timeMs) !== intervalOf(previousTimeMs);
     this.#isSampled = startsInterval || isSampled(this.#reader, valueChecksum);
@@ -74,7 +82,7 @@ export class ResultDispatcher implements BatchResults {
     if (live) this.#findLocalCommands();
   }
 
-  /** `i` counts only the commands that execute, whereas a position counts all of the commands. */
+  /** True if the result of command `i` is needed for the hash, a session or a local caller. */
   isWanted(i: number): boolean {
     return (this.#isSampled && i !== this.#lastSummarized) || this.#isAwaited(i);
   }
@@ -150,7 +158,10 @@ export class ResultDispatcher implements BatchResults {
     return this.#hasLocalCommands && (this.#sequences[position] as number) > 0;
   }
 
-  /** Fills `#sequences`. A segment is a run of commands; `runId` changes at every restart. */
+  /**
+   * Fills `#sequences`. A segment holds consecutive commands from one replica. `runId` changes at
+   * every restart, so commands that were proposed before a restart do not count as local.
+   */
   #findLocalCommands(): void {
     const { count, segments } = this.#reader;
     const { runId } = this.#proposals;
@@ -172,19 +183,23 @@ export class ResultDispatcher implements BatchResults {
   }
 }
 
-/** On average, a slot's comparison covers this many results or this many bytes of commands. */
+/** Sampling aims at an average of this many commands, or bytes of commands, per executed slot. */
 const sampledCommandsPerSlot = 2;
 const sampledBytesPerSlot = 1_024;
-/** Even the largest slots are sampled once in this many. */
+/** On average, at least one in this many slots is sampled, however large the slots are. */
 const samplingPeriodMax = 64;
-/** The first slot in each such interval of replicated time is sampled, in case slots are rare. */
+/**
+ * The first slot in each interval of this length (in replicated time) is always sampled, so that
+ * results are compared even if slots are infrequent.
+ */
 const samplingIntervalMs = 500;
 
 const intervalOf = (timeMs: number): number => Math.floor(timeMs / samplingIntervalMs);
 
 /**
- * Chooses the slots whose results every replica computes and hashes. Under light load, slots are
- * small and all are chosen. The choice depends only on the decided value, so all replicas agree.
+ * True if every replica should compute and hash the results of this slot. Under light load, slots
+ * are small and all are sampled. The choice depends only on the decided value, so all replicas
+ * agree.
  */
 function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolean {
   const cost = Math.max(count / sampledCommandsPerSlot, bytes.length / sampledBytesPerSlot);

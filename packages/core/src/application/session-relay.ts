@@ -94,18 +94,18 @@ export class LocalSessionRelay implements SessionRelay {
     const guarded = this.#api.guard(results);
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { admitCommand, decodeCommand } = this.#codec;
-    const isAllowed =
+    const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
-    if (isAllowed && (admitCommand ?? decodeCommand) === undefined)
+    if (skipsRoleCheck && (admitCommand ?? decodeCommand) === undefined)
       this.#proposeRun(call, 0, commands);
-    else this.#proposeAdmitted(call, commands, isAllowed ? undefined : role);
+    else this.#proposeAdmitted(call, commands, skipsRoleCheck ? undefined : role);
   }
 
   /** Like `admit`, but first checks that `role` allows the command. */
   #admitAs(role: Role, command: Uint8Array): Uint8Array | RslError {
     const admitted = this.#refusalOf(role, command) ?? admit(command, this.#codec);
     if (admitted === command || admitted instanceof RslError) return admitted;
-    // The codec has rewritten the command, and the new bytes are what executes.
+    // The codec rewrote the command. Check the role again for the bytes that will execute.
     return this.#refusalOf(role, admitted) ?? admitted;
   }
 
@@ -119,7 +119,10 @@ export class LocalSessionRelay implements SessionRelay {
     }
   }
 
-  /** A rejected command leaves a gap in the session's numbering, which sessions allow. */
+  /**
+   * Validates each command and proposes the valid ones. A rejected command leaves a gap in the
+   * session's sequence numbers, which is allowed.
+   */
   #proposeAdmitted(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
     const count = commandCountOf(commands);
     let run: Uint8Array[] = [];
@@ -148,9 +151,9 @@ export class LocalSessionRelay implements SessionRelay {
     } catch (thrown) {
       const error = asRslError(thrown);
       // Proposing the commands one by one confines the error to the command that caused it.
-      const isSplit = count > 1 && commandErrorCodes.has(error.code);
+      const shouldSplit = count > 1 && commandErrorCodes.has(error.code);
       for (let i = 0; i < count; i += 1) {
-        if (isSplit) this.#proposeRun(call, from + i, [commandAt(run, i)]);
+        if (shouldSplit) this.#proposeRun(call, from + i, [commandAt(run, i)]);
         else results.error(from + i, error);
       }
     }
@@ -181,15 +184,15 @@ export class LocalSessionRelay implements SessionRelay {
   }
 }
 
-/** The errors that one command causes, as opposed to the condition of the replica. */
+/** The errors that are caused by an individual command, not by the state of the replica. */
 const commandErrorCodes: ReadonlySet<string> = new Set([
   'RSL_COMMAND_TOO_LARGE',
   'RSL_COMMAND_UNREADABLE',
 ]);
 
 /**
- * Returns the bytes to propose, or the reason to keep the command out of the log. A raw state
- * machine would stop on executing a command that it cannot decode.
+ * Validates a command. Returns the bytes to propose, or the error to reject it with. An undecodable
+ * command must stay out of the log, because a state machine that throws on it stops the replica.
  */
 function admit(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
   try {

@@ -16,10 +16,14 @@ import type { SessionId } from '../sessions/session-key.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
 /**
- * Why a command was not executed; all replicas agree on the reason. `gone`: it is a duplicate whose
- * result was discarded. `expired`: its session ended. `window-full`: its session has too many
- * results that the client has not acknowledged. `version`: the group's version is too low for it.
- * `clocks`: it resets the time, but no quorum of clocks agreed on the batch's timestamp.
+ * Why a command was not executed. All replicas agree on the reason.
+ *
+ * - `expired`: its session has ended.
+ * - `gone`: it is a duplicate, and the original result was discarded.
+ * - `window-full`: its session has too many results that the client has not acknowledged.
+ * - `too-many-sessions`: it opens a session, but the session limit has been reached.
+ * - `version`: it requires a higher application version than the group runs.
+ * - `clocks`: it resets the time, but no quorum of clocks agreed on the batch's timestamp.
  */
 export type RejectionReason =
   | 'expired'
@@ -250,7 +254,10 @@ export class SlotPlan implements Batch {
       if (run.isDuplicate) this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));
   }
 
-  /** Packs many results into each buffer, because one object per result would be expensive. */
+  /**
+   * Stores a run's results in its session. Packs many results into each buffer, because one object
+   * per result would be expensive.
+   */
   #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
     if (!hasResults) {
@@ -286,7 +293,10 @@ export class SlotPlan implements Batch {
   }
 }
 
-/** A new leader may propose settings before it has executed its predecessor's last change. */
+/**
+ * Returns `next`, but never lowers a version. A new leader may propose outdated versions if it has
+ * not yet executed the previous leader's last change of settings.
+ */
 const withoutLowerVersions = (next: GroupSettings, current: GroupSettings): GroupSettings => ({
   protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
   applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),

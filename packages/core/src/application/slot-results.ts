@@ -4,17 +4,20 @@ import type { PackedResults } from '../sessions/session-state.ts';
 
 /** A buffer that has grown beyond this is released when the next slot starts. */
 const reusedBytesMax = 1024 * 1024;
-/** The largest buffer from `copyPacked`. A session that caches one result keeps all of it alive. */
+/**
+ * The size limit of a buffer from `copyPacked`. A session that caches even one of the results keeps
+ * the whole buffer alive.
+ */
 const packedBytesMax = 16 * 1024;
 
 export class SlotResults {
   #bytes = new Uint8Array(4_096);
-  /** A stored result lies between the offset at its position and the next offset. */
+  /** The result at `position` spans `offsets[position]` to `offsets[position + 1]` in `bytes`. */
   offsets = new Uint32Array(16);
   #packedEnds = new Uint32Array(16);
   #usedBytes = 0;
 
-  /** Valid until the next `reset`. */
+  /** The buffer that holds the results. Valid until the next `reset`. */
   get bytes(): Uint8Array {
     return this.#bytes;
   }

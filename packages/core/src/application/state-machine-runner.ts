@@ -34,13 +34,13 @@ export interface SnapshotExecutionState {
   readonly checksums: Checksums | undefined;
 }
 
-/** The members of a state machine that execution needs. */
+/** The part of `StateMachine` that is needed to execute slots. */
 export type ExecutingMachine = Pick<
   StateMachine,
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** The outcomes hash of a skipped slot. It differs from that of a no-op, which is 0. */
+/** Stands in for the hash of a skipped slot's results and errors. A no-op uses 0 instead. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -207,8 +207,10 @@ export class StateMachineRunner {
     }
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // The outcomes of a slot that the state machine applied before the restart are unknown. So is
-    // the time before the first batch of a truncated log, on which sampling depends.
+    // Restart the running checksums if this slot's hash cannot be computed. That happens if the
+    // state machine applied the slot before the restart, so its outcomes are unknown. It also
+    // happens up to the first batch of a truncated log: whether results are hashed depends on the
+    // time before the slot, and that time is unknown.
     const lacksTime = previousTimeMs === 0 && !this.checksums.isComplete;
     if (slot <= this.#appliedThrough || lacksTime) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
@@ -271,7 +273,7 @@ export class StateMachineRunner {
       this.#machine.timeReset?.(previousMs, this.#context);
   }
 
-  /** A copy that the state machine may keep. */
+  /** A copy of the current slot's context, which the state machine may keep. */
   get #context(): SlotContext {
     const { live, requestSnapshot, slot, timeMs, version } = this.#plan;
     return { slot, timeMs, version, live, requestSnapshot };

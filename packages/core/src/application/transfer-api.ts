@@ -30,7 +30,8 @@ export class TransferApi {
     this.#application.throwIfClosed();
     if (signal?.aborted) throw new AbortedError(signal.reason);
     const id = (this.#lastCallId += 1);
-    // The cancellation fails only if the engine has stopped, which also ends the call.
+    // Ignore a failure to cancel. It means that the engine has stopped, which ends the transfer
+    // too.
     const cancel = (): void => void this.#engine.call('cancelTransfer', id).catch(() => {});
     signal?.addEventListener('abort', cancel, { once: true });
     try {
@@ -57,8 +58,8 @@ export class TransferApi {
         return `this replica is not a member; make the call on one of ${this.#memberIds}`;
       case 'disconnected':
         return isAnyVoter
-          ? 'no other voter is connected to the leader and answers it; check that they run'
-          : 'it is not connected to the leader or does not answer; check that it runs and votes';
+          ? 'no other voter is connected to the leader and answers it; check that they are up'
+          : 'it is not connected to the leader or does not answer; check that it is up and votes';
       case 'unwilling': {
         const causes = 'is vetoed (canLead), has a full disk, or is refused votes by the leader';
         return `${isAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;

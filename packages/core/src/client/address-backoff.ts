@@ -27,7 +27,10 @@ export class AddressBackoff {
     this.#timings = timings;
   }
 
-  /** `connectedMs` is how long the connection was up, or 0 if the handshake never completed. */
+  /**
+   * Starts a cooldown for `address`. `connectedMs` is how long the connection was up, or 0 if the
+   * handshake never completed.
+   */
   onDisconnect(address: string, connectedMs: number, nowMs: number): void {
     const { cooldownMsMax, cooldownMsMin } = this.#timings;
     const previousMs = this.#cooldowns.get(address)?.durationMs;

@@ -1,4 +1,4 @@
-/** Records what each address last answered a client, and builds the errors that report it. */
+/** Records the result of a client's last attempt at each address, and builds errors from them. */
 import {
   ClientRefusedError,
   ConnectError,
@@ -32,7 +32,7 @@ export class AddressLog {
     for (const address of addresses) this.#configured.set(address, notTried);
   }
 
-  /** An earlier answer says more than an attempt in progress, so it is kept. */
+  /** Records an attempt in progress, unless the address has an earlier, more informative answer. */
   onDial(address: string): void {
     if ((this.#answersFor(address).get(address) ?? notTried) === notTried)
       this.record(address, { kind: 'none', description: 'no answer yet' });
@@ -49,7 +49,10 @@ export class AddressLog {
     return this.#configured.has(address) ? this.#configured : this.#redirects;
   }
 
-  /** Ignores the addresses from redirects, which are not dialed again and so become outdated. */
+  /**
+   * True if the last attempt at any configured address reached a replica. Addresses from redirects
+   * are ignored: they are not retried, so their answers become outdated.
+   */
   get hasReachedReplica(): boolean {
     return [...this.#configured.values()].some(({ kind }) => kind === 'replica');
   }
@@ -101,7 +104,10 @@ export class AddressLog {
     return new OutcomeUnknownError(...this.#report(problem, advice));
   }
 
-  /** `cause` is the connection error, or an AggregateError if several addresses have one. */
+  /**
+   * Returns the constructor arguments for an error that lists each address's answer. Its `cause` is
+   * the connection error, or an AggregateError if several addresses had errors.
+   */
   #report(problem: string, advice: string): [message: string, options: ErrorOptions] {
     const answers = [...this.#configured, ...this.#redirects];
     const lines = answers.map(([address, { description }]) => `${address}: ${description}`);

@@ -1,10 +1,11 @@
 /**
- * Bounds the memory that all client connections together hold, for input and for output.
+ * Limits the total memory that client connections use for input and output.
  *
- * Above half of the budget, a connection that holds more than an equal share takes on no more work
- * until its earlier work is done. A connection without such work is never held back, so stalled
- * clients can neither starve the others nor deadlock them. Above the whole budget, the connections
- * that have held the most memory for the longest time are closed.
+ * - Once half of the budget is in use, a connection that holds more than an equal share accepts no
+ *   new work until its pending work is done. A connection without pending work is never paused, so
+ *   stalled clients cannot starve or deadlock other clients.
+ * - Once the budget is exceeded, the connections that have held the most memory for the longest
+ *   time are closed.
  */
 import { getHeapStatistics } from 'node:v8';
 
@@ -22,10 +23,15 @@ export interface BufferHolder {
 
 interface Usage {
   readonly holder: BufferHolder;
-  /** How much of `bytes` does not count while this connection is the largest. */
+  /**
+   * While this connection uses the most memory, up to this many bytes are exempt from the budget.
+   */
   readonly extraBytesMax: number;
   bytes: number;
-  /** The update at which `bytes` last doubled or halved or work was completed, and `bytes` then. */
+  /**
+   * The budget's update count when the connection last made progress: it completed work, or `bytes`
+   * doubled or halved. `progressBytes` is the value of `bytes` after the last doubling or halving.
+   */
   progressAt: number;
   progressBytes: number;
 }
@@ -36,9 +42,11 @@ export interface BufferAccount {
   isOverShare(): boolean;
   /** Measures the connection. This may evict any connection, including this one. */
   update(): void;
-  /** Reports completed work, so that a steady flow does not count as memory that is held. */
+  /**
+   * Reports completed work, so that eviction does not mistake a busy connection for a stalled one.
+   */
   onProgress(): void;
-  /** Idempotent. */
+  /** Removes the connection from the budget. Idempotent. */
   close(): void;
 }
 
@@ -47,7 +55,7 @@ export class BufferBudget {
   readonly bytesMax: number;
   readonly #usages = new Set<Usage>();
   #bytes = 0;
-  /** Serves as a clock, so that the choice of a connection to close is deterministic. */
+  /** Counts updates. It is used instead of a clock, so that eviction is deterministic. */
   #updates = 0;
   #largest: Usage | undefined;
   #isEvicting = false;
@@ -61,14 +69,14 @@ export class BufferBudget {
     return this.#bytes;
   }
 
-  /** True above half of the budget. */
+  /** True if more than half of the budget is in use. */
   get isScarce(): boolean {
     return 2 * this.#bytes > this.bytesMax;
   }
 
   /**
-   * Adds a connection. The largest connection may exceed the budget by its `extraBytesMax`, so that
-   * the largest legal message works however small the budget is.
+   * Adds a connection. The connection that uses the most memory may exceed the budget by its
+   * `extraBytesMax`, so that a message of the maximum size fits however small the budget is.
    */
   open(holder: BufferHolder, extraBytesMax: number): BufferAccount {
     const usage = { holder, extraBytesMax, bytes: 0, progressAt: this.#updates, progressBytes: 0 };
@@ -110,7 +118,10 @@ export class BufferBudget {
     if (bytes > (this.#largest?.bytes ?? 0)) this.#largest = usage;
   }
 
-  /** Frees an eighth of the budget, so that the cost of visiting every connection is rare. */
+  /**
+   * Closes connections until an eighth of the budget is free. The headroom keeps this method, which
+   * visits every connection, from running often.
+   */
   #evict(): void {
     for (const usage of this.#usages) this.#measure(usage);
     const score = ({ bytes, progressAt }: Usage): number =>

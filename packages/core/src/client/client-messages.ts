@@ -40,7 +40,7 @@ export interface Welcome {
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
   readonly condition: string; // As in `LeaderHint`.
-  /** The replica's limits, which the client keeps to. */
+  /** This and the next two fields are the replica's limits, which the client must respect. */
   readonly commandBytesMax: number;
   readonly pendingBytesMax: number;
   readonly pendingCommandsMax: number;

@@ -23,18 +23,24 @@ const MiB = 1024 * KiB;
 /** The default limits of a client. */
 export const defaultClientLimits = {
   /**
-   * Counts every command since the oldest pending one, even if it has finished. The client sends
-   * the first 4,096 of them, and the others wait.
+   * The maximum number of commands from the oldest pending command to the newest, including
+   * finished commands in between. The client sends the first 4,096 of them and queues the
+   * remainder.
    */
   pendingCommandsMax: 65_536,
   pendingQueriesMax: 65_536,
-  /** The total size of the pending commands and, separately, that of the pending queries. */
+  /** The maximum total size of pending commands. The same limit applies separately to queries. */
   pendingBytesMax: 16 * MiB,
-  /** The size of one encoded command. If the replica has a lower limit, that limit applies. */
+  /**
+   * The maximum size of an encoded command. If the replica has a lower limit, that limit applies.
+   */
   commandBytesMax: 1 * MiB,
-  /** Other requests that await a response, such as calls to `status`. */
+  /** The maximum number of pending requests other than commands and queries, such as `status`. */
   pendingRequestsMax: 1_024,
-  /** The count and total size of the commands or queries in a frame. A larger one is sent alone. */
+  /**
+   * The maximum count and total size of the commands or queries in one frame. A command or query
+   * that exceeds the size limit is sent in a frame by itself.
+   */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
@@ -62,7 +68,7 @@ export const defaultClientTimings = {
   responseTimeoutMsMax: 8_000,
   /**
    * After disconnecting from an address, the client ignores redirects to it for this long. Each
-   * disconnect doubles this cooldown, but a connection that outlasts 4 cooldowns resets it.
+   * disconnect doubles this cooldown. It resets if a connection lasts over 4 times the cooldown.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
@@ -78,11 +84,11 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
-  /** Logs in as a user of the replicas' `users`. Replicas without `users` ignore the password. */
+  /** The user name and password to log in with. Replicas without `users` ignore the password. */
   readonly auth?: Credentials;
   /**
-   * Allows sending the password to a non-loopback address without TLS. Otherwise such an address is
-   * an invalid option, and the client does not follow a redirect to one.
+   * Allows sending the password to a non-loopback address without TLS. By default, the client
+   * rejects such addresses in `addresses`, and does not follow redirects to them.
    */
   readonly allowPlaintext?: boolean;
   /**

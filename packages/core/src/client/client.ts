@@ -44,9 +44,9 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
     options?: { readonly timeoutMs?: number },
   ): void;
   /**
-   * Runs `StateMachine.query` on the connected replica. The calls of one pass of the event loop
-   * share a request and a read barrier. Do not modify a query given as bytes until the call ends.
-   * Rejects with RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
+   * Runs `StateMachine.query` on the connected replica. Calls made in the same pass of the event
+   * loop share a request and a read barrier. Do not modify a query given as bytes until the call
+   * ends. Rejects with RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
    */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**
@@ -108,7 +108,8 @@ class RunningClient<C, R> implements Client<C, R> {
     this.#logger = logger;
     const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
     const context = { addresses, connector, group, clock, logger, random, onStatus };
-    // A spread would give each client's options a different shape, which slows down their readers.
+    // Use `Object.assign`, because a spread would give each client's options a different V8 hidden
+    // class, which slows down property access.
     this.#dispatcher = new RequestDispatcher(Object.assign(context, resolved));
     const target = this.#dispatcher;
     const source = { group, replica: undefined };

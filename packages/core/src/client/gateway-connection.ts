@@ -64,10 +64,10 @@ export interface GatewayContext {
 
 /** The interval of `onTick`. */
 export const gatewayTickMs = 500;
-/** Counted in ticks, so that a blocked event loop does not use up a client's time to log in. */
+/** The login timeout. It is counted in ticks, so that a blocked event loop does not use it up. */
 const loginTicksMax = 5_000 / gatewayTickMs;
 const timeoutMsMax = 2 ** 31 - 1;
-/** The estimated memory of the objects behind a waiting message, and behind a pending request. */
+/** The estimated memory overhead of a queued message, and of a pending request. */
 const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
 /** While memory is scarce, a send queue of this size counts as a client that is not reading. */
@@ -89,9 +89,13 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Undefined until the client has logged in. Until then it is sent nothing but a refusal. */
   #principal: Principal | undefined;
   #loginTicks = 0;
-  /** The messages that wait, in order, for this replica to execute the opening of a session. */
+  /**
+   * Incoming messages, held in order until this replica executes the slot that opened a session.
+   */
   #held: ClientMessage[] | undefined;
-  /** The slot for which messages were last held. They are not held for it a second time. */
+  /**
+   * The last slot that `#holdUntil` waited for. Messages are never held twice for the same slot.
+   */
   #awaitedSlot = 0;
   #isClosed = false;
   #isReadingPaused = false;
@@ -102,9 +106,11 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** The commands in `#pendingCount` whose results wait for the scheduled flush. */
   #newResultCount = 0;
   readonly #account: BufferAccount;
-  /** The memory of `#backlog`, `#held` and the pending requests. */
+  /** The memory used by `#backlog`, `#held` and the pending requests. */
   #messageBytes = 0;
-  /** Resumes each request for queries that waits until the client has read earlier responses. */
+  /**
+   * Callbacks that resume query requests, which wait until the client has read earlier responses.
+   */
   #waitingQueries: (() => void)[] = [];
   /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
@@ -178,7 +184,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#updatePending(0);
   }
 
-  /** The client reconnects and resends its commands, which its session executes only once. */
+  /**
+   * Closes the connection to free memory. The client then reconnects and resends its commands, and
+   * its session prevents duplicates.
+   */
   #evict(reason: string): void {
     const { access, connection } = this.#context;
     access.logRefusal('buffers-full', connection.remote, { user: this.#principal?.name, reason });
@@ -187,7 +196,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   onTick(): void {
-    // The send queue shrinks without an event.
+    // Measure on every tick, because the send queue can shrink without emitting an event.
     this.#updateMemory();
     if (this.#principal !== undefined || this.#isClosed) return;
     this.#loginTicks += 1;
@@ -201,7 +210,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   sendStatus(bytes: Uint8Array): void {
-    // A slow client may miss updates, because the next status supersedes this one.
+    // Skip this update if the client is slow to read. The next status supersedes it anyway.
     if (this.#backlog.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
@@ -240,7 +249,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.end();
   }
 
-  /** The client reconnects, and logs in against the new users. */
+  /** Disconnects a removed or changed user, who must log in again under the new users file. */
   readonly #onRevoked = (): void => this.end();
 
   #onLoggedIn(principal: Principal): void {
@@ -256,7 +265,9 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
   }
 
-  /** Throws unless the client may write, and `session` is its own or has ended. */
+  /**
+   * Throws unless the client may write, and `session` either belongs to the client or has ended.
+   */
   #checkSession(session: string, { name, owner, role }: Principal): void {
     checkRole(role, 'read-write', 'a command');
     if (name === undefined) return;
@@ -266,13 +277,15 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw new NotLeaderError('this replica has not yet executed the opening of the session');
     if (found === 'ended' || found.owner === owner) return;
     access.logRefusal('foreign-session', connection.remote, { user: name, session });
-    // As for an ended session, so that a client whose certificate was renamed opens a new one.
+    // Report the session as expired, so that a client whose certificate name has changed opens a
+    // new session.
     throw new SessionExpiredError('the session belongs to another user; open a new one');
   }
 
   /**
-   * The owner of a session is unknown until this replica has executed `slot`. Refusing the commands
-   * would reorder them, and would keep the client on a replica that may never catch up.
+   * Holds `message` and all later messages until this replica has executed `slot`, which opened the
+   * session. Until then the session's owner cannot be checked. Refusing the commands instead would
+   * reorder them, and would keep the client retrying on a replica that may never catch up.
    */
   async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
     const held = [message];
@@ -301,7 +314,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     access.logRefusal('permission-denied', connection.remote, fields);
   }
 
-  /** `segment` holds a header and a run of consecutively numbered commands from one session. */
+  /** Proposes the commands in `message`, which are numbered consecutively within one session. */
   #onCommands(message: ClientCommands, principal: Principal): void {
     const { segment, timeoutMs } = message;
     const header = checkSegment(segment);
@@ -425,10 +438,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     const barrierOptions = { ...options, signal: this.#abort.signal };
     await replica.barrier(consistency, barrierOptions);
-    // A small request can have a large response, so none is computed before it can be sent.
+    // Run the queries only once earlier messages have been sent. A small request can have a large
+    // response, and unsent responses would pile up in memory.
     while (this.#backlog.length > 0) {
       await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
-      // The replica may have diverged or stopped in the meantime.
+      // This throws if the replica has diverged or stopped during the wait.
       await replica.barrier('local', barrierOptions);
     }
     if (this.#isClosed) return;
@@ -439,7 +453,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#account.update();
   }
 
-  /** Each request that completes resumes the next one. */
+  /** Resumes the oldest waiting query request. When that request completes, it resumes the next. */
   #resumeNextQuery(): void {
     if (this.#backlog.length === 0) this.#waitingQueries.shift()?.();
   }
@@ -465,10 +479,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { connection, commandsMax, share } = this.#context;
     share.busyCount += Math.sign(this.#pendingCount + delta) - Math.sign(this.#pendingCount);
     this.#pendingCount += delta;
-    const hasWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
+    const hasPendingWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
     const isFull =
       this.#pendingCount >= commandsMax * share.fraction ||
-      (hasWork && this.#account.isOverShare()) ||
+      (hasPendingWork && this.#account.isOverShare()) ||
       this.#held !== undefined ||
       this.#backlog.length > 0 ||
       this.#hasResultBacklog;
@@ -487,8 +501,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /**
-   * Returns false if the send queue is full. Shortens or denies an oversized response. The client
-   * chooses the frame limit, so if another message does not fit, only its connection ends.
+   * Sends a message, or returns false if the send queue is full. A response that exceeds the frame
+   * limit is shortened or replaced with an error. Any other oversized message closes the connection
+   * instead of throwing, because the client controls the frame limit.
    */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;

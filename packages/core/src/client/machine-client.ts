@@ -5,8 +5,9 @@ import type { Invocation } from '../machine/machine-codec.ts';
 import type { Client } from './client.ts';
 
 /**
- * Returns the functions of the machine `M`, for a client that was created with `machineCodec()`.
- * `connect` from @rsl/node does both.
+ * Returns typed functions that call the commands and queries of machine `M`. `client` must have
+ * been created with `machineCodec()`. `connect` from @rsl/node creates both the client and these
+ * functions.
  */
 export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,

@@ -1,7 +1,8 @@
 /**
- * Holds a client's queries until they are answered. The unsent queries of one consistency level go
- * out as one request, for which the replica waits on one read barrier. A query never joins a
- * request that was already sent, whose barrier may predate a write that the query must see.
+ * Holds a client's queries until they are answered. Unsent queries with the same consistency level
+ * are sent as one request and share one read barrier on the replica. A query never joins a request
+ * that was already sent, because that request's barrier may predate a write that the query must
+ * see.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReadLevel } from '../api.ts';
@@ -23,7 +24,10 @@ export interface PendingQuery {
   readonly consistency: Consistency;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  /** Where the query waits. Only PendingQueries sets this; it is undefined once the query ends. */
+  /**
+   * The unsent set or sent batch that holds the query, or undefined once the query has ended. Only
+   * `PendingQueries` sets this.
+   */
   place: Set<PendingQuery> | SentBatch | undefined;
   onResult(bytes: Uint8Array, start: number, end: number): void;
   onError(error: RslError): void;
@@ -31,7 +35,7 @@ export interface PendingQuery {
 
 export interface SentBatch {
   readonly number: number;
-  /** In the order of the request, including the queries that have since ended. */
+  /** The queries in request order, including any that have since ended. */
   readonly queries: readonly PendingQuery[];
   pendingCount: number;
 }
@@ -41,7 +45,10 @@ export class PendingQueries {
   readonly #nextNumber: () => number;
   readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
   readonly #sent = new Map<number, SentBatch>();
-  /** Many calls often share a signal, and adding a listener takes time linear in their number. */
+  /**
+   * The queries grouped by signal, so that each signal needs only one listener. Many calls often
+   * share a signal, and adding a listener takes time linear in the number of existing listeners.
+   */
   readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
@@ -64,12 +71,12 @@ export class PendingQueries {
     const { pendingBytesMax, pendingQueriesMax } = this.#limits;
     if (this.count + count > pendingQueriesMax)
       throw overloadedError('pendingQueriesMax', pendingQueriesMax);
-    // One query is always accepted, or a query above `pendingBytesMax` could never run.
+    // Always accept a lone query. Otherwise a query larger than `pendingBytesMax` could never run.
     if (this.#pendingBytes + bytes > pendingBytesMax && this.count + count > 1)
       throw overloadedError('pendingBytesMax', pendingBytesMax);
   }
 
-  /** Call `checkSpace` first. */
+  /** Queues a query to be sent. Call `checkSpace` first. */
   add(query: PendingQuery): void {
     const { signal } = query;
     if (signal !== undefined) {
@@ -113,7 +120,10 @@ export class PendingQueries {
     for (const batch of this.#sent.values()) this.#requeue(batch, 0);
   }
 
-  /** Ignores the response to any other request. Throws FrameError if the response is malformed. */
+  /**
+   * Settles the answered queries and requeues the unanswered ones. Ignores a response that matches
+   * no sent batch. Throws FrameError if the response is malformed.
+   */
   onResponse({ bytes, number, slot }: ClientResponse): void {
     const batch = this.#sent.get(number);
     if (batch === undefined) return;
@@ -157,7 +167,9 @@ export class PendingQueries {
     for (const query of this.#all()) this.#fail(query, error);
   }
 
-  /** Returns a copy, because a listener may add or abort queries during the iteration. */
+  /**
+   * Returns all pending queries as a copy, because listeners may add or abort queries meanwhile.
+   */
   #all(): PendingQuery[] {
     const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
     const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);

@@ -1,4 +1,4 @@
-/** Turns the calls `Client.query` and `Client.queryMany` into pending queries, one object each. */
+/** Implements `Client.query` and `Client.queryMany` by creating a `PendingQuery` for each query. */
 import { isUint8Array } from 'node:util/types';
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
@@ -55,7 +55,9 @@ export class QueryApi {
     const listener = new GuardedResultListener(results, undefined, logger);
     for (let i = 0; i < queries.length; i += 1) {
       const query = queries[i] as Uint8Array;
-      target.addQuery(new ListedQuery(query, consistency, deadlineMs, options.signal, listener, i));
+      target.addQuery(
+        new ListenerQuery(query, consistency, deadlineMs, options.signal, listener, i),
+      );
     }
   }
 }
@@ -101,7 +103,7 @@ class AwaitedQuery implements PendingQuery {
 }
 
 /** Query number `index` of a call to `queryMany`. */
-class ListedQuery implements PendingQuery {
+class ListenerQuery implements PendingQuery {
   readonly bytes: Uint8Array;
   readonly consistency: Consistency;
   readonly deadlineMs: number;

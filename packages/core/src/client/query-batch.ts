@@ -21,7 +21,9 @@ import { fromWireError, toWireError } from './wire-error.ts';
 const blankHeader = { origin: 0, runId: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
-/** A response ends once it reaches one of these limits. The client resends the other queries. */
+/**
+ * The limits of one response. The client resends any queries that the response leaves unanswered.
+ */
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
 const errorMessageLengthMax = 8_192;
@@ -109,7 +111,7 @@ class ResponseBuilder {
   }
 
   addResult(result: Uint8Array): void {
-    // Anything else would corrupt the offsets of the other results.
+    // Check the type, because a result that is not bytes would corrupt the other results' offsets.
     if (!ArrayBuffer.isView(result)) throw new TypeError('`query` must return a Uint8Array');
     this.#results.add(result, 0, result.length);
   }

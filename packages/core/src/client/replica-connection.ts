@@ -68,11 +68,11 @@ export class ReplicaConnection {
   /** The ID of the connected replica, and how it last described itself. */
   #replica = 0;
   #condition = '';
-  /** Why a replica refused the last login. Undefined once a call has caused another attempt. */
+  /** The error with which the last login was refused. Cleared before the next attempt. */
   #denial: RslError | undefined;
   #hasLoggedDenial = false;
-  /** The last leader that the client did not dial, because that would expose its password. */
-  #exposedLeader = '';
+  /** The last leader address that was not dialed because the password would travel unencrypted. */
+  #plaintextLeader = '';
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
@@ -108,7 +108,9 @@ export class ReplicaConnection {
     return this.#log.refusalError(mayExecute);
   }
 
-  /** Dials again soon after a refusal, so that no call fails on an old answer. */
+  /**
+   * Forgets earlier refusals and redials soon, so that a new call does not fail on a stale refusal.
+   */
   recheckRefusals(): void {
     if (this.#isUp || (this.#denial === undefined && !this.#log.isRefusedEverywhere)) return;
     this.#denial = undefined;
@@ -159,17 +161,20 @@ export class ReplicaConnection {
     if (this.#options.connectTo === 'any') return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
-    if (!canDial(leader, this.#options)) return this.#onExposedLeader(leader);
+    if (!canDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
     this.#redirect = leader;
     this.disconnect('moving to the leader');
     this.#retryAtMs = nowMs;
     this.#dial(nowMs);
   }
 
-  /** The connected replica keeps forwarding the client's commands. */
-  #onExposedLeader(leader: string): void {
-    if (leader === this.#exposedLeader) return;
-    this.#exposedLeader = leader;
+  /**
+   * Warns once that the client cannot switch to `leader` without exposing its password. The client
+   * stays with the connected replica, which forwards its commands.
+   */
+  #warnPlaintextLeader(leader: string): void {
+    if (leader === this.#plaintextLeader) return;
+    this.#plaintextLeader = leader;
     this.#options.logger?.warn(
       { event: 'plaintext-redirect', leader },
       'not moving to the leader, because the password would travel unencrypted; ' +
@@ -211,7 +216,11 @@ export class ReplicaConnection {
     this.#connection = connection;
   }
 
-  /** A connector's TLS settings can change at any time, so they are checked again here. */
+  /**
+   * Starts the handshake, unless that would expose the password. `wasSafe` is the result of that
+   * check at dial time. The check is repeated because a connector's TLS settings can change at any
+   * time.
+   */
   #sendHello(wasSafe: boolean): void {
     const { auth, group } = this.#options;
     if (!wasSafe || !canDial(this.#address, this.#options))
@@ -221,7 +230,7 @@ export class ReplicaConnection {
     try {
       this.#connection?.send(frame);
     } catch (error) {
-      // The other side chooses the frame limit, so a small one must not end this process.
+      // The other side may set a tiny frame limit. Disconnect instead of crashing this process.
       if (!(error instanceof RangeError)) throw error;
       this.disconnect(`frameBytesMax is too small for the hello: ${error.message}`, { error });
     }
@@ -232,14 +241,17 @@ export class ReplicaConnection {
     const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
     if (error === undefined) this.disconnect('the other side closed the connection');
     else {
-      // The report names the address already.
+      // Strip the address, because `AddressLog` already prefixes each reason with it.
       const reason = error.message.replace(`${this.#address}: `, '');
       this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
     }
     if (wasStable) this.#dialAnother();
   }
 
-  /** A replica that ends a working connection is probably restarting, while the others are up. */
+  /**
+   * Dials a different address immediately. A replica that closes a working connection is probably
+   * restarting, and the other replicas are probably still up.
+   */
   #dialAnother(): void {
     const { addresses, clock } = this.#options;
     if (addresses[this.#nextIndex] === this.#address)
@@ -278,10 +290,11 @@ export class ReplicaConnection {
   #failLogin(error: RslError): void {
     const { clock, logger, on, timings } = this.#options;
     this.disconnect(error.message, { error });
-    // The same credentials would fail again, so only a new call shortens this delay.
+    // Wait a long time, because the same credentials would fail again. A new call cuts the wait
+    // short.
     this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
     this.#denial = error;
-    // A client that only watches the status has no call that could report the error.
+    // Log the error, because a client that only watches the status has no call to reject with it.
     if (!this.#hasLoggedDenial) logger?.warn({ event: 'login-refused' }, error.message);
     this.#hasLoggedDenial = true;
     on.refused();
@@ -302,7 +315,8 @@ export class ReplicaConnection {
     this.#connection = undefined;
     this.#isUp = false;
     this.#handshakeDeadlineMs = Infinity;
-    // Calls are waiting to learn whether the remaining addresses refuse too.
+    // After a refusal, use the shortest delay until every address has refused. Pending calls are
+    // waiting to learn whether any address accepts the client.
     const exponent = isRefusal && !isRefused ? 0 : this.#failureCount;
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(16, this.#failureCount + 1);

@@ -81,9 +81,9 @@ export class RequestDispatcher implements ProposalSink {
   /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
   #connectionCount = 0;
-  /** Lower than `frameCommandBytesMax` once the connection has refused a frame as too large. */
+  /** The size limit for the commands in one frame. Reduced whenever a frame proves too large. */
   #frameBytesMax = 0;
-  #replicaQueue = { pendingBytesMax: 0, pendingCommandsMax: 0 };
+  #replicaQueueLimits = { pendingBytesMax: 0, pendingCommandsMax: 0 };
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame of commands taken from the queue that the connection has not accepted yet. */
@@ -176,7 +176,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#isAcceptingCalls = false;
     const { session } = this;
     if (session === undefined || !this.#connection.isUp) return;
-    // Queued commands go first, or they would find their session closed.
+    // Send queued commands first, so that they arrive before the session is closed.
     this.#sendPending();
     const deadlineMs = this.#options.clock.nowMs() + closeTimeoutMs;
     const closed = this.#requests.add({ what: 'close', session }, deadlineMs);
@@ -192,7 +192,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   #failAll(createError: ErrorFactory): void {
-    const errorFor = shared(createError);
+    const errorFor = memoizeErrors(createError);
     this.#requests.failAll(errorFor(false));
     this.#queries.failAll(errorFor(false));
     this.#proposals.rejectAll(errorFor);
@@ -215,7 +215,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   #expire(nowMs: number): void {
-    const errorFor = shared((mayExecute) => this.#connection.timeoutError(mayExecute));
+    const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
     this.#proposals.expire(nowMs, errorFor);
     this.#requests.expire(nowMs, () => errorFor(false));
     this.#queries.expire(nowMs, (consistency) =>
@@ -236,7 +236,7 @@ export class RequestDispatcher implements ProposalSink {
   #onUp({ commandBytesMax, pendingBytesMax, pendingCommandsMax }: Welcome): void {
     // The replica accepts all commands of a frame or none, so a frame must fit into its queue.
     this.#frameBytesMax = Math.min(this.#options.limits.frameCommandBytesMax, pendingBytesMax);
-    this.#replicaQueue = { pendingBytesMax, pendingCommandsMax };
+    this.#replicaQueueLimits = { pendingBytesMax, pendingCommandsMax };
     this.#connectionCount += 1;
     this.#effectiveLimits.commandBytesMax = Math.min(
       this.#options.limits.commandBytesMax,
@@ -264,7 +264,7 @@ export class RequestDispatcher implements ProposalSink {
         this.#responseTimeout.onResponse();
         this.#requests.onResponse(message);
         this.#queries.onResponse(message);
-        // The results of some queries may not have fitted in the response.
+        // Resend any queries whose results did not fit in the response.
         return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
       case 'denied':
         return this.#onDenied(message);
@@ -284,14 +284,15 @@ export class RequestDispatcher implements ProposalSink {
     } else this.#responseTimeout.onResponse();
   }
 
-  /** `segment` is an encoded sequence of results, one for each of some consecutive commands. */
+  /** Resolves consecutive commands with the results that are encoded in `segment`. */
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
-    // Only a result shows that the session was renewed: a rejected command never enters the log.
+    // A result proves that the session was renewed. Sending a command does not, because a rejected
+    // command never enters the log.
     this.#sessionUsedMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
@@ -346,16 +347,17 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // A timeout already describes the connection.
-        const isAnswer = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
-        if (isAnswer) this.#connection.onRetryableError(error);
+        // Record only errors that came from the replica. A local timeout (RSL_NOT_LEADER) would
+        // just repeat what is already recorded about the connection.
+        const isFromReplica = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
+        if (isFromReplica) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.
         this.#backOff();
       },
     );
   }
 
-  /** Without a session, no pending command has been sent. */
+  /** Rejects all pending commands when no session can be opened. None of them has been sent yet. */
   #rejectCommands(error: RslError): void {
     this.#proposals.rejectAll(() => error);
     this.#scheduleSend();
@@ -397,7 +399,8 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
-    // Keep-alives use the replica's queue too. Sent first, they could fill it before every retry.
+    // After a backoff, send commands before requests. Keep-alive requests share the replica's queue
+    // with commands, and could otherwise fill it before every retry.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.pump(nowMs, send);
@@ -428,18 +431,21 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   /**
-   * How far commands may be ahead of the acknowledged results. The group refuses those beyond the
-   * session's window, and the replica refuses those that its queue cannot hold.
+   * The number of commands that may be sent past the last acknowledged result. More would be
+   * refused, because they would exceed the session's window or overflow the replica's queue.
    */
   get #windowCommands(): number {
-    const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueue;
+    const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueueLimits;
     const { pendingBytes, pendingCount } = this.#proposals;
     const averageBytes = Math.max(1, pendingBytes / Math.max(1, pendingCount));
     const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
     return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
   }
 
-  /** Returns false under backpressure. Rejects a command that does not fit in a frame. */
+  /**
+   * Sends a frame of commands, or returns false under backpressure. If the frame is too large, its
+   * commands are requeued for smaller frames. A single command that is too large is rejected.
+   */
   #sendOrReject(message: ClientCommands): boolean {
     try {
       return this.#connection.send(message);
@@ -477,7 +483,7 @@ export class RequestDispatcher implements ProposalSink {
 type ErrorFactory = (mayExecute: boolean) => RslError;
 
 /** Creates each of the two errors at most once, because thousands of calls may fail together. */
-function shared(createError: ErrorFactory): ErrorFactory {
+function memoizeErrors(createError: ErrorFactory): ErrorFactory {
   const errors: RslError[] = [];
   return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));
 }

@@ -1,10 +1,11 @@
 /**
- * Decides when a client gives up on an unresponsive replica and tries another. Switching sends all
- * pending commands again, so the timeout allows for the time that they need on a slow link.
+ * Decides when a client gives up on an unresponsive replica and tries another. Switching resends
+ * all pending commands, so the timeout is extended while large commands may still be in transit on
+ * a slow network.
  */
 import type { ClientTimings } from './client-options.ts';
 
-/** The slowest link that a client waits for, about 0.5 Mbit/s. A command of 1 MiB gets 16 s. */
+/** The lowest bandwidth that the timeout allows for: about 0.5 Mbit/s, or 16 s per MiB. */
 const linkBytesPerMs = 64;
 
 export class ResponseTimeout {
@@ -13,9 +14,12 @@ export class ResponseTimeout {
   /** The length of the current wait, as of the last tick. */
   #waitedMs = 0;
   #timeoutMs: number;
-  /** The time allowed for the largest frame of commands, until `#largeThrough` is answered. */
+  /**
+   * The time allowed for transferring the largest frame of commands. It applies until all commands
+   * up to `#lastLargeSequence` have finished.
+   */
   #transferMs = 0;
-  #largeThrough = 0;
+  #lastLargeSequence = 0;
   #partialBytes = 0;
 
   constructor(timings: ClientTimings) {
@@ -23,9 +27,9 @@ export class ResponseTimeout {
     this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
-  /** The next response gets twice as long as this one took, within the configured range. */
+  /** Sets the timeout to twice the wait for this response, within the configured range. */
   onResponse(): void {
-    // Responses that arrive together follow the same wait.
+    // If several responses arrive together, only the first needs to update the timeout.
     if (this.#waitingSinceMs !== Infinity || this.#waitedMs === 0) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
       const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);
@@ -34,17 +38,23 @@ export class ResponseTimeout {
     this.#waitingSinceMs = Infinity;
   }
 
-  /** Called for each frame of commands. `lastSequence` is at or after its last command. */
+  /**
+   * Extends the timeout if a frame of commands is large. `lastSequence` must be at least the
+   * sequence number of the frame's last command.
+   */
   onCommandsSent(bytes: number, lastSequence: number): void {
     const transferMs = bytes / linkBytesPerMs;
     if (transferMs <= this.#timings.responseTimeoutMsMin) return;
     this.#transferMs = Math.max(this.#transferMs, transferMs);
-    this.#largeThrough = Math.max(this.#largeThrough, lastSequence);
+    this.#lastLargeSequence = Math.max(this.#lastLargeSequence, lastSequence);
   }
 
-  /** Call on every tick, with the last finished command and the size of an incomplete response. */
+  /**
+   * Restarts the wait while a response is still arriving. Call on every tick. All commands up to
+   * `doneThrough` have finished, and `partialBytes` of an incomplete response have been received.
+   */
   onProgress(doneThrough: number, partialBytes: number): void {
-    if (doneThrough >= this.#largeThrough) this.#transferMs = 0;
+    if (doneThrough >= this.#lastLargeSequence) this.#transferMs = 0;
     if (partialBytes > this.#partialBytes) this.#waitingSinceMs = Infinity;
     this.#partialBytes = partialBytes;
   }

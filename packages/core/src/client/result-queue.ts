@@ -6,7 +6,7 @@ import { SegmentBuilder } from './segment-builder.ts';
 /** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
 
-/** The memory of a frame's builder, apart from its results. */
+/** The estimated memory used by a `ResultRun`, excluding its results. */
 const runOverheadBytes = 1_024;
 
 /** The results of consecutive commands of one session, which become one frame. */
@@ -46,10 +46,10 @@ class ResultRun extends SegmentBuilder {
 
 export class ResultQueue {
   #runs: ResultRun[] = [];
-  /** The results and their offsets. */
+  /** The total size of the queued results, plus a 4-byte offset for each. */
   #usedBytes = 0;
 
-  /** An upper bound, since the buffers grow by doubling. */
+  /** An upper bound on the memory used. Buffers grow by doubling, so they may be half empty. */
   get memoryBytes(): number {
     return 2 * this.#usedBytes + runOverheadBytes * this.#runs.length;
   }

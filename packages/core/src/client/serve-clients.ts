@@ -27,14 +27,15 @@ export interface ServeClientsOptions {
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query' | 'queryRole'>;
   /**
-   * The contents of a users file, or the result of `createUsers`. Clients then need a password or
-   * a certificate that names a role. Without `users`, a TLS client needs such a certificate, and
+   * The contents of a users file, or the result of `createUsers`. Clients then need a password or a
+   * certificate that specifies a role. Without `users`, a TLS client needs such a certificate, and
    * every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
   /**
-   * Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. More
-   * than eight busy connections share eight times this number equally.
+   * Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. If
+   * more than eight connections are busy, a total of eight times this limit is divided equally
+   * among them.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -99,7 +100,10 @@ export async function serveClients<C, R>(
   });
 }
 
-/** All listeners of a process share one budget. A simulated process has a clock of its own. */
+/**
+ * The memory budget that all listeners of a process share. It is keyed by clock so that each
+ * simulated process, which has its own clock, gets a separate budget.
+ */
 const budgets = new WeakMap<Clock, BufferBudget>();
 
 function budgetOf(clock: Clock): BufferBudget {
@@ -141,7 +145,8 @@ class Gateway<C, R> implements ClientServer {
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
-    // A listener for `stopped` would count as handling the replica's failure.
+    // Use the `ended` signal, not the `stopped` event. A `stopped` listener would mark the
+    // replica's failure as handled, so the failure could go unnoticed.
     const onEnded = (): void => void this.close();
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {
@@ -199,7 +204,10 @@ class Gateway<C, R> implements ClientServer {
     for (const connection of this.#connections) connection.sendLeaderHint(hint);
   }
 
-  /** Such a replica can serve no call, so its clients move on instead of waiting for a timeout. */
+  /**
+   * Disconnects clients, except status watchers, if the group refuses this replica. The replica
+   * cannot serve their calls, so they should try another replica instead of waiting for a timeout.
+   */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
     for (const connection of this.#connections) if (!connection.isWatching) connection.end();

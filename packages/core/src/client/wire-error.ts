@@ -4,7 +4,7 @@ import type { WireError } from './client-messages.ts';
 
 const { errorCodes, RslError } = errors;
 
-/** Omits `cause`, which can be any value. */
+/** Converts an error for sending to a client. Omits `cause`, which can be any value. */
 export function toWireError(error: unknown): WireError {
   if (!(error instanceof RslError)) {
     return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
@@ -15,7 +15,7 @@ export function toWireError(error: unknown): WireError {
   return { code, outcome, message, fields: Object.fromEntries(fields) };
 }
 
-/** An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
+/** Rebuilds an error. An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
 export function fromWireError({ code, outcome, message, fields }: WireError): errors.RslError {
   const knownCode = Object.hasOwn(errorCodes, code)
     ? (code as errors.RslErrorCode)
@@ -23,7 +23,8 @@ export function fromWireError({ code, outcome, message, fields }: WireError): er
   const classes: Readonly<Record<string, unknown>> = errors;
   const className = errorCodes[knownCode].class;
   const name = className in classes ? className : 'RslError';
-  // The constructors of the subclasses compose their messages, so only that of RslError runs.
+  // Create an instance of the subclass, but run only the RslError constructor. A subclass's
+  // constructor would compose a new message instead of keeping the received one.
   const errorClass = classes[name] as typeof RslError;
   const error = Reflect.construct(RslError, [knownCode, outcome, message], errorClass);
   const classFields = Object.entries(fields ?? {}).filter(([key]) => !(key in error));

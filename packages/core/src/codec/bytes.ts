@@ -26,7 +26,7 @@ export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uin
   return copy;
 }
 
-/** Returns a view that is not a Buffer, whose `subarray` is several times slower. */
+/** Returns a plain Uint8Array view of `bytes`. A Buffer's `subarray` is several times slower. */
 export const plainViewOf = (bytes: Uint8Array): Uint8Array =>
   new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 

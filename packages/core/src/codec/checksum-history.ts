@@ -9,15 +9,17 @@
 import type { Slot } from '../paxos/slot.ts';
 import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
 
-/** Each is the sum, modulo 2^32, of one hash per slot. */
+/** Two running checksums. Each is the sum, modulo 2^32, of one hash per slot. */
 export interface Checksums {
-  /** Covers the decided values. A difference means that the logs differ. */
+  /** The checksum of the decided values. A difference means that the logs differ. */
   readonly values: number;
-  /** Covers every error, every skipped slot, and the results of sampled slots. */
+  /**
+   * The checksum of all command errors, all skipped slots, and the results in a sample of slots.
+   */
   readonly outcomes: number;
 }
 
-/** What two histories show, for the slots that they share. */
+/** The result of comparing two histories at the slots that both retain. */
 export interface Comparison {
   /** The comparison covers only the slots after this one. 0 if it covers the whole log. */
   readonly after: Slot;
@@ -44,13 +46,14 @@ const offsetOf = (level: number, multiple: number): number =>
   (level * entriesPerLevel + (multiple % entriesPerLevel)) * entryBytes;
 
 export class ChecksumHistory {
-  /** One ring of entries per level. Each holds `values` and `outcomes`, as little-endian u32. */
+  /** One ring buffer per level. Each entry holds `values` and `outcomes`, as little-endian u32. */
   #entries: Uint8Array = new Uint8Array(historyBytes);
   #values = 0;
   #outcomes = 0;
   /**
-   * False if the sums began at zero in slot `from`, as the earlier outcomes are unknown. Only the
-   * growth of such sums between two slots can be compared.
+   * True if the sums include the whole log. False if they restarted from zero at slot `from`,
+   * because earlier outcomes were unknown. Replicas can then compare only how much the sums change
+   * between two slots.
    */
   isComplete = true;
   /** The history starts at this slot: 0, or the slot of the last `restart`. */

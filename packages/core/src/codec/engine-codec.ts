@@ -21,7 +21,9 @@ import {
 export interface ForwardMessage {
   readonly kind: 'forward';
   readonly ballot: Ballot;
-  /** Counts from 1, and starts again when the ballot changes or the sender restarts. */
+  /**
+   * The message's sequence number. It restarts at 1 when the ballot changes or the sender restarts.
+   */
   readonly number: number;
   /** One or more concatenated runs of commands (see segment.ts), all with the same `runId`. */
   readonly segments: Uint8Array;
@@ -31,10 +33,13 @@ export interface ForwardMessage {
 export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
-  /** The random ID that the follower chose at startup. It ignores acks meant for an earlier run. */
+  /** The random ID that the follower chose at startup, so it can ignore acks for an earlier run. */
   readonly runId: number;
   readonly received: number;
-  /** How many bytes the follower may send after that message. Its last message may exceed them. */
+  /**
+   * How many bytes the follower may send after message number `received`. The last message that it
+   * sends may overshoot this limit.
+   */
   readonly roomBytes: number;
 }
 
@@ -98,9 +103,14 @@ export interface ReconfigurationCompleteMessage {
 }
 
 /**
- * The wire code of a reason is its index. `not-first-member` is `not-member` in a group that has
- * never changed its members. With `not-listed`, the sender has no group and waits for other peers.
- * With `other-group`, the recipient's frames have named another group of the same name.
+ * Why the sender refuses the recipient. The wire code of a reason is its index.
+ *
+ * - `not-member`: the recipient is not a member.
+ * - `not-first-member`: the recipient is not a member, and the group still has its first
+ *   configuration.
+ * - `removed`: the recipient was removed from the group.
+ * - `not-listed`: the sender has no group yet, and does not list the recipient as a peer.
+ * - `other-group`: the recipient's frames carry the ID of a different group with the same name.
  */
 const refusalReasons = [
   'not-member',
@@ -111,7 +121,7 @@ const refusalReasons = [
 ] as const;
 export type RefusalReason = (typeof refusalReasons)[number];
 
-/** The sender does not let the recipient read or write. This is all that a stranger is told. */
+/** The sender does not let the recipient read or write. An unknown peer is told nothing else. */
 export interface NotAdmittedMessage {
   readonly kind: 'not-admitted';
   readonly reason: RefusalReason;
@@ -122,7 +132,10 @@ export interface StoreVersionMessage {
   readonly kind: 'store-version';
   /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
   readonly wantsReply: boolean;
-  /** `count` numbers the starts, `nonce` identifies this one, and `position` grows with writes. */
+  /**
+   * `count` is how many times the store has been started, `nonce` identifies the current start, and
+   * `position` grows with writes.
+   */
   readonly count: number;
   readonly nonce: number;
   readonly position: number;
@@ -140,10 +153,16 @@ export interface StoreVersionReply {
 
 /** The wire code of a route is its index. */
 const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
-/** With `outbound` the probe uses the bulk lane, and with `inbound` its echo does. */
+/**
+ * Selects the lanes that a probe measures. A lane is one of the two ordered streams between
+ * replicas: `bulk` for large messages, and `votes`. An `outbound` probe and an `inbound` echo use
+ * the bulk lane. All other probes and echoes use the votes lane.
+ */
 export type ProbeRoute = (typeof probeRoutes)[number];
 
-/** Measures a lane. The recipient of a `link-probe` returns its fields in a `link-echo`. */
+/**
+ * Measures a round trip. The recipient of a `link-probe` returns the same fields in a `link-echo`.
+ */
 export interface LinkProbe {
   readonly kind: 'link-probe' | 'link-echo';
   readonly route: ProbeRoute;

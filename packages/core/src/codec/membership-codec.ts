@@ -33,8 +33,9 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
   });
 
 /**
- * The number of replica IDs. Decoding ignores the local `membersMax`, so that a replica can report
- * that its limit is too low for a valid membership.
+ * The number of possible replica IDs, which limits the length of a decoded member list. Decoding
+ * ignores the local `membersMax`, so that a replica can still read a larger membership and report
+ * that its limit is too low.
  */
 const idCount = 65_535;
 

@@ -4,7 +4,7 @@ import { isDigest } from './membership-codec.ts';
 
 const nameLengthMax = 128;
 
-/** The JSON key for `Membership.initialState`. The disk and wire formats fix this name. */
+/** The JSON key for `Membership.initialState`. It is part of the disk and wire formats. */
 const initialStateKey = 'founding';
 
 /** Encodes a membership as UTF-8 JSON. */

@@ -42,7 +42,10 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
 
 const kindByCode = indexByWireCode(messageKinds);
 
-/** Indexed by wire code. 'lost' means that the acceptor voted, but the stored value is corrupt. */
+/**
+ * The states of a slot in a 1b, indexed by wire code. 'lost' means that the acceptor voted, but the
+ * stored value is corrupt. 'logged' is a range of decided slots that it serves from its log.
+ */
 const slotStates = ['voted', 'decided', 'lost', 'logged'] as const;
 
 /** Indexed by wire code. */
@@ -254,7 +257,7 @@ function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWri
   if (message.kind === 'transfer-reply') fields.u8(transferOutcomes.indexOf(message.outcome));
 }
 
-/** No replica has ID 0, which stands for a target that the leader chooses. */
+/** Reads the target of a leadership transfer. 0 is not a replica ID: it lets the leader choose. */
 const readTarget = (fields: ByteReader): ReplicaId | undefined => fields.u16() || undefined;
 
 function readTransferReply(fields: ByteReader): Message {
@@ -340,7 +343,10 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
   return count;
 }
 
-/** The size of a leader cookie in bytes of UTF-8. Every heartbeat carries it, so it is small. */
+/**
+ * The maximum size of a leader cookie (application-defined text), in bytes of UTF-8. The limit is
+ * small because every heartbeat carries the cookie.
+ */
 export const leaderCookieBytesMax = 1_024;
 
 export function writeCookie(cookie: string | undefined, fields: ByteWriter): void {

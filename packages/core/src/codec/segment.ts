@@ -32,8 +32,11 @@ const kinds = ['commands', 'session', 'control'] as const;
 const placements = ['shared', 'exclusive', 'last'] as const;
 
 /**
- * Where the leader puts a segment. An `exclusive` one is alone in its batch. A `last` one is too,
- * and the leader proposes nothing after that batch in its ballot.
+ * How the leader places a segment in a batch.
+ *
+ * - `shared`: the batch may contain other segments.
+ * - `exclusive`: the segment is alone in its batch.
+ * - `last`: like `exclusive`, and the leader proposes nothing more in its ballot.
  */
 export type Placement = (typeof placements)[number];
 

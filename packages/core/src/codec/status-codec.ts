@@ -13,7 +13,7 @@ import { readCookie, writeCookie } from './message-codec.ts';
 
 export const metadataBytesMax = 16 * 1024;
 
-/** Identifies a request. The reply echoes it, so that the requester can bound the delay. */
+/** Identifies a request. The reply echoes it, so that the requester can time the round trip. */
 export interface StatusRequestId {
   /** The random ID that the requester chose at startup. */
   readonly runId: number;
@@ -25,7 +25,7 @@ export interface StatusRequestId {
 export interface StatusRequest {
   readonly kind: 'status-request';
   readonly id: StatusRequestId;
-  /** The last slot of the recipient's checksums that the requester has; 0 if it has none. */
+  /** The last slot for which the requester has the recipient's checksums, or 0 if it has none. */
   readonly checksumsThrough: Slot;
 }
 
@@ -48,16 +48,19 @@ export interface StatusReply extends Capabilities {
   readonly settings: GroupSettings;
   /** The oldest slot in the sender's log. */
   readonly firstSlot: Slot;
-  /** A voter also reports these two in its replies to heartbeats, but an observer sends none. */
+  /**
+   * The sender's last executed slot, and (below) the vote payload that its application has set.
+   * Voters also report both values in heartbeat replies, but observers report them only here.
+   */
   readonly executedThrough: Slot;
   readonly votePayload: bigint;
-  /** True if the sender's log has less free space than its reserve. */
+  /** True if the free space in the sender's log is below the amount reserved for elections. */
   readonly isLogFull: boolean;
-  /** Omitted unless the requester is a member. */
+  /** The sender's election settings. Omitted unless the requester is a member. */
   readonly election: ElectionStatus | undefined;
-  /** Omitted if the requester already has the latest checksums. */
+  /** The sender's checksums of executed slots. Omitted if the requester is already up to date. */
   readonly checksums: ChecksumHistory | undefined;
-  /** UTF-8 from `setMetadata`. Omitted unless the requester is a member. */
+  /** The text passed to `setMetadata`, as UTF-8. Omitted unless the requester is a member. */
   readonly metadata?: Uint8Array | undefined;
 }
 

@@ -34,7 +34,8 @@ async function sendUntilBlocked(
     // The send was refused. If `drain` follows, the sender is not blocked yet, so retry the frame.
     await fixture.runRoundTrips(20);
     if (from.drainCount === drainsBefore) {
-      // A transport may delay `drain` until much of its queue is free, so fill the rest.
+      // A transport may delay `drain` until much of its queue is free, so the queue may have some
+      // space left. Fill that space too.
       while (sent * frameBytes < bytesMax && from.connection.send([numberedFrame(sent), filler]))
         sent += 1;
       return sent;

@@ -40,7 +40,8 @@ export class ConnectionProbe {
 
   readonly handlers = {
     open: () => this.#record('open'),
-    // `slice` does not copy a Buffer, so a transport must deliver frames as plain Uint8Arrays.
+    // Keep a copy of the frame. This requires the transport to deliver a plain Uint8Array, because
+    // `slice` does not copy a Buffer.
     frame: (frame: Uint8Array) => {
       this.frames.push(frame.slice());
       this.#record('frame');
@@ -98,7 +99,7 @@ export class ClientTransportFixture {
     return listener;
   }
 
-  /** `onAccept` runs synchronously inside the listener's accept callback. */
+  /** Opens a listener and accepts connections. `onAccept` runs inside the accept callback. */
   async startServer(onAccept?: (probe: ConnectionProbe) => void): Promise<ServingListener> {
     const listener = await this.openListener();
     const probes: ConnectionProbe[] = [];

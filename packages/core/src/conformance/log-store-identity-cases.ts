@@ -1,5 +1,5 @@
 /**
- * LogStore conformance cases for the store ID (the random ID of one incarnation of a log), the
+ * LogStore conformance cases for the store ID (a random ID that a log gets when it is created), the
  * `position` write counter, and the records that must survive truncation.
  */
 import assert from 'node:assert/strict';

@@ -1,4 +1,7 @@
-/** Conformance cases for a LogStore that repairs a lost tail, rather than failing to open. */
+/**
+ * Conformance cases for a LogStore that repairs a lost tail, rather than failing to open. A log has
+ * a lost tail if its newest records are missing even though they were reported as durable.
+ */
 import assert from 'node:assert/strict';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { ConformanceCase } from './case.ts';
@@ -10,13 +13,14 @@ import { openAndRecover, reopenLog, voteRecord, votesOf } from './log-store-fixt
 export interface LosableLogStore {
   readonly open: LogStoreFactory;
   /**
-   * Notes where the log ends. Returns a function that destroys all later records, but not the
-   * separate record of the log's end. Both functions are called while the store is closed.
+   * Notes where the log ends now. Returns a function that destroys all records appended after that
+   * point. That function must preserve the end marker, in which the store separately records how
+   * far the log is durable. Both functions are called while the store is closed.
    */
   markEnd(this: void): () => void;
 }
 
-const survivors: readonly LogRecord[] = [
+const survivingRecords: readonly LogRecord[] = [
   { kind: 'start', count: 1, nonce: 11 },
   { kind: 'configuration', membership: membershipOf(1) },
   voteRecord(1),
@@ -32,7 +36,7 @@ const lostMetadata: readonly LogRecord[] = [
 
 const lostTail = { through: 4, ballot: ballotOf(3) };
 
-/** Runs `write` on the store, and then destroys what it wrote. Returns the last position. */
+/** Runs `write`, and then destroys what it wrote. Returns the log's position before the loss. */
 async function writeAndLose(
   { open, markEnd }: LosableLogStore,
   write: (recovered: RecoveredLog) => Promise<unknown>,
@@ -48,7 +52,7 @@ async function writeAndLose(
 
 async function createLostTail(store: LosableLogStore): Promise<number> {
   const { log } = await openAndRecover(store.open);
-  await appendRecords(log, survivors);
+  await appendRecords(log, survivingRecords);
   await log.close();
   return writeAndLose(store, async ({ log: reopened }) => {
     await appendRecords(reopened, lostMetadata);
@@ -79,7 +83,7 @@ export const lostTailLogCases: readonly ConformanceCase<LosableLogStore>[] = [
         await recovered.log.close();
         assertRestored(recovered);
         assert.equal(recovered.info.position, position);
-        assert.deepEqual(votesOf(recovered.records), votesOf(survivors));
+        assert.deepEqual(votesOf(recovered.records), votesOf(survivingRecords));
         const decidedThrough = lastRecordOfKind(recovered.records, 'decided-through');
         assert.deepEqual(decidedThrough, { kind: 'decided-through', slot: 1 });
       }

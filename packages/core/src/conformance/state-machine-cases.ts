@@ -29,7 +29,8 @@ class ResultCollector implements BatchResults {
   }
 
   push(result: Uint8Array): void {
-    // This copies the result, whose buffer may be reused, and lets the cases compare errors too.
+    // Copy the result, because its buffer may be reused. Prefix it with any recorded error codes,
+    // so that comparing results also compares errors.
     this.results.push(Buffer.concat([Buffer.from(this.#errorCodes.splice(0).join()), result]));
   }
 
@@ -172,7 +173,8 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
     async run(open) {
       const { machine, commands } = open();
       executeAll(machine, commands, commandsPerSlot);
-      // The leader proposes empty batches until `wakeAtMs` is in the future, so it has to advance.
+      // The leader proposes empty batches until `wakeAtMs` is in the future. If `wakeAtMs` did not
+      // advance, the leader would never stop.
       for (let slot = commands.length + 1, wakeUps = 0; wakeUps < 1_000; slot += 1, wakeUps += 1) {
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;

@@ -1,7 +1,8 @@
 /**
  * The Transport conformance suite. Two peers are connected by two ordered streams, called lanes:
- * `votes` for small messages and `bulk` for large ones. A peer is identified by its replica ID,
- * its `store` (the ID of its durable state) and its `instance` (a random number picked at startup).
+ * `votes` for small messages and `bulk` for large ones. A peer is identified by its replica ID, its
+ * `store` (the ID of its durable state) and its `instance` (a random number picked at startup). A
+ * *guest* is a connected peer that is not listed in `setPeers`.
  */
 import assert from 'node:assert/strict';
 import { guestFrameBytesMax, guestQueueBytesMax } from '../ports/transport.ts';
@@ -254,7 +255,7 @@ const largeFrame = new Uint8Array(guestFrameBytesMax + 1);
 const countEvents = ({ events }: TestPeer, kind: 'up' | 'down' | 'drain'): number =>
   events.filter((event) => event.kind === kind).length;
 
-/** Connects replica 2 to replica 1, which does not list it. */
+/** Connects replica 2 (the guest) to replica 1 (the host), which never calls `setPeers`. */
 async function connectGuest(
   fixture: TransportFixture,
 ): Promise<readonly [host: TestPeer, guest: TestPeer]> {
@@ -304,7 +305,7 @@ const guestCases: readonly TransportCase[] = [
       assert.ok(one.endpoint.send(2, 'bulk', [new Uint8Array(256 * KiB)]));
     setPeers(one);
     assert.equal(one.endpoint.send(2, 'votes', [largeFrame]), false);
-    two.endpoint.send(1, 'bulk', [largeFrame]); // It may not know yet that it is a guest.
+    two.endpoint.send(1, 'bulk', [largeFrame]); // Replica 2 may not know yet that it is a guest.
     await waitUntil(() => framesOf(two).length >= 8, 'the queued frames arrive');
     await sendAndWait(two, one, 'small', 'bulk');
     assert.deepEqual(framesOf(one).map(textOf), ['small']);

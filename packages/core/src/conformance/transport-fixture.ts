@@ -20,8 +20,10 @@ export interface TransportUnderTest {
 
 /**
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
- * overrides the defaults. The test case closes every transport that it opens. A case that waits for
- * a guest to be disconnected suggests a short `guestTimeoutMs`. Ignoring it only slows the case.
+ * overrides the defaults. The test case closes every transport that it opens.
+ *
+ * `guestTimeoutMs` suggests how soon to disconnect a peer that is not listed in `setPeers`. A
+ * factory may ignore this value, which only makes the test case slower.
  */
 export type TransportFactory = (
   limits?: Partial<Limits>,
@@ -42,7 +44,7 @@ export interface TestPeer {
   readonly events: RecordedTransportEvent[];
 }
 
-/** `store` identifies a replica's log, and `instance` one start of its process. */
+/** A peer's identity. `store` is the ID of its log, and `instance` changes at every restart. */
 export interface TestPeerOptions {
   readonly group?: string;
   readonly id: ReplicaId;
@@ -97,7 +99,8 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // `slice` copies a Uint8Array but not a Buffer, so this exposes transports that pass Buffers.
+    // Keep a copy of each frame. This requires the transport to deliver a plain Uint8Array, because
+    // `slice` does not copy a Buffer.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),

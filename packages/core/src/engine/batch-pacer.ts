@@ -5,9 +5,12 @@
  */
 import type { Slot } from '../paxos/slot.ts';
 
-/** With few callers, waiting would mostly make them take turns, at up to twice the latency. */
+/**
+ * The leader waits only for a batch with at least this many commands. With fewer callers, waiting
+ * would mostly split them into alternating batches, and could double their latency.
+ */
 const commandsMin = 8;
-/** From this size on, the cost of a slot is mostly that of its contents. */
+/** The leader does not wait for a batch this large, as its per-slot overhead is already minor. */
 const largeBatchBytes = 64 * 1024;
 /**
  * Round trips count as short if any slot was decided this fast within `observationMs`. An average
@@ -15,7 +18,7 @@ const largeBatchBytes = 64 * 1024;
  */
 const shortRoundTripMs = 2;
 const observationMs = 10_000;
-/** The first turn after this time proposes the next batch in any case. */
+/** The longest that the next batch is held back. */
 const waitMsMax = 10;
 
 export interface BatchSize {
@@ -36,7 +39,7 @@ export class BatchPacer {
   #decidedThrough: Slot = 0;
   #fastDecisionAtMs = -Infinity;
 
-  /** `isOnlyBatch` is false if the queued commands may have needed more than one batch. */
+  /** Records a proposal. `isOnlyBatch` is true if this one batch held all queued commands. */
   onProposed(slot: Slot, batch: BatchSize, isOnlyBatch: boolean, nowMs: number): void {
     const proposal = { slot, atMs: nowMs };
     const isSmall = isOnlyBatch && batch.bytes < largeBatchBytes;

@@ -1,6 +1,8 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
- * leader. A batch takes whatever is queued when a slot is free and `BatchPacer` allows it.
+ * leader. A batch is built from the queued commands when a slot is free and `BatchPacer` allows it.
+ * It consists of *segments*, which are encoded lists of commands. Most segments can share a batch,
+ * but an *exclusive* segment must be alone in its batch.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
@@ -27,13 +29,13 @@ import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 export interface GroupView {
   /** Returns the time for a batch, in Unix ms, or undefined until a quorum of clocks is known. */
   timestampMs(): number | undefined;
-  /** True if no quorum of clocks agrees, so that `timestampMs` may be far too low. */
+  /** True if no quorum of clocks agrees, in which case `timestampMs` may be far too low. */
   readonly isTimeDisputed: boolean;
   /** Estimates `timestampMs` if there are no recent replies, for example in an idle group. */
   estimateTimeMs(): number;
   /** True if the peer has reported its limits since it last connected. */
   hasStatusOf(id: ReplicaId): boolean;
-  /** Returns the settings that the group should change to, or `current` itself. */
+  /** Returns the settings that the group should change to, or `current` if no change is needed. */
   targetSettings(current: GroupSettings): GroupSettings;
   /** True if `hasStatusOf` is false for some other member. */
   readonly hasUnknownMembers: boolean;
@@ -64,9 +66,9 @@ export class Batcher {
   readonly #forwarder: Forwarder;
   readonly #forwarded: ForwardQueue;
   readonly #pacer = new BatchPacer();
-  /** Holds segments (encoded lists of commands) until they are copied into a batch. */
+  /** Holds segments until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** Segments that were taken in `#lastBallot`, and that an exclusive one kept out of the batch. */
+  /** Batches yet to be proposed in `#lastBallot`, left over from a split at exclusive segments. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
@@ -108,7 +110,8 @@ export class Batcher {
     const { leader, role, ballot } = view;
     // After a batch executes, commands sent in lower ballots can never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
-    // Their origins resend the deferred segments of an ended ballot, so these copies must not run.
+    // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
+    // will resend them, so proposing these copies could execute a command twice.
     if (this.#deferred.length > 0 && (role !== 'phase2' || !sameBallot(ballot, this.#lastBallot)))
       this.#deferred = [];
     if (role !== 'phase2') {
@@ -161,7 +164,7 @@ export class Batcher {
     this.#forwarded.sendAcks(this.#options.send);
   }
 
-  /** Returns undefined if there is nothing to propose. */
+  /** Proposes one batch and returns its size, or returns undefined if no batch is ready. */
   #proposeBatch(view: ReplicaView, propose: Propose): BatchSize | undefined {
     const { ballot } = view;
     const { group } = this.#options;
@@ -171,7 +174,9 @@ export class Batcher {
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
-    // A change that is derived from outdated settings could raise the limit of an absent member.
+    // If some member's limits are unknown, delay settings changes until the slots of earlier
+    // leaders have executed. Those slots may have lowered the size limit for that member, and a
+    // change based on the older settings would raise the limit again.
     if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
@@ -183,7 +188,7 @@ export class Batcher {
     return { bytes: value.bytes.length, commands: batchCommandCountOf(value) };
   }
 
-  /** Returns shared segments or one exclusive segment, and defers the rest in their order. */
+  /** Returns the next batch's segments: shared ones, or a single exclusive one. Defers the rest. */
   #nextSegments(ballot: Ballot): Uint8Array[] {
     if (this.#deferred.length === 0) {
       const segments = this.#takeSegments(ballot);
@@ -193,7 +198,10 @@ export class Batcher {
     return this.#deferred.shift() ?? [];
   }
 
-  /** Lets a new group execute its very first command with the settings that its members support. */
+  /**
+   * True while a new group delays its first batch until all members have reported their versions
+   * and limits. The delay lets even the first command run with the settings that they support.
+   */
   #isAwaitingMembers(): boolean {
     const { clock, execution, group } = this.#options;
     if (!group.hasUnknownMembers || !sameBallot(this.#lastBallot, zeroBallot)) return false;
@@ -202,7 +210,7 @@ export class Batcher {
     return clock.nowMs() < this.#firstBatchDueAtMs;
   }
 
-  /** Puts a change of the group's settings first in the batch, unless one is in flight. */
+  /** Prepends a settings change to the batch if one is needed and no other change is in flight. */
   #addSettingsChange(view: ReplicaView, segments: Uint8Array[]): void {
     const { execution, group } = this.#options;
     const settings = group.targetSettings(execution.settings);
@@ -211,7 +219,7 @@ export class Batcher {
     // An exclusive command may need the new settings, so it waits for the next slot.
     if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));
     this.#settingsSlot = view.proposedThrough + 1;
-    // No replica has ID 0, so no caller waits for the result.
+    // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
     segments.unshift(encodeSegment(header, [encodeControl({ kind: 'settings', settings })]));
   }

@@ -65,18 +65,22 @@ interface Caller {
 const callersMax = 64;
 
 /**
- * How long discovery may go on after a conflict. A replica that has lost its log, or has missed a
- * membership change, sees a conflict until it learns the group's current configuration.
+ * How long to keep sending `discover` after a conflict before `bootstrap` fails. The conflict may
+ * be temporary: a replica that has lost its log, or has missed a membership change, sees a conflict
+ * until it learns the group's current configuration.
  */
 const conflictWaitMs = 2_000;
 
-/** The work for the pending calls, which all list the same members. */
+/** The state shared by the pending `bootstrap` calls, which all list the same members. */
 interface Attempt {
   readonly addresses: readonly PeerAddress[];
   callers: readonly Caller[];
   /** The number of times that `discover` was sent to the connected peers. */
   discoveryRounds: number;
-  /** Why the attempt fails unless discovery explains it. `sinceMs` is set by the next tick. */
+  /**
+   * Set if the requested members conflict with an existing group. The attempt then fails, unless a
+   * reply to `discover` resolves the conflict. `sinceMs` is set by the next tick.
+   */
   conflict: { readonly message: string; sinceMs?: number } | undefined;
   /** The initial membership that this replica proposes. */
   membership: Membership | undefined;
@@ -100,7 +104,7 @@ export class Bootstrapper {
   #attempt: Attempt | undefined;
   #areAllCaughtUp = false;
   #lastDiscoverMs = -Infinity;
-  /** True while a membership is being written to the log. No other is accepted meanwhile. */
+  /** True while a membership is being written to the log. No other membership is accepted then. */
   #isWriting = false;
 
   constructor(
@@ -151,7 +155,7 @@ export class Bootstrapper {
     else if (current !== undefined) this.#context.onBootstrapped(current);
   }
 
-  /** Seeds are the peers that may propose a group to this replica, or report an existing one. */
+  /** Updates the *seeds*: the peers that may propose a group to this replica, or report one. */
   #updateSeeds(): void {
     const agreed = this.#membership === undefined ? (this.#agreed?.members ?? []) : [];
     const peers = [...agreed, ...this.#peers, ...this.#listed];
@@ -159,7 +163,7 @@ export class Bootstrapper {
     this.#context.setSeeds([...seeds.values()]);
   }
 
-  /** `deadlineMs` is on the engine's monotonic clock. */
+  /** Creates the group unless it already exists. `deadlineMs` is on the monotonic clock. */
   bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
     if (this.#attempt === undefined) {
       this.#listed = addresses;
@@ -228,7 +232,7 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
-        this.#onConflictChecked(from, message.membership);
+        this.#checkConflict(from, message.membership);
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, 1);
@@ -250,7 +254,11 @@ export class Bootstrapper {
     this.#context.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
   }
 
-  /** The group exists without this replica, which learns the members only once it is added. */
+  /**
+   * Handles a refusal from a peer whose group does not include this replica. The refusal does not
+   * reveal the members. It proves a conflict only if the caller listed this replica and the group
+   * is still in its first configuration.
+   */
   #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
     const attempt = this.#attempt;
     if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
@@ -322,8 +330,9 @@ export class Bootstrapper {
   }
 
   /**
-   * Resolves `bootstrap` only once a quorum has stored the configuration. If only a minority had
-   * and it failed, the others could neither learn that all had accepted, nor accept another one.
+   * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has
+   * stored it. A minority is not enough: if it failed, the remaining members could neither learn
+   * that everyone had accepted the membership, nor accept a different membership.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -334,8 +343,13 @@ export class Bootstrapper {
     this.#finish('bootstrapped');
   }
 
-  /** The caller's members contradict this replica's first configuration, which may be outdated. */
-  #onConflictChecked({ id, store }: Identity, reported: Membership): void {
+  /**
+   * Checks a conflict against the configuration that a replica has reported. The caller's members
+   * differ from the first configuration, which is an error only if that configuration is still
+   * current. `bootstrap` succeeds on a report of a later one, and fails if a quorum reports the
+   * first.
+   */
+  #checkConflict({ id, store }: Identity, reported: Membership): void {
     const attempt = this.#attempt;
     const current = this.#membership;
     if (attempt?.conflict === undefined || reported.group !== current?.group) return;
@@ -352,7 +366,8 @@ export class Bootstrapper {
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
     const isInitial = membership.number === 1;
     if (isInitial && !isInitialMembership(this.#context.groupName, membership)) return;
-    // Every initial member accepted this membership, so a member with no record was rolled back.
+    // Every initial member logged its acceptance of this membership. If this replica is one of them
+    // but has no such record, its log was rolled back to an older copy.
     const isMember = memberOf(membership, id, store) !== undefined;
     if (isInitial && isMember && this.#agreed?.group !== membership.group) {
       if (this.#agreed === undefined && !this.#isWriting) this.#context.onRollbackDetected();
@@ -362,13 +377,16 @@ export class Bootstrapper {
   }
 
   /**
-   * A starting replica may not vote until its peers confirm that its store was not rolled back. If
-   * those peers have been removed, it must skip to a later configuration, which is safe once its
-   * old votes are not needed. That holds if all members of the next configuration have caught up
-   * (`stepsMin` = 1). It also holds if the configuration after that exists (`stepsMin` = 2),
-   * because a configuration is replaced only after a quorum of its members has all earlier slots.
+   * Enters `later` if it is at least `distanceMin` configurations ahead, and this replica is still
+   * waiting for peers to confirm that its store was not rolled back. Those peers may have been
+   * removed, so the wait might never end. Skipping ahead is safe once this replica's old votes are
+   * not needed, which is true in two cases:
+   *
+   * - All members of the next configuration have caught up (`distanceMin` = 1).
+   * - The configuration after the next exists (`distanceMin` = 2). A configuration is replaced only
+   *   after a quorum of its members has all earlier slots.
    */
-  #skipAheadIfSafe(later: Membership, stepsMin: number): void {
+  #skipAheadIfSafe(later: Membership, distanceMin: number): void {
     const current = this.#membership;
     if (
       current === undefined ||
@@ -376,7 +394,7 @@ export class Bootstrapper {
       later.group !== current.group
     )
       return;
-    if (later.number >= current.number + stepsMin) this.#enterConfiguration(later);
+    if (later.number >= current.number + distanceMin) this.#enterConfiguration(later);
   }
 
   #advance(attempt: Attempt): void {
@@ -403,14 +421,15 @@ export class Bootstrapper {
   }
 
   /**
-   * A listed member that belongs to a group refuses the proposal. Other replicas are not asked to
-   * accept it, so they first get two discovery intervals to report a group that already exists.
+   * True if this replica may propose a new group now. A listed member that already has a group will
+   * refuse the proposal, but unlisted peers are never asked. If there are unlisted peers, they
+   * first get two discovery intervals to report an existing group.
    */
   #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
     const isListed = ({ id }: { readonly id: number }): boolean =>
       addresses.some((member) => member.id === id);
     if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
-    // An untrusted peer cannot make this replica join its group, but a second group would be worse.
+    // An untrusted peer claims that the group exists. Wait rather than risk creating a second one.
     if (this.#context.isClaimedByUnknownGroup()) return false;
     return (
       discoveryRounds > 2 || [...this.#peers, ...this.#context.allConnectedPeers()].every(isListed)
@@ -441,7 +460,7 @@ export class Bootstrapper {
     this.#context.persist({ kind: 'configuration', membership }, () => {
       this.#isWriting = false;
       this.#membership = membership;
-      this.#context.onBootstrapped(membership); // This decides which peers may be told.
+      this.#context.onBootstrapped(membership); // Call first: it permits the sends below.
       for (const { id } of this.#context.allConnectedPeers())
         this.#context.send(id, { kind: 'bootstrapped', membership });
       const attempt = this.#attempt;
@@ -459,13 +478,13 @@ export class Bootstrapper {
     if (isCompatible(membership, addresses)) return this.#finish('already-bootstrapped');
     const message = `the group has members ${idsOf(membership.members)}, not ${idsOf(addresses)}`;
     attempt.conflict = { message };
-    this.#onConflictChecked(this.#context.self, membership);
+    this.#checkConflict(this.#context.self, membership);
   }
 
   #expire(attempt: Attempt, nowMs: number): void {
     const { callers, conflict } = attempt;
     if (conflict !== undefined) conflict.sinceMs ??= nowMs;
-    // The membership that is being written may resolve the conflict.
+    // Do not fail on a conflict during a write, as the membership being written may resolve it.
     const isFinal = !this.#isWriting && nowMs - (conflict?.sinceMs ?? nowMs) >= conflictWaitMs;
     const expired = callers.filter(({ deadlineMs }) => isFinal || nowMs >= deadlineMs);
     for (const { reject } of expired) reject(this.#errorOf(attempt));
@@ -498,7 +517,10 @@ const idsOf = (list: readonly { readonly id: number }[]): string =>
     .sort((a, b) => a - b)
     .join(', ');
 
-/** Once the membership has changed, the list that a caller passes says nothing about the group. */
+/**
+ * True if the caller's list is consistent with the existing group. After a membership change any
+ * list is accepted, because the initial members may no longer be the current ones.
+ */
 const isCompatible = (membership: Membership, addresses: readonly PeerAddress[]): boolean =>
   membership.number > 1 || idsOf(membership.members) === idsOf(addresses);
 

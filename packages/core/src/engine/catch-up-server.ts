@@ -1,6 +1,7 @@
 /**
- * Serves learn-requests from the log, for replicas that are far behind. A replica also serves
- * itself the decided slots that have waited in its log for a snapshot or for an earlier slot.
+ * Answers the `learn-request` messages of lagging replicas with decided values from the log. A
+ * replica also uses this server to read back its own decided slots, if it could not execute them
+ * earlier because it was waiting for a snapshot or a missing slot.
  */
 import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
@@ -15,7 +16,7 @@ type CatchUpContext = Pick<
 >;
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
-/** A slot that could not be read is neither read nor logged again for this long. */
+/** After a slot fails to be read, it is not retried or warned about for this long. */
 const unreadableMs = 5_000;
 
 export class CatchUpServer {
@@ -29,7 +30,10 @@ export class CatchUpServer {
     this.#context = context;
   }
 
-  /** Call only once the decided values are durable, or the log may return a vote they replaced. */
+  /**
+   * Reads the requested slots and sends the reply. Call it only once the decided values are
+   * durable. Until then, the log could return an older vote for a different value.
+   */
   serve(effect: ServeEffect): void {
     const { to, fromSlot, decidedThrough } = effect;
     if (this.#replicasBeingServed.has(to)) return;
@@ -51,7 +55,10 @@ export class CatchUpServer {
     );
   }
 
-  /** Returns the values before the first unreadable slot, or undefined if that is `fromSlot`. */
+  /**
+   * Returns readable values starting at `fromSlot`, or undefined if `fromSlot` itself is
+   * unreadable. Halves the range after each failed read.
+   */
   async #readIntactPrefix(effect: ServeEffect): Promise<readonly StoredValue[] | undefined> {
     const { fromSlot, bytesMax } = effect;
     const { clock, log, metrics } = this.#context;

@@ -39,7 +39,7 @@ export interface EngineComponents {
   readonly transferCalls: TransferCalls;
 }
 
-/** What some components need from the event loop that the shared `EngineContext` lacks. */
+/** Callbacks into the event loop that only some components need, in addition to `EngineContext`. */
 interface ComponentHost {
   /** Undefined until the engine has started. */
   readonly endpoint: () => Endpoint | undefined;
@@ -48,7 +48,10 @@ interface ComponentHost {
   readonly fail: (error: RslError) => void;
 }
 
-/** The components' constructors must not call `context` methods that use other components. */
+/**
+ * Creates the components. Their constructors must not call `context` methods that use other
+ * components, which are not available until this function returns.
+ */
 export function createComponents(
   context: EngineContext,
   options: LocalEngineOptions,

@@ -13,7 +13,7 @@ import { unreachable } from '../unreachable.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
-/** What performing effects needs from the event loop. */
+/** The callbacks from `EffectPerformer` into the event loop. */
 interface EffectHost {
   /** False once the engine has stopped, or has found that its log is an older copy. */
   isActive(): boolean;
@@ -26,7 +26,7 @@ export class EffectPerformer {
   readonly #components: EngineComponents;
   readonly #options: LocalEngineOptions;
   readonly #host: EffectHost;
-  /** The slot that ended the configuration, until a layer starts the next one in the same step. */
+  /** The slot that ended the configuration. Cleared when a layer starts the next configuration. */
   #unhandledStop: Slot | undefined;
 
   constructor(components: EngineComponents, options: LocalEngineOptions, host: EffectHost) {
@@ -93,7 +93,7 @@ export class EffectPerformer {
     }
   }
 
-  /** Call after each protocol step. Throws if no layer has continued an ended configuration. */
+  /** Call after each `protocol.step`. Throws if a configuration ended and no new one started. */
   checkStopHandled(): void {
     if (this.#unhandledStop === undefined) return;
     const problem = `the group changed its members in slot ${this.#unhandledStop}`;
@@ -144,7 +144,7 @@ export class EffectPerformer {
       this.#components.outbound.sendLayerMessage(to, channel, codec, message);
   }
 
-  /** A layer may send a message to its own replica, to learn when earlier writes are durable. */
+  /** Sends a layer's message. A layer may address itself, to learn when its writes are durable. */
   #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
     if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
     this.#host.wakeWithInput({ kind: 'layer-message', channel, from: to, message });

@@ -3,7 +3,7 @@ import type { EngineCalls } from '../boundary.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
-/** Monitoring makes these calls every second, so they must not end a group's quiescence. */
+/** The calls that do not wake an idle group, because monitoring makes them every second. */
 export const passiveCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
 
 export function createEngineCalls(

@@ -1,7 +1,8 @@
 /**
  * The services that `LocalEngine` offers its components. A *turn* is one pass of the engine's loop.
- * A *store version* is the number of times the replica has started, plus its log's write position.
- * Peers remember it, and check at each start that the log was not rolled back to an older copy.
+ * A *store version* consists of the replica's start count and its log's write position. Peers
+ * remember this version. In the *rollback check* at each start, they use it to confirm that the
+ * replica's log was not replaced by an older copy.
  */
 import type { PeerStatus } from '../api.ts';
 import type { EngineMessage, RefusalReason } from '../codec/engine-codec.ts';
@@ -29,14 +30,14 @@ export interface EngineContext extends Instrumentation {
   /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
   /** The connected peers that may read the log. */
-  connectedPeers(): Iterable<PeerIdentity>;
-  /** Every connected peer, whether or not it is admitted. */
+  connectedReaders(): Iterable<PeerIdentity>;
+  /** Every connected peer, including those that may not read the log. */
   allConnectedPeers(): Iterable<PeerIdentity>;
-  /** False if the peer has the ID of a member, but another store than the configuration lists. */
+  /** True if the peer is a member. False if it has a member's ID but a different log. */
   isMember(id: ReplicaId): boolean;
-  /** Why the peer does not admit this replica, if it has said so recently. */
+  /** Why the peer denies this replica access, if it has sent a refusal recently. */
   refusalBy(id: ReplicaId): RefusalReason | undefined;
-  /** True if an untrusted peer behaves as if this replica had a group that it does not know. */
+  /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
   isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
   /** Replaces the peers that are trusted to report the group's configuration. */

@@ -1,4 +1,4 @@
-/** What the engine, the part of a replica that runs the protocol, is created with. */
+/** The options for creating the engine, the part of a replica that runs the protocol. */
 import type { Application } from '../boundary.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
@@ -23,7 +23,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** The message codec of each layer, keyed by channel (the layer's ID in frame headers). */
+  /** The message codec of each layer (protocol plug-in), keyed by its ID in frame headers. */
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
@@ -32,7 +32,9 @@ export interface LocalEngineOptions extends Instrumentation {
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   readonly support: Support;
-  /** The engine changes these values, and the protocol reads them. */
+  /**
+   * Values that the application sets. The engine updates them in place for the protocol to read.
+   */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
   readonly election: ElectionState;
 }

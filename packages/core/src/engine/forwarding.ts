@@ -1,11 +1,12 @@
 /**
- * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged.
- * A frame holds segments (encoded lists of commands). The leader accepts each frame once and in
+ * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged. A
+ * frame holds segments (encoded lists of commands). The leader accepts each frame once and in
  * order, despite loss, duplication and reordering. On a new ballot, the follower drops its
  * unacknowledged frames and restarts the numbering; `ProposalQueue` decides what to send again.
  *
- * Each acknowledgment says how many more bytes the leader has room for. A follower that sent more
- * would have its frames dropped, and would spend its bandwidth on resending them.
+ * Each acknowledgment grants the follower *room*: the number of additional bytes that it may send.
+ * Without this flow control, the leader would drop frames when its queue is full, and the follower
+ * would waste bandwidth resending them.
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
@@ -26,13 +27,14 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
 /**
- * The size of the largest segment that may join a batch. The rest of the batch is smaller than
- * `payloadBytesMax`, which leaves half of `frameOverheadBytes` for the headers of the frame.
+ * Returns the size of the largest segment that may join a batch. A frame holds twice
+ * `payloadBytesMax` plus `frameOverheadBytes`. The rest of the batch is smaller than
+ * `payloadBytesMax`, so half of `frameOverheadBytes` remains for headers.
  */
 const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
-/** Fits into the queue of any leader, whose limits may be far lower than the follower's. */
+/** The room before the first acknowledgment. Small, as the leader's limits may be very low. */
 const initialRoomBytes = 1_024;
 /** A follower that was given no room sends one frame anyway after this long. */
 const roomWaitMsMax = 1_000;
@@ -48,7 +50,7 @@ export class Forwarder {
   /** How many unacknowledged frames were sent since the last timeout, and their size. */
   #sentCount = 0;
   #sentBytes = 0;
-  /** The room in the leader's latest acknowledgment, and when that arrived. */
+  /** The room granted by the leader's latest acknowledgment, and when it arrived. */
   #roomBytes = initialRoomBytes;
   #roomAtMs = 0;
   #window: SendWindow;
@@ -71,7 +73,7 @@ export class Forwarder {
     this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
-  /** Resends overdue frames, then sends new ones, within the leader's room and the window. */
+  /** Resends overdue frames, then sends new ones, as far as the room and the send window allow. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
@@ -79,7 +81,7 @@ export class Forwarder {
       this.#window.onResend(nowMs);
       this.#sentCount = this.#sentBytes = 0;
     }
-    // The acknowledgment that announces new room may have been lost.
+    // After a long wait, allow one frame, in case an acknowledgment that granted room was lost.
     if (this.#roomBytes === 0 && nowMs - this.#roomAtMs >= roomWaitMsMax) this.#roomBytes = 1;
     while (this.#sentBytes < this.#roomBytes) {
       const forward = this.#unacknowledged[this.#sentCount] ?? this.#createFrame(nowMs);
@@ -120,7 +122,10 @@ export class Forwarder {
     return this.#resendTimer.hasExpired(leader, timeoutMs, nowMs);
   }
 
-  /** A frame's size is not known before it is built, so half of the send queue is kept for it. */
+  /**
+   * Creates a window of half the send queue. The other half is headroom for the last frame, whose
+   * size is not known until it is built.
+   */
   #createWindow(): SendWindow {
     return new SendWindow(this.#limits.sendQueueBytesMax / 2);
   }
@@ -223,7 +228,8 @@ export class ForwardQueue {
     // later frames forever.
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
     const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
-    // An empty queue takes any frame, as a sender with higher limits may not yet know the group's.
+    // An empty queue accepts a frame even above `forwardedBytesMax`, because the sender may have
+    // higher limits and may not know the group's limits yet.
     const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
     if (!isOversized && isFull) return;
     source.received = number;
@@ -264,7 +270,8 @@ export class ForwardQueue {
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
-    // Half of the queue is shared out. The other half takes the frames that exceed their room.
+    // Divide half of the queue among the senders. The other half absorbs frames that are larger
+    // than their sender's room.
     const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);
     const roomBytes = Math.ceil(freeBytes / this.#sourceIds.size);
     for (const source of this.#sources.values()) {

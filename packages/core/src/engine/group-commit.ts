@@ -2,10 +2,10 @@
  * Combines the records that the protocol produces in one pass of the event loop into a single log
  * append. Messages that depend on those records are sent only after the append is durable.
  *
- * A pass may produce more than a store accepts, as when a new leader votes again for all undecided
- * values. Its records are then split into several appends, which wait here until the log has room.
- * Only the records of one `add` call must be atomic. The log keeps appends in order, so a crash
- * leaves a prefix of the calls, and no message has reported a record beyond that prefix.
+ * A pass may produce too much data for one append, for example when a new leader votes again for
+ * all undecided values. The records are then split into several appends, which wait here until the
+ * log has room. Splitting is safe, because only the records of one `add` call must be atomic. The
+ * log keeps appends in order, so a crash loses only the latest calls, whose messages were not sent.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import type { RslError } from '../errors/errors.ts';
@@ -17,7 +17,7 @@ import type { DurableMessage } from '../paxos/messages.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 
-/** The records of one append, and what waits for them to be durable. */
+/** The records of one append, and the messages and callbacks that wait for them to be durable. */
 interface Write {
   readonly records: LogRecord[];
   readonly sends: Send<DurableMessage>[];
@@ -28,7 +28,7 @@ interface Write {
 
 /** An allowance for a record's header and objects, so that the limits also bound tiny records. */
 const recordOverheadBytes = 128;
-/** Heartbeats cause empty appends, which would otherwise pile up in the log of a stalled disk. */
+/** Limits the number of appends. Heartbeats cause empty ones, which pile up if the disk stalls. */
 const appendsInFlightMax = 4_096;
 
 export class GroupCommit {
@@ -46,7 +46,7 @@ export class GroupCommit {
   /** True if the last `flush` left writes waiting. */
   #isBacklogged = false;
   #isClosed = false;
-  /** `#completedAppends` and `#hasFailed` are used only by contracts. */
+  /** `#completedAppends` and `#hasFailed` are used only by assertions. */
   #completedAppends = 0;
   #hasFailed = false;
   appends = 0;
@@ -63,7 +63,8 @@ export class GroupCommit {
   ) {
     this.#log = log;
     this.#inFlightBytesMax = logQueueBytesMax;
-    // Several appends fit into the queue, so the disk stays busy and each one shows its progress.
+    // Limit an append to a quarter of the queue. With several appends in flight, the disk stays
+    // busy, and their completions show that it is making progress.
     this.#appendBytesMax = logQueueBytesMax / 4;
     this.#deliver = deliver;
     this.#fail = fail;
@@ -75,7 +76,7 @@ export class GroupCommit {
     return this.#waiting.length + this.#callbacks.length + this.pendingBytes === 0;
   }
 
-  /** The number of the oldest append that is not durable yet, if any. */
+  /** The sequence number of the oldest append that is not durable yet, if any. */
   get oldestPendingAppend(): number | undefined {
     return this.#appendsInFlight === 0 ? undefined : this.appends - this.#appendsInFlight + 1;
   }
@@ -96,7 +97,7 @@ export class GroupCommit {
     this.#callbacks.push(run);
   }
 
-  /** Appends what the log has room for. The rest follows as earlier appends complete. */
+  /** Appends as many writes as the log has room for. The rest follow as earlier ones complete. */
   flush(): void {
     if (this.#callbacks.length > 0) {
       const { callbacks } = this.#writeWithRoomFor(0);
@@ -110,7 +111,7 @@ export class GroupCommit {
     this.#isBacklogged = this.#waiting.length > 0;
   }
 
-  /** Appends nothing more, because the log is about to be closed or to get a new store ID. */
+  /** Stops appending. Call before the log's `close` or `changeStoreId`. */
   close(): void {
     this.#isClosed = true;
   }
@@ -126,7 +127,10 @@ export class GroupCommit {
     return write;
   }
 
-  /** An idle log takes any write, as one value may be larger than this replica's limits allow. */
+  /**
+   * True if the log has room for the write. With no bytes in flight, any size is allowed, because a
+   * single value may exceed this replica's limits.
+   */
   #canAppend({ bytes }: Write): boolean {
     if (this.#isClosed || this.#appendsInFlight >= appendsInFlightMax) return false;
     return this.#inFlightBytes === 0 || this.#inFlightBytes + bytes <= this.#inFlightBytesMax;
@@ -161,7 +165,10 @@ export class GroupCommit {
   }
 }
 
-/** A 2b or lease grant covers earlier ones, so it replaces one with the same peer and ballot. */
+/**
+ * Adds `send` to `sends`. A 2b or lease grant is cumulative, so it replaces a queued message with
+ * the same kind, recipient and ballot.
+ */
 function queueSend(sends: Send<DurableMessage>[], send: Send<DurableMessage>): void {
   const { message, to } = send;
   if (message.kind === '2b' || message.kind === 'lease-grant') {

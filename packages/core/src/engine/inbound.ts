@@ -16,9 +16,15 @@ type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-confi
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /** For a layer (protocol plug-in): its own message, or one sent in another configuration. */
+  /**
+   * For the layers (protocol plug-ins): a layer message, or a Paxos message from another
+   * configuration.
+   */
   | { readonly to: 'layer'; readonly input: LayerInput }
-  /** The frame is dropped. `reason` names the counter. `configuration` is set if it differs. */
+  /**
+   * The frame is dropped. `reason` is the name of the counter to increment. `configuration` is set
+   * if the frame was dropped because it came from another configuration.
+   */
   | { readonly to: 'none'; readonly reason: string; readonly configuration?: number }
   /** The frame is dropped, because the sender's group has the same name but another ID. */
   | {
@@ -37,20 +43,21 @@ export interface RoutingContext {
   readonly layers: ReadonlyMap<number, LayerCodec>;
 }
 
-/** The sender may not send this frame. */
+/** The result for a frame that its sender is not allowed to send. */
 export const denied: RoutedFrame = { to: 'none', reason: 'framesDroppedNonMember' };
 const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind' };
 
 /**
- * Accepts a frame only if `messageAccess`, or the codec of its layer, allows a class of its sender.
- * Throws FrameError for a malformed frame.
+ * Decodes a frame and returns its destination. Returns `denied` unless `messageAccess` or the
+ * layer's codec allows the sender to send the message. Throws FrameError for a malformed frame.
  */
 export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingContext): RoutedFrame {
   const { classes, envelope, membership, layers } = context;
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // The alarm about another group ends when its peer disconnects, which only readers report.
+  // Report `otherGroup` only for peers that may read the log. The resulting alarm ends when the
+  // peer disconnects, and the disconnections of other peers are not reported.
   if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
@@ -87,7 +94,7 @@ function routeEngineMessage(frame: Frame, classes: ReadonlySet<PeerClass>): Rout
   return isAllowed(messageAccess[message.kind].from, classes) ? { to: 'engine', message } : denied;
 }
 
-/** A Paxos message from another configuration goes to the layers, or is dropped if none exist. */
+/** Routes a Paxos message from another configuration to the layers. Drops it if there are none. */
 function routeCrossConfig(
   frame: Frame,
   from: PeerIdentity,
@@ -103,14 +110,14 @@ function routeCrossConfig(
   return { to: 'layer', input: { kind: 'cross-config-message', ...sender, message } };
 }
 
-/** The sender's configuration, for a Paxos frame that was not sent in the local one; else 0. */
+/** Returns the configuration number of a Paxos frame from another configuration, or else 0. */
 export function foreignConfigurationOf(routed: RoutedFrame): number {
   if (routed.to === 'none') return routed.configuration ?? 0;
   if (routed.to !== 'layer' || routed.input.kind !== 'cross-config-message') return 0;
   return routed.input.configuration;
 }
 
-/** The message kinds listed here may be sent only by the proposer that owns their ballot. */
+/** True if only the proposer of its ballot may send `message`, and `from` is not that proposer. */
 function isWrongProposer(message: Message, from: ReplicaId): boolean {
   switch (message.kind) {
     case '1a':

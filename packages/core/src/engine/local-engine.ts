@@ -2,8 +2,8 @@
  * The event loop of the engine, the part of a replica that runs the protocol, log and transport.
  * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
  * The *application* runs the state machine, and *layers* are protocol plug-ins (see `boundary.ts`).
- * A replica is *admitted* (may vote) once it passes the *rollback check*, in which peers confirm
- * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
+ * A replica may vote only after it passes the *rollback check*, in which peers confirm that its log
+ * is not an older copy. The *store ID* is a random ID by which peers recognize that log.
  */
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
@@ -103,9 +103,9 @@ export class LocalEngine implements Engine, TransportEvents {
       versionAtStart: { store, count: startCount, nonce: lastStartNonce, position },
       currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
       protocol: () => this.#protocol,
-      connectedPeers: () => this.#components.admission.readers.values(),
+      connectedReaders: () => this.#components.admission.connectedReaders.values(),
       peerStatus: (peer) => this.#statusReporter.peerStatus(peer),
-      allConnectedPeers: () => this.#components.admission.connectedPeers,
+      allConnectedPeers: () => this.#components.admission.allConnectedPeers,
       isMember: (id) => this.#components.admission.classesOf(id).has('member'),
       refusalBy: (id) => this.#components.admission.refusalBy(id),
       isClaimedByUnknownGroup: () => this.#components.admission.isClaimed,
@@ -118,8 +118,8 @@ export class LocalEngine implements Engine, TransportEvents {
       wake: () => this.wake(),
       hasFreeSpace: () => !this.#components.logSpace.isLow,
       isIdle: () => this.#isIdle(),
-      hasPassedRollbackCheck: () => this.#components.rollbackDetector.isAdmitted,
-      onRollbackCheckPassed: () => this.#admit(),
+      hasPassedRollbackCheck: () => this.#components.rollbackDetector.hasPassed,
+      onRollbackCheckPassed: () => this.#onRollbackCheckPassed(),
       flushStoreVersions: () => this.#components.rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
@@ -155,7 +155,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#stopped;
   }
 
-  /** The state machine must already have executed the slots that `restored` marks as decided. */
+  /** Starts the engine. The slots that `restored` marks as decided must already have executed. */
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     this.#restored = restored;
     this.#endpoint = open(this);
@@ -243,11 +243,11 @@ export class LocalEngine implements Engine, TransportEvents {
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.holdsBack(input)) this.#inputs.push(input);
+    if (!election.tryHoldHandover(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
-  /** A malformed `forward` message makes this throw FrameError, which the transport handles. */
+  /** Dispatches a message. Throws FrameError, which the transport handles, for a bad `forward`. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
     const { rollbackDetector } = this.#components;
@@ -351,7 +351,7 @@ export class LocalEngine implements Engine, TransportEvents {
     transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
-      if (!this.#isLogQueueFull() && !logSpace.blocksCommands) {
+      if (!this.#isLogQueueFull() && !logSpace.pausesProposals) {
         batcher.proposeOrForward(protocol, (value, isLast) => {
           quiescence.wake();
           this.#step({ kind: 'propose', value, isLast });
@@ -384,7 +384,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { logSpace } = this.#components;
     if (logSpace.appends.isOverfull) return false;
     if (!carriesValues(message)) return true;
-    return !this.#isLogQueueFull() && logSpace.admitValues(message, bytes);
+    return !this.#isLogQueueFull() && logSpace.tryReserveForValues(message, bytes);
   }
 
   #isIdle(): boolean {
@@ -394,7 +394,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!memberMonitor.isIdle || !bootstrapper.isIdle) return false;
     if (!admission.isIdle) return false;
     if (!transferCalls.isIdle) return false;
-    return rollbackDetector.isAdmitted && this.#inputs.length === 0 && logSpace.isIdle;
+    return rollbackDetector.hasPassed && this.#inputs.length === 0 && logSpace.isIdle;
   }
 
   #tick(): void {
@@ -413,7 +413,7 @@ export class LocalEngine implements Engine, TransportEvents {
     election.onTick(nowMs);
     this.#advanceLeaderTime(nowMs);
     logSpace.onTick(nowMs);
-    // Changing the store ID must be the log's last operation.
+    // Do not retry after a rollback: changing the store ID must be the log's last operation.
     if (!this.#isRolledBack) logSpace.appends.retryIfDue(nowMs);
     if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
@@ -501,11 +501,11 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.emit('configuration', { membership });
   }
 
-  /** Called when the rollback check passes. Logs this start of the replica, then lets it vote. */
-  #admit(): void {
+  /** Records this start of the replica in the log, and then lets the replica vote. */
+  #onRollbackCheckPassed(): void {
     const { runId: nonce, recovered } = this.#options;
     this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
-      this.#components.rollbackDetector.onAdmitted();
+      this.#components.rollbackDetector.onStartRecorded();
       if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
       else if (!this.#isRolledBack) this.#startProtocol();
     });
@@ -517,14 +517,17 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
     this.#inputs.push(...this.#earlyLayerResponses.splice(0));
     if (layers.size > 0) {
-      for (const id of this.#components.admission.readers.keys())
+      for (const id of this.#components.admission.connectedReaders.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
     if (this.#components.logSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
     this.#scheduleTurn();
   }
 
-  /** A rolled-back log may have lost promises, so the replica must rejoin under a new store ID. */
+  /**
+   * Changes the store ID and stops the replica. A rolled-back log may have lost promises, so the
+   * replica must rejoin as a new acceptor.
+   */
   #onRollbackDetected(position: number): void {
     if (this.#isRolledBack) return;
     this.#isRolledBack = true;

@@ -1,4 +1,7 @@
-/** Reports lost votes that the group cannot repair, because the replica is its only voter. */
+/**
+ * Reports lost votes (votes that can no longer be read from the log) if this replica is the group's
+ * only voter, so that no other voter can repair them.
+ */
 import { CorruptionError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
 import { isVoter, type Membership, type StoreId, votersOf } from '../paxos/membership.ts';
@@ -7,8 +10,9 @@ import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
 
 /**
- * The only voter can never become leader while it has a lost vote. Throws RSL_LOG_CORRUPT if it is
- * also the only member. Otherwise only logs the error, as a non-voter may have the decided values.
+ * Checks whether this replica is the only voter and has a lost vote, which prevents it from ever
+ * becoming leader. If so, throws RSL_LOG_CORRUPT. If the group has non-voting members, logs the
+ * error instead, because they may have the decided values.
  */
 export function checkLostVotes(
   membership: Membership,

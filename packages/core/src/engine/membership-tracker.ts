@@ -1,7 +1,7 @@
 /**
- * Tracks the replica's configuration and whom else it knows, and sorts peers into classes. A *seed*
- * is a replica that the operator listed in `peers` or in a `bootstrap` call. A *store ID* is the
- * random ID of a replica's log.
+ * Tracks the replica's configuration and the other replicas that it knows of, and sorts peers into
+ * classes (see `PeerClass`). A *seed* is a replica that the operator listed in `peers` or in a
+ * `bootstrap` call. A *store ID* is the random ID of a replica's log.
  */
 import {
   emptyMembership,
@@ -17,23 +17,24 @@ export class MembershipTracker {
   #membership: Membership = emptyMembership;
   /** The latest configuration that a trusted peer has reported, until this replica enters it. */
   #later: Membership | undefined;
-  /** All members of the configuration with this number have the slots of earlier ones. */
+  /** The latest configuration whose members all have the slots of the earlier configurations. */
   #handedOverNumber = 0;
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs that the group has removed, or has listed while this replica was in contact with it.
-   * They no longer count as seeds, because an operator's list usually still names removed members.
+   * The IDs that are no longer trusted as seeds: removed members, and replicas that were members
+   * while this replica was in contact with the group. The configuration takes precedence for these
+   * IDs, because an operator's list usually still includes members after their removal.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**
-   * The joiners of a change whose outcome this replica has not seen. They count as seeds, because
-   * the change may have succeeded, and they may be the only surviving replicas that know so.
+   * The replicas being added by a membership change whose outcome this replica has not seen. They
+   * are treated as seeds: if the change succeeded, they may be the only replicas left to report it.
    */
   #possibleMembers: readonly PeerAddress[] = [];
   /** Whether this replica lacks slots from before its configuration. */
   lacksEarlierSlots = false;
-  /** Whether this replica has been out of contact with its group for so long that it asks seeds. */
+  /** Whether this replica has lost contact with its group, and so falls back on the seeds. */
   isCutOff = false;
 
   constructor(self: ReplicaId) {
@@ -57,7 +58,7 @@ export class MembershipTracker {
     return [...listed, ...this.#possibleMembers];
   }
 
-  /** A replica with neither a group nor seeds can only wait for a group to contact it. */
+  /** True if this replica has no group and no seeds, so it must wait for any peer to contact it. */
   get trustsAnyPeer(): boolean {
     return this.#membership.number === 0 && this.#seeds.length === 0;
   }
@@ -80,7 +81,7 @@ export class MembershipTracker {
     this.#seeds = peers.filter(({ id }) => id !== this.#self);
   }
 
-  /** Called while this replica is in contact with the group of its configuration. */
+  /** Stops treating the current members as seeds. Call while in contact with the group. */
   supersedeSeeds(): void {
     for (const { id } of this.#membership.members) this.#supersededSeeds.add(id);
     this.#possibleMembers = this.#joiners;
@@ -101,7 +102,8 @@ export class MembershipTracker {
     const isListedIn = (list: readonly Member[]): boolean =>
       list.some((member) => member.id === id && member.store === store);
     if (isListedIn(members)) return memberClasses;
-    // Versions are recorded by store ID, so such a peer could make a member appear rolled back.
+    // Distrust a peer that uses a member's store ID under another replica ID. Log positions are
+    // tracked by store ID, so its reports could make that member's log appear to be rolled back.
     if (members.some((member) => member.store === store)) return guestClasses;
     const classes = new Set<PeerClass>();
     if (isListedIn(this.#successors)) classes.add('successor');
@@ -114,7 +116,7 @@ export class MembershipTracker {
     return classes.size === 0 ? guestClasses : classes;
   }
 
-  /** The peers to stay connected to. If several lists have a peer, the last address is used. */
+  /** The peers to stay connected to. If a peer is in several lists, the last address wins. */
   get dialedPeers(): readonly PeerAddress[] {
     const { members } = this.#membership;
     const lists = [this.seeds, this.#predecessors, this.#extraPeers, members, this.#successors];

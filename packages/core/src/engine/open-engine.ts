@@ -122,8 +122,9 @@ export function createEngine(
   const { created: isNewStore, store: storeId } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos: ProtocolFactory = (membership, restored) => {
-    // The log's first slots are gone and no snapshot replaces them. A snapshot layer would have
-    // fetched one before this call, so none is installed. Starting from empty state would diverge.
+    // Fail if the log's first slots are gone and no snapshot replaces them, because starting from
+    // an empty state would diverge. The snapshot layer must be missing: it would have fetched a
+    // snapshot before this call.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };

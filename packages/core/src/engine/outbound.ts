@@ -1,6 +1,6 @@
 /**
- * Encodes messages and passes them to the transport, unless the recipient may not receive them. A
- * broadcast is encoded only once.
+ * Encodes messages and passes them to the transport. Drops any message that its recipient is not
+ * allowed to receive. A broadcast is encoded only once.
  */
 import { FrameWriter, type Envelope } from '../codec/frame.ts';
 import {
@@ -107,7 +107,10 @@ function laneOf(message: EngineMessage): Lane {
   return message.kind === 'forward' ? 'bulk' : 'votes';
 }
 
-/** Messages with values can be large. They use the `bulk` lane (stream) to avoid delaying votes. */
+/**
+ * True for messages that contain values. They can be large, so they use a separate stream (the
+ * `bulk` lane), where they do not delay votes.
+ */
 export function carriesValues({ kind }: Message): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

@@ -28,7 +28,7 @@ import type { EngineContext } from './engine-context.ts';
 export type QuiescenceContext = Pick<
   EngineContext,
   | 'clock'
-  | 'connectedPeers'
+  | 'connectedReaders'
   | 'flushStoreVersions'
   | 'isIdle'
   | 'onQuiesce'
@@ -96,7 +96,7 @@ export class Quiescence {
     if (this.#isQuiescent) this.#resume(source);
   }
 
-  /** Must be called before the protocol receives the message. */
+  /** Records a message as activity if needed. Call before the protocol receives the message. */
   onPaxosMessage(from: ReplicaId, kind: MessageKind): void {
     if (!this.#isEnabled() || passiveKinds.has(kind)) return;
     // A heartbeat is not activity, but it shows that the leader is awake and is not quiescing.
@@ -123,7 +123,7 @@ export class Quiescence {
     return true;
   }
 
-  /** These messages do not count as activity, except for a `wake` that wakes the leader. */
+  /** Handles a quiescence message. Only a `wake` that wakes the leader counts as activity. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
@@ -193,7 +193,10 @@ export class Quiescence {
     this.#context.send(ballot.proposer, { kind: 'wake', ballot });
   }
 
-  /** Retried on each turn until the request expires, because log writes may still be pending. */
+  /**
+   * Acknowledges the request and quiesces, if this follower is ready. Called on each turn until the
+   * request expires, because log writes may still be pending.
+   */
   #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
     if (nowMs >= untilMs) return this.#decline(request);
     const { executedThrough, leader } = protocol.view;
@@ -212,14 +215,17 @@ export class Quiescence {
     this.#attempt.unacked.delete(id);
   }
 
-  /** A follower is awake and needs heartbeats. */
+  /** Wakes the leader, because a follower is awake and needs heartbeats. */
   #onFollowerWake({ ballot }: WakeMessage): void {
     const view = this.#context.protocol()?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;
     if (this.#isQuiescent || this.#attempt !== undefined) this.wake();
   }
 
-  /** To detect failures, a follower must be connected to its leader, and a leader to a quorum. */
+  /**
+   * True if this replica is idle and would notice a failure without heartbeats. For that, a
+   * follower must be connected to its leader, and a leader must be connected to a quorum.
+   */
   #canQuiesce(protocol: Protocol): boolean {
     if (!protocol.isIdle || !this.#context.isIdle()) return false;
     const { leader, membership } = protocol.view;
@@ -232,7 +238,7 @@ export class Quiescence {
   /** Returns this replica and the members that it is connected to. */
   #connectedMembers(membership: Membership): Set<ReplicaId> {
     const connected = new Set([this.#context.self.id]);
-    for (const { id, store } of this.#context.connectedPeers()) {
+    for (const { id, store } of this.#context.connectedReaders()) {
       if (memberOf(membership, id, store) !== undefined) connected.add(id);
     }
     return connected;

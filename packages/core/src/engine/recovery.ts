@@ -29,17 +29,20 @@ export interface RecoveredState {
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
   /** Each peer's last reported start count and log position, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
-  /** The slots that are not executed, ascending. `openEngineResources` applies the options. */
+  /** The slots to skip, in ascending order. `openEngineResources` applies `skip` and `unskip`. */
   readonly skippedSlots: readonly Slot[];
-  /** The difference from another member that was unresolved when the replica last ran. */
+  /** Set if the state differed from another member's, and the last run did not resolve that. */
   readonly difference: RecordedDifference | undefined;
   /** Set if the log was ever the source or target of `migrateLog`. `info` reflects it. */
   readonly migration?: LogMigration | undefined;
 }
 
-/** Decided values that are more than this many slots past the decided prefix stay in the log. */
+/** Decided values more than this many slots past the decided prefix are not loaded into memory. */
 const loadedSlotsMax = 64;
-/** Recovery fails if a lost tail spans more slots than this, because each slot takes memory. */
+/**
+ * The most slots that a *lost tail* (durable records missing from the end of the log) may span.
+ * Recovery fails above this limit, because tracking each slot takes memory.
+ */
 const lostTailSlotsMax = 1_000_000;
 
 /**
@@ -175,7 +178,8 @@ class RecoveryScan {
   #onDecided(slot: Slot, value: Value): void {
     if (slot <= this.decidedThrough) return;
     this.votes.delete(slot);
-    // A 1b must report a stop with its value, or a new leader could propose after the stop.
+    // Always load a stop, the value that ends a configuration. A 1b must include that value, or a
+    // new leader could propose in the slots after it.
     if (slot <= this.decidedThrough + loadedSlotsMax || valueKindOf(value) === 'stop') {
       this.decided.set(slot, copyValue(value));
       return;

@@ -44,7 +44,7 @@ class Cluster {
       versionAtStart: { store, ...atStart },
       currentVersion: () => ({ store, ...current }),
       refusalBy: () => undefined,
-      connectedPeers: () =>
+      connectedReaders: () =>
         [...this.detectors.keys()]
           .filter((other) => other !== id && !this.isPartitioned(id, other))
           .map((other) => member(other)),
@@ -58,7 +58,7 @@ class Cluster {
         this.admitted.push(id);
         current.position += 1;
         this.stores.set(id, current);
-        this.detectors.get(id)?.onAdmitted();
+        this.detectors.get(id)?.onStartRecorded();
       },
       onRollbackDetected: (position = NaN) => void this.rollbacks.push([id, position]),
     };
@@ -371,7 +371,7 @@ test('flush reports and persists significant changes immediately', () => {
   cluster.isLost = () => true;
   restart(cluster, 2);
   cluster.grow(3, 400);
-  expect(cluster.detectors.get(2)?.isAdmitted).toBe(false);
+  expect(cluster.detectors.get(2)?.hasPassed).toBe(false);
   cluster.detectors.get(2)?.flush(cluster.nowMs);
   expect(cluster.written.size).toBe(0);
 });

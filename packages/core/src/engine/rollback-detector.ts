@@ -2,11 +2,13 @@
  * Detects a store (a replica's log) that was rolled back to an earlier copy, and has therefore
  * forgotten promises and votes that it sent. Every replica periodically reports its *store version*
  * to its peers, which persist it. The version consists of the number of starts (`count`), a random
- * `nonce` for this start, and a counter of log writes (`position`). A starting replica is
- * *admitted* (allowed to vote) only when a quorum and all connected voters confirm that they have
- * seen no later version of its store. `count` grows only on admission, so repeated restarts cannot
- * make a rolled-back store look up to date. If only unreachable members have seen a later version,
- * the rollback goes undetected until one of them reconnects.
+ * `nonce` for this start, and a counter of log writes (`position`).
+ *
+ * A starting replica is *admitted* (allowed to vote) once it passes this check: a quorum and all
+ * connected voters must confirm that they have seen no later version of its store. `count` grows
+ * only when the check passes, so repeated restarts cannot make a rolled-back store look up to date.
+ * If only unreachable members have seen a later version, the rollback goes undetected until one of
+ * them reconnects.
  */
 import { ensures } from '@rsl/contracts';
 import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
@@ -25,7 +27,7 @@ import type { EngineContext } from './engine-context.ts';
 type RollbackDetectorContext = Pick<
   EngineContext,
   | 'onRollbackCheckPassed'
-  | 'connectedPeers'
+  | 'connectedReaders'
   | 'currentVersion'
   | 'hasFreeSpace'
   | 'onRollbackDetected'
@@ -41,7 +43,10 @@ const storesMax = 256;
 /** Peers' versions are persisted once their positions have grown this much and 10 s have passed. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
-/** A lower threshold that applies after 60 s. Persisting versions causes less growth than this. */
+/**
+ * A lower threshold that applies after 60 s. It exceeds the growth caused by persisting versions,
+ * so idle replicas do not keep triggering each other's writes.
+ */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
 
@@ -88,13 +93,13 @@ export class RollbackDetector {
     this.#membership = membership;
     this.#confirmingVoters.clear();
     const becomesVoter = !wasVoter && isVoter(membership, { self, store });
-    if (becomesVoter && !isNewStore && this.isAdmitted) this.#state = 'checking';
-    for (const peer of this.#context.connectedPeers()) this.#report(peer.id);
+    if (becomesVoter && !isNewStore && this.hasPassed) this.#state = 'checking';
+    for (const peer of this.#context.connectedReaders()) this.#report(peer.id);
     this.#admitIfConfirmed();
   }
 
   /** Called once this start is recorded on disk. Reports the version before any Paxos message. */
-  onAdmitted(): void {
+  onStartRecorded(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
     this.#reportIfChanged();
@@ -112,13 +117,13 @@ export class RollbackDetector {
     if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
   }
 
-  get isAdmitted(): boolean {
+  get hasPassed(): boolean {
     return this.#state === 'admitted';
   }
 
   /** Reports and persists versions now, because an idle replica is about to stop its timer. */
   flush(nowMs: number): void {
-    if (!this.isAdmitted) return;
+    if (!this.hasPassed) return;
     this.#reportIfChanged();
     if (this.#positionGrowth >= quietGrowthMin && this.#context.hasFreeSpace())
       this.#persistVersions(nowMs);
@@ -129,7 +134,8 @@ export class RollbackDetector {
     const lastSeen = this.#versions.get(from.store);
     const isSameStart = lastSeen?.count === count && lastSeen.nonce === nonce;
     const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);
-    // A peer that wants a reply is not admitted yet, so the version it reports may not be durable.
+    // Do not track a peer that wants a reply. It is not admitted, so its version may not be
+    // durable.
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
     const reply = { nonce, isRollback, position: lastSeen?.position ?? 0 };
@@ -157,12 +163,15 @@ export class RollbackDetector {
     if (this.#membership === undefined || this.#state !== 'checking') return;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
       this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id) && this.#canConfirm(peer.id);
-    if ([...this.#context.connectedPeers()].some(isUnconfirmed)) return;
+    if ([...this.#context.connectedReaders()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
     if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();
   }
 
-  /** A voter that has missed the change that added this replica does not answer it. */
+  /**
+   * False if the voter refuses this replica's messages and so will never reply. This happens if the
+   * voter has missed the membership change that added this replica.
+   */
   #canConfirm(id: ReplicaId): boolean {
     const refusal = this.#context.refusalBy(id);
     return refusal === undefined || refusal === 'removed';
@@ -182,9 +191,9 @@ export class RollbackDetector {
 
   #reportIfChanged(): void {
     const { position } = this.#context.currentVersion();
-    if (this.isAdmitted && position === this.#reportedPosition) return;
+    if (this.hasPassed && position === this.#reportedPosition) return;
     this.#reportedPosition = position;
-    for (const { id } of this.#context.connectedPeers()) this.#report(id);
+    for (const { id } of this.#context.connectedReaders()) this.#report(id);
   }
 
   #report(to: ReplicaId): void {
@@ -213,7 +222,10 @@ export class RollbackDetector {
     ensures(() => this.#versions.size <= storesMax, 'rollback-1 the tracked stores are bounded');
   }
 
-  /** Members go last, or a peer could hide a member's rollback by inventing many stores. */
+  /**
+   * Forgets one store, preferring a non-member's. Otherwise a peer could hide a member's rollback
+   * by reporting many invented stores.
+   */
   #evictStore(): void {
     const members = this.#membership?.members ?? [];
     const stores = [...this.#versions.keys()];

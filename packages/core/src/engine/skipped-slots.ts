@@ -18,7 +18,10 @@ export interface SkipPlan {
   record(): Promise<void>;
 }
 
-/** Throws RSL_INVALID_OPTION if the result has too many slots. Does not write to the log. */
+/**
+ * Computes the slots to skip, without writing to the log. Throws RSL_INVALID_OPTION if there are
+ * too many.
+ */
 export function planSkips(
   log: Pick<LogStore, 'append'>,
   { info, restored, skippedSlots: recorded }: RecoveredState,
@@ -28,10 +31,11 @@ export function planSkips(
   const warn = (slots: readonly Slot[], message: string): void => {
     if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
   };
-  // The slots of a lost tail were reached, although the log no longer has them.
+  // The last slot that the replica reached, including any slots lost from the end of the log.
   const lastSlot = Math.max(info.lastSlot, restored.decidedThrough, info.lostTail?.through ?? 0);
-  // The replica may have skipped a slot just past the end of its log, because a crash or a new
-  // store ID discards the newest votes. A slot further on has not been reached, and may be a typo.
+  // Allow a margin past the end of the log. The replica may already have skipped a slot there,
+  // because a crash or `changeStoreId` discards the newest votes. A slot beyond the margin was
+  // never reached, and may be a typo.
   const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;
   const isKept = (slot: Slot): boolean =>
     !unskip.has(slot) && (skip.has(slot) || !isFarAhead(slot));

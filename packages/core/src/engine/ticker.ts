@@ -1,6 +1,6 @@
 /**
- * Drives the engine's tick. A replica with work ticks every `tickMs`. An idle one sleeps until its
- * next deadline, and a quiescent one does not tick at all.
+ * Drives the engine's tick. A busy replica ticks every `tickMs`. An idle replica sleeps until its
+ * next deadline. A *quiescent* replica, whose whole group has paused heartbeats, does not tick.
  */
 import type { Timings } from '../limits.ts';
 import type { Batcher } from './batcher.ts';
@@ -8,7 +8,9 @@ import type { EngineContext } from './engine-context.ts';
 
 /** The longest interval between clock checks on a quiescent leader that has a timer pending. */
 const idleCheckMsMax = 500;
-/** Periodic checks, such as that of free disk space, report no deadline and run this often. */
+/**
+ * The longest sleep. Periodic checks, such as for free disk space, set no deadline of their own.
+ */
 const checkIntervalMs = 100;
 
 export type TickerContext = Pick<
@@ -46,7 +48,10 @@ export class Ticker {
     return this.#sleepsUntilMs !== undefined;
   }
 
-  /** A tick may start a sleep. Any other turn can only shorten one, or end it. */
+  /**
+   * Adjusts the timer after each pass of the engine's loop. Only a pass that ran a tick may start a
+   * sleep. Any other pass can only shorten or end the current sleep.
+   */
   onTurnEnd(wasTick: boolean): void {
     if (!this.#isTicking || !(wasTick || this.isSleeping)) return;
     const nowMs = this.#context.clock.nowMs();
@@ -64,7 +69,7 @@ export class Ticker {
     const { idleDeadlineMs = nowMs, role } = protocol.view;
     const batchDueInMs = role === 'phase2' ? this.#batcher.emptyBatchDueInMs : undefined;
     const dueInMs = Math.min(idleDeadlineMs - nowMs, batchDueInMs ?? Infinity, this.#sleepMsMax);
-    // A timer can fire up to a millisecond early, which would cost another tick.
+    // Add 1 ms, because a timer can fire that much too early, which would cost another tick.
     return Math.ceil(dueInMs) + 1;
   }
 

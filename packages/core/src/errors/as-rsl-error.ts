@@ -1,7 +1,10 @@
 /** Converts any exception that stops a replica into an RslError. */
 import { FrameError, RslError } from './errors.ts';
 
-/** A FrameError here is a bug (RSL_INTERNAL), because invalid frames are rejected on receipt. */
+/**
+ * Returns an RslError unchanged, and wraps any other exception. A FrameError is wrapped too, as
+ * RSL_INTERNAL: invalid frames are rejected on receipt, so a FrameError here indicates a bug.
+ */
 export function asRslError(error: unknown): RslError {
   if (error instanceof RslError && !(error instanceof FrameError)) return error;
   const message = error instanceof Error ? error.message : String(error);

@@ -26,7 +26,7 @@ export const errorCodes = {
   RSL_CLIENT_REFUSED: {
     class: 'ClientRefusedError',
     outcome: 'not-executed',
-    meaning: "Each of a client's addresses has another group or protocol, or failed a TLS check.",
+    meaning: "All of a client's addresses serve another group or protocol, or failed a TLS check.",
     action: 'The message says what each address answered. Correct `group`, `addresses` or `tls`.',
   },
   RSL_AUTH_FAILED: {
@@ -351,7 +351,7 @@ export const errorCodes = {
     class: 'RslError',
     outcome: 'none',
     meaning: 'An object made with one installed copy of `@rsl/core` was passed to another copy.',
-    action: 'The message names both copies. Upgrade what needs the older one; run `npm dedupe`.',
+    action: 'Upgrade the packages that need the older copy (see the message); run `npm dedupe`.',
   },
   RSL_INVALID_OPTION: {
     class: 'InvalidOptionError',

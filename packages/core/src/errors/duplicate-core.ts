@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RslError } from './errors.ts';
 
-/** A CommonJS bundle has no `import.meta.url`. */
+/** This module's URL, or a placeholder in a CommonJS bundle, which has no `import.meta.url`. */
 const moduleUrl = import.meta.url || 'bundle:/';
 
 /**

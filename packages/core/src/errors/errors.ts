@@ -38,7 +38,7 @@ export class UnreachableError extends RslError {
   }
 }
 
-/** Each of a client's addresses has another group or protocol, or failed a TLS check. */
+/** Every address that a client tried serves another group or protocol, or failed a TLS check. */
 export class ClientRefusedError extends RslError {
   override readonly name = 'ClientRefusedError';
   constructor(message: string, options?: ErrorOptions) {
@@ -293,7 +293,7 @@ export class ApplicationError extends Error {
   readonly code: string;
   /** Optional details. Data that cannot be sent is left out, and the message then says why. */
   readonly data: unknown;
-  /** As in RslError. The handler has run, so sending the command again would run it again. */
+  /** Always `executed`: the handler has run, so sending the command again would run it again. */
   readonly outcome = 'executed' satisfies Outcome;
 
   constructor(code: string, message: string, data?: unknown) {
@@ -303,7 +303,9 @@ export class ApplicationError extends Error {
   }
 }
 
-/** Uses `inspect`, because `String` throws for some values, such as `Object.create(null)`. */
+/**
+ * Describes a thrown value. Avoids `String`, which throws for `Object.create(null)`, for example.
+ */
 function messageOf(cause: unknown): string {
   try {
     const message: unknown = cause instanceof Error ? cause.message : cause;
@@ -328,7 +330,7 @@ export class CommandExceptionError extends RslError {
 export class CommandUnreadableError extends RslError {
   override readonly name = 'CommandUnreadableError';
   constructor(cause?: unknown) {
-    // A codec's message may quote the whole command.
+    // Truncate the codec's message, which may quote the whole command.
     const detail = cause === undefined ? '' : `: ${messageOf(cause).slice(0, 200)}`;
     const message = `failed to decode a command; use the same codec as the replicas${detail}`;
     super('RSL_COMMAND_UNREADABLE', 'not-executed', message, cause === undefined ? {} : { cause });
@@ -408,7 +410,7 @@ export class DivergedError extends RslError {
   /** Which side disagrees with a quorum. */
   readonly verdict: DivergenceFinding['verdict'];
 
-  /** `remedy` is given if the finding is from before the replica's last restart. */
+  /** Pass `remedy` (advice for the operator) only for a finding from before the last restart. */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
@@ -459,7 +461,7 @@ export class InvalidArgumentError extends RslError {
   }
 }
 
-/** A value would not survive encoding. The message starts with the value's path. */
+/** A value cannot be encoded without loss. The message starts with the value's path. */
 export class UnsupportedValueError extends RslError {
   override readonly name = 'UnsupportedValueError';
   constructor(message: string, options?: ErrorOptions) {

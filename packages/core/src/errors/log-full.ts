@@ -1,7 +1,10 @@
 /** What a replica tells callers and operators when logs run out of space. */
 import { StorageError } from './errors.ts';
 
-/** `isTruncated` is true if the replica has a layer that truncates its log. */
+/**
+ * Returns advice for a full log. `isTruncated` is true if a layer, such as snapshots, compacts the
+ * replica's log.
+ */
 export const logFullAdvice = (isTruncated: boolean): string =>
   isTruncated
     ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. ' +

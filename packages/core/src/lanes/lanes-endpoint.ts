@@ -20,7 +20,10 @@ import { PeerRoutes } from './peer-routes.ts';
 /** A peer that only one transport reaches is reported as up after four ticks (one second). */
 const tickMs = 250;
 const waitTicksMax = 4;
-/** More peers than any group has. Only a stream of guests with different IDs reaches it. */
+/**
+ * The size limit of `#needDrain`. No group has this many members, so the limit is reached only if
+ * many unknown peers connect with different IDs.
+ */
 const needDrainMax = 1_024;
 
 export class LanesEndpoint implements Endpoint {
@@ -93,7 +96,9 @@ export class LanesEndpoint implements Endpoint {
     return errors.length === 0 ? undefined : errors.join('; ');
   }
 
-  /** Reports the lane with more failures, because the peer is down if either lane is. */
+  /**
+   * Returns the failures of the transport that has failed more often. Undefined if the peer is up.
+   */
   connectionFailures(peer: ReplicaId): { count: number; lastAgeMs: number } | undefined {
     if (this.#routes.get(peer)?.activePeer !== undefined) return undefined;
     const votes = this.#endpoints.votes.connectionFailures?.(peer);
@@ -133,7 +138,8 @@ export class LanesEndpoint implements Endpoint {
     if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
     if (this.#isDetached) return;
     if (!routes.isActiveOn(transport)) {
-      // The other transport reaches a different process with this ID. Throw to disconnect this one.
+      // The other transport is connected to a different process with the same replica ID. Throw to
+      // disconnect the sender of this frame.
       throw new FrameError(`replica ${from.id} is already connected from another process or log`);
     }
     this.#events.frame(from, frame);
@@ -169,7 +175,10 @@ export class LanesEndpoint implements Endpoint {
     if (this.#needDrain.delete(peer.id)) this.#events.drain(peer.id);
   }
 
-  /** Counts ticks, not elapsed time, so that an event loop stall does not cut the wait short. */
+  /**
+   * Reports peers as up once they have waited long enough for their second transport. The wait is
+   * measured in ticks, not elapsed time, so that an event loop stall does not cut it short.
+   */
   #tick(): void {
     let isWaiting = false;
     for (const routes of this.#routes.values()) {

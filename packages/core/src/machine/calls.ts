@@ -46,7 +46,10 @@ function secondArgumentError(name: string, options: unknown): InvalidOptionError
 export const callsByName = (names: readonly string[], invoke: Invoke): object =>
   Object.freeze(Object.fromEntries(names.map((name) => [name, functionFor(name, invoke)])));
 
-/** For a client, which does not know the names. The replica rejects a name that does not exist. */
+/**
+ * Returns a proxy that has a function for every name. Clients use it because they do not have the
+ * machine's definition. The replica rejects unknown names.
+ */
 export function callsOfAnyName(invoke: Invoke): object {
   return new Proxy(Object.freeze({}), {
     // `await` and `JSON.stringify` probe for `then` and `toJSON`, and must not send a command.

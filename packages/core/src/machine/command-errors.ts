@@ -22,7 +22,7 @@ export function pushUnreadable(
   results.push(codec.encodeResult(resultKinds.unreadable, 0), error);
 }
 
-/** Fails the command at `offset` if `exception` is an ApplicationError. Returns whether it is. */
+/** If `exception` is an ApplicationError, fails the command at `offset` and returns true. */
 export function pushApplicationError(
   exception: unknown,
   offset: number,
@@ -44,15 +44,18 @@ export function pushException(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
-  // Sessions cache results in the replicated state. The exception's message stays out of both the
-  // result and the comparison, because it varies with the version of Node and with bundling.
+  // Leave the exception's message out of the result and of the recorded error, because it varies
+  // with the Node version and the bundler. Both must be the same on all replicas: sessions cache
+  // results in the replicated state, and replicas compare recorded errors.
   const error = new CommandExceptionError(slot, exception);
   const name = errorNameOf(exception);
   results.recordError(name ?? error.code, name === undefined ? error : exception);
   results.push(codec.encodeResult(resultKinds.exception, slot), error);
 }
 
-/** The name of an Error. Undefined for any other value, even one that throws if read. */
+/**
+ * Returns the name of an Error. Returns undefined for other values, or if reading the name throws.
+ */
 function errorNameOf(exception: unknown): string | undefined {
   try {
     return exception instanceof Error ? String(exception.name) : undefined;

@@ -4,7 +4,7 @@ import type { SlotContext } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { CommandContext, MachineContext } from './definition.ts';
 
-/** All properties are ordinary ones, so that a handler can spread or destructure its context. */
+/** Creates a command's context. It is a plain object, so a handler can spread or destructure it. */
 export function createCommandContext(
   { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   offset: number,
@@ -25,15 +25,16 @@ export function createCommandContext(
 }
 
 /**
- * Each hook has its own random numbers. They must not depend on which other hooks are defined,
- * because two releases of a machine execute the same slots during an upgrade.
+ * Gives each hook a separate stream of random numbers. A hook's numbers must not depend on which
+ * other hooks are defined, because two releases of a machine execute the same slots during an
+ * upgrade.
  */
 const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
 const streamsPerIndex = 8;
 
 export type HookName = keyof typeof hookStreams;
 
-/** `index` tells apart the calls of one hook in one slot. */
+/** Creates a hook's context. `index` distinguishes repeated calls of the hook within one slot. */
 export function createHookContext(
   { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   hook: HookName,
@@ -43,7 +44,10 @@ export function createHookContext(
   return { now: new Date(timeMs), timeMs, random, slot, version, live, requestSnapshot };
 }
 
-/** `stream` is the offset of a command, or negative for a hook. */
+/**
+ * Returns a random number generator that is seeded on first use. `stream` is part of the seed: a
+ * command's offset, or a negative number for a hook.
+ */
 function lazyRandom(slot: Slot, stream: number, timeMs: number): () => number {
   let random: (() => number) | undefined;
   return () => (random ??= createRandom(slot, stream, timeMs))();

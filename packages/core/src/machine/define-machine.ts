@@ -98,7 +98,7 @@ export function defineMachine(definition: AnyDefinition): Machine {
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
 
-/** Every option. The value is true if the option must be a synchronous function. */
+/** All option names. `true` marks the options that must be synchronous functions. */
 const optionNames: OptionNames<AnyDefinition> = {
   state: true,
   classes: false,
@@ -146,7 +146,10 @@ function checkDefinition(definition: AnyDefinition): void {
   checkStorage(definition);
 }
 
-/** Refuses maps, arrays and instances of classes, whose entries would be silently ignored. */
+/**
+ * Throws unless `table` is a plain object. The entries of a map, an array or a class instance would
+ * be silently ignored.
+ */
 function checkTable(option: string, table: unknown, entry: string): asserts table is object {
   if (typeof table === 'object' && table !== null) {
     const prototype = Reflect.getPrototypeOf(table);

@@ -11,7 +11,9 @@ export interface MachineContext {
   readonly now: Date;
   /** `now` in Unix milliseconds. Only `resetTime` makes it decrease. */
   readonly timeMs: number;
-  /** Use it in place of `Math.random`. The numbers are predictable, and unfit for secrets. */
+  /**
+   * A deterministic replacement for `Math.random`. It is predictable, so never use it for secrets.
+   */
   readonly random: () => number;
   /** The position in the log. One slot can hold many commands. */
   readonly slot: Slot;
@@ -97,20 +99,24 @@ export interface MachineWarning {
   readonly message: string;
 }
 
-/** The last slot that a state on disk includes, and its version. A new state has 0 and 1. */
+/**
+ * The last slot included in a state on disk, and the state's application version. A new state has
+ * slot 0 and version 1.
+ */
 export interface StoredPosition {
   readonly slot: Slot;
   readonly version: number;
 }
 
 /**
- * The argument of `defineMachine`. Every function in it must be synchronous, except `open`, and
- * deterministic: it may depend only on its arguments.
+ * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
+ * on its arguments. Every function except `open` must also be synchronous.
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**
-   * Creates the initial state, as a new object with the same data on every call. It is the state at
-   * version 1, to which `migrate` is applied, so it must not change once a group has run with it.
+   * Creates the initial state. Every call must return a new object with the same data. This is the
+   * state at version 1, to which `migrate` is applied, so do not change the data once a group has
+   * run with it.
    */
   readonly state: () => S;
   /**
@@ -176,12 +182,11 @@ export interface MachineDefinition<S, C, Q, V> {
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
   readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
-   * For a state that is kept on disk: opens it, and returns the last slot whose changes are all
-   * durable, with that slot's `context.version`. Execution resumes after that slot. Requires `save`
-   * and `load`.
+   * Opens a state that is kept on disk. Returns the last slot whose changes are all durable, with
+   * that slot's `context.version`. Execution resumes after that slot. Requires `save` and `load`.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
-  /** For a state that is not plain data, such as a database: returns all of it as plain data. */
+  /** Returns the whole state as plain data. Define it if the state is, for example, a database. */
   readonly save?: (state: S) => unknown;
   /** Replaces the contents of `state` with a value that `save` returned at `position`. */
   readonly load?: (state: S, saved: never, position: StoredPosition) => NotPromise;
@@ -207,7 +212,9 @@ export interface QueryCallOptions extends CallOptions {
   readonly consistency?: ReadLevel;
 }
 
-/** A function with one argument, which is optional if it may be undefined, and options. */
+/**
+ * A function `(args, options?)` that calls a handler. `args` is optional if it may be undefined.
+ */
 export type Call<Args, Result, Options> = [Args] extends [never]
   ? (args?: undefined, options?: Options) => Promise<Result>
   : undefined extends Args

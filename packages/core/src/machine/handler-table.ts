@@ -1,4 +1,4 @@
-/** Finds the handler of a command or query by its name, also without decoding the call. */
+/** Finds the handler of a command or query, either by name or directly from the encoded call. */
 import { InvalidOptionError, VersionNotActiveError } from '../errors/errors.ts';
 import { suggestName } from '../suggest.ts';
 import { firstTokenAt } from '../values/tokens.ts';
@@ -22,8 +22,8 @@ export interface Handler {
 }
 
 /**
- * The number of parameters that a function can read, or Infinity if its source does not make that
- * obvious. `length` would not do, because it leaves out rest parameters and those with defaults.
+ * Returns the number of parameters that a function can read, or Infinity if its source does not
+ * make that obvious. `run.length` is not enough, because it omits rest and default parameters.
  */
 function parameterCountOf(run: Handler['run']): number {
   const source = Function.prototype.toString.call(run);
@@ -76,7 +76,10 @@ export class HandlerTable {
     return this.#byName.get(name);
   }
 
-  /** Throws RSL_VERSION_NOT_ACTIVE for an unknown name, which a later version may define. */
+  /**
+   * Returns the handler for `name`. Throws RSL_VERSION_NOT_ACTIVE if there is none, because a later
+   * application version may define it.
+   */
   get(name: string): Handler {
     const handler = this.#byName.get(name);
     if (handler !== undefined) return handler;
@@ -90,6 +93,7 @@ export class HandlerTable {
   findEncoded(bytes: Uint8Array, start: number, end: number): Handler | undefined {
     const position = firstTokenAt(bytes, start);
     const type = bytes[position] ?? 0;
+    // The name is a MessagePack fixstr (0xa0 + length) or str8 (0xd9, then a length byte).
     const isShort = type >= 0xa0 && type < 0xc0;
     const from = position + (isShort ? 1 : 2);
     const length = isShort ? type - 0xa0 : (bytes[position + 1] ?? 0);

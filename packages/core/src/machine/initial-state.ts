@@ -8,25 +8,32 @@ import { checkSynchronous } from './synchronous.ts';
 
 const createdStates = new WeakSet<object>();
 
-/** Calls `create` only once, because `create` may open a database. */
+/**
+ * Returns the result of `create`, which must be a new object. Calls `create` only once, because it
+ * may open a database.
+ */
 export function createState(create: () => unknown): object {
   const state = checkSynchronous('state', create());
   if (!isObject(state)) {
     const reason = `must return an object that commands can change, got ${String(state)}`;
     throw new InvalidOptionError('state', reason);
   }
-  if (createdStates.has(state)) throw sharedError('state');
+  if (createdStates.has(state)) throw sharedObjectError('state');
   createdStates.add(state);
   return state;
 }
 
-/** For a state that the library saves. Throws RSL_UNSUPPORTED_VALUE if it could not be saved. */
+/**
+ * Creates a state for a machine without its own `save`. Calls `create` twice, to check that the
+ * results are equal and share no mutable objects. Throws RSL_UNSUPPORTED_VALUE if the state could
+ * not be saved.
+ */
 export function createPlainState(create: () => unknown, classes: ClassTable): object {
   const state = createState(create);
   for (const _ of saveState({ state, version: 1 }, classes));
   const { path, pairs } = compareStates(state, createState(create));
   const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
-  if (shared !== undefined) throw sharedError(pathOf(shared));
+  if (shared !== undefined) throw sharedObjectError(pathOf(shared));
   const hasConstants = pairs.some(({ object, other }) => object === other);
   if (path === undefined) return hasConstants ? restoredCopyOf(state, classes) : state;
   const reason = `must return the same data on every call, but ${path} varies; set it in a command`;
@@ -34,8 +41,9 @@ export function createPlainState(create: () => unknown, classes: ClassTable): ob
 }
 
 /**
- * A restored state holds copies of frozen constants. If a new state held the constants themselves,
- * `===` and the bytes of snapshots would depend on whether a replica had restored a snapshot.
+ * Copies `state` by saving and restoring it, which replaces frozen constants with copies. If a new
+ * state held the constants themselves, `===` and the bytes of snapshots would depend on whether a
+ * replica had restored a snapshot.
  */
 function restoredCopyOf(state: object, classes: ClassTable): object {
   const loader = new StateLoader(classes);
@@ -48,7 +56,7 @@ const isImmutable = (object: object): boolean =>
   !(isMap(object) || types.isSet(object) || types.isDate(object) || isBinary(object)) &&
   Object.isFrozen(object);
 
-const sharedError = (path: string): Error =>
+const sharedObjectError = (path: string): Error =>
   new InvalidOptionError(
     'state',
     `returns the same object as ${path} on every call, so replicas would share it. Create the ` +

@@ -1,7 +1,9 @@
 /**
- * Encodes the calls and results of a machine from `defineMachine`. A call is its name followed by
- * the tokens of its argument. A result is one of `resultKinds` followed by the tokens of a value. A
- * bundle holds many calls, and its result holds their results; see bundles/call-bundler.ts.
+ * Encodes the calls and results of a machine from `defineMachine`. Each is a MessagePack array of
+ * *tokens*: the primitive values and byte arrays into which a value is flattened.
+ * - A call is its name, followed by the tokens of its argument.
+ * - A result is one of `resultKinds`, followed by the tokens of a value.
+ * - A bundle holds many calls, and its result holds their results; see bundles/call-bundler.ts.
  */
 import {
   ApplicationError,
@@ -24,7 +26,10 @@ import { discardIfPromise } from './synchronous.ts';
 
 export type { Invocation };
 
-/** A handler that recurses into a deeper argument might overflow only some replicas' stacks. */
+/**
+ * The maximum nesting depth of an argument. With deeper nesting, a recursive handler might overflow
+ * the stack on some replicas but not on others.
+ */
 export const argumentDepthMax = 256;
 
 export const resultKinds = {
@@ -37,17 +42,20 @@ export const resultKinds = {
 
 /** The first token of a bundle, in place of a call's name. */
 export const bundleHeader = true;
-const bundleHeaderByte = 0xc3;
+const bundleHeaderByte = 0xc3; // `true` in MessagePack.
 /** Stands for the result of a bundled call that failed. */
 export const failedResult = Symbol('failed');
 
-/** Throws if the bytes at `start` are not an array of tokens. */
+/** Returns whether the encoded command is a bundle. Throws if it is not an array of tokens. */
 export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean => {
   const position = firstTokenAt(bytes, start);
   return position < end && bytes[position] === bundleHeaderByte;
 };
 
-/** Decodes the name as execution does: several byte sequences can decode to the same name. */
+/**
+ * Returns the name of an encoded call. It uses the same decoder as execution, instead of comparing
+ * bytes, because several byte sequences can decode to the same name.
+ */
 export function callNameOf(bytes: Uint8Array): string {
   const [name] = unpackTokens(bytes, 0, bytes.length);
   if (typeof name !== 'string') throw new Error('the call has no name');
@@ -56,7 +64,7 @@ export function callNameOf(bytes: Uint8Array): string {
 
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
-  /** Undefined in a client, which knows only the machine's type. */
+  /** The command handlers. Undefined in a client, which does not have the machine's definition. */
   readonly #commands: HandlerTable | undefined;
 
   constructor(classes: ClassTable, commands?: HandlerTable) {
@@ -68,7 +76,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return packTokens(this.commandTokens(call));
   }
 
-  /** Validates a call and copies it. Later changes to its argument do not affect the tokens. */
+  /** Validates a call and returns its tokens. Later changes to the argument do not affect them. */
   commandTokens({ name, args }: Invocation): unknown[] {
     const handler = this.#commands?.get(name);
     if (handler !== undefined) checkArgument(handler, args);
@@ -118,7 +126,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return writeValue([name], args, 'args', this.#classes, argumentDepthMax);
   }
 
-  /** Throws RSL_UNSUPPORTED_VALUE. */
+  /** Returns the tokens of a successful result. Throws RSL_UNSUPPORTED_VALUE. */
   resultTokens(value: unknown): unknown[] {
     return writeValue([resultKinds.value], value, 'result', this.#classes);
   }
@@ -132,8 +140,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   /**
-   * Never throws: a value that cannot be encoded becomes an error for the caller. The bytes are
-   * valid only until the next result is encoded, on any codec.
+   * Encodes a result, and never throws: a value that cannot be encoded becomes an error result. The
+   * bytes are valid only until the next result is encoded, on any codec.
    */
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
@@ -199,7 +207,9 @@ export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknow
 
 export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
 
-/** The fields of an ApplicationError. Undefined for other values, even one that throws if read. */
+/**
+ * Returns an ApplicationError's fields, or undefined for other values or if reading them throws.
+ */
 export function applicationErrorOf(exception: unknown): ErrorFields | undefined {
   try {
     if (!(exception instanceof ApplicationError)) return undefined;
@@ -210,14 +220,19 @@ export function applicationErrorOf(exception: unknown): ErrorFields | undefined 
   }
 }
 
-/** The error itself must arrive. A lost result would suggest that the command had succeeded. */
+/**
+ * Drops an error's `data` when it cannot be encoded or decoded, so that the caller still gets the
+ * error. Reporting a lost result instead would suggest that the command had succeeded.
+ */
 export const withoutData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
   code,
   message: `${message} (the error's data was left out: ${reason})`,
   data: undefined,
 });
 
-/** Decodes any instance as a plain object, to read the rest of a value that contains one. */
+/**
+ * Decodes every class instance as a plain object, so that a value with unknown classes is readable.
+ */
 class AnyClassTable extends ClassTable {
   override instantiate(): object {
     return {};

@@ -101,7 +101,10 @@ export function compareStates(state: object, other: object): { path?: string; pa
 const isPartner = (a: unknown, b: unknown, partners: ReadonlyMap<object, object>): boolean =>
   isObject(a) ? isObject(b) && partners.get(a) === b : Object.is(a, b);
 
-/** Classes are compared by name, since each `vm` context has its own built-in classes. */
+/**
+ * Compares the class, extensibility and array length of two objects. Classes are compared by name,
+ * since each `vm` context has its own built-in classes.
+ */
 const isSameKind = (a: object, b: object): boolean =>
   Reflect.getPrototypeOf(a)?.constructor?.name === Reflect.getPrototypeOf(b)?.constructor?.name &&
   Object.isExtensible(a) === Object.isExtensible(b) &&

@@ -1,4 +1,7 @@
-/** Runs a machine's definition as the byte-level `StateMachine` of one replica. */
+/**
+ * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
+ * batch is either a single call of a handler or a *bundle* of many calls.
+ */
 import { coreUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
 import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
@@ -36,7 +39,7 @@ import { checkSynchronous } from './synchronous.ts';
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
-/** Only the snapshot of a machine that defines `save` has this key. */
+/** The key under which a snapshot stores its slot. Present only if the machine defines `save`. */
 const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
@@ -45,7 +48,10 @@ export class RunningMachine implements StateMachine {
   readonly codec: MachineCodec;
   /** Exists only if the definition has `open`: a replica then assumes that the state is on disk. */
   declare readonly open?: () => Promise<Slot>;
-  /** These exist only if the definition has `roles`, because they decode each call once more. */
+  /**
+   * Return the role that a client needs for a call. They are defined only if the definition has
+   * `roles`, because they decode each call an extra time.
+   */
   declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
   declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
   readonly #definition: AnyDefinition;
@@ -59,12 +65,18 @@ export class RunningMachine implements StateMachine {
   #stateVersion = 1;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
-  /** Like `#slot`, but 0 after `open` or `load`, from which execution may resume at any slot. */
+  /**
+   * Used to detect a slot that executes twice. Like `#slot`, but reset to 0 by `open` and `load`,
+   * after which execution may resume at any slot.
+   */
   #executedSlot: Slot = 0;
   /** The numbers of commands and of ended sessions in the slot that is executing. */
   #commandCount = 0;
   #endedSessionCount = 0;
-  /** True during each step of a slot. It stays true if an exception stops the replica. */
+  /**
+   * True while commands, a hook or `load` change the state. It stays true if an exception from one
+   * of them stops the replica.
+   */
   #isChanging = false;
 
   constructor(definition: AnyDefinition, classes: ClassTable, checks: MachineChecks | undefined) {
@@ -76,7 +88,8 @@ export class RunningMachine implements StateMachine {
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
     this.#bundler = new CallBundler(this.codec, this.#commands);
-    // Opening a database may read the clock without affecting the replicated data.
+    // Skip the determinism check for a state on disk, because opening a database may read the clock
+    // without affecting the replicated data.
     const create =
       checks === undefined || definition.open !== undefined
         ? () => definition.state()
@@ -107,7 +120,8 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    // A session counts and caches each command, so only a replica takes bundles.
+    // Bundle calls only if `proposer` is a replica. A session must number each command and cache
+    // its result separately.
     const target = 'proposalRoom' in proposer ? (proposer as unknown as BundleTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
@@ -124,7 +138,7 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // The calls of a bundle belong to versions that the group had reached when they were made.
+    // A bundle needs no version check. A call is bundled only if the group already supports it.
     if (isBundle(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
@@ -176,7 +190,7 @@ export class RunningMachine implements StateMachine {
       decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError)
-        throw otherCodeError(exception.message, { cause: exception });
+        throw unknownCommandError(exception.message, { cause: exception });
       this.#commandCount += 1;
       return pushUnreadable(exception, this.codec, results);
     }
@@ -186,10 +200,12 @@ export class RunningMachine implements StateMachine {
     bundleResults.end();
   }
 
-  /** Executes a call that is command `i` of the batch, or part of it. */
+  /**
+   * Executes one call. Command `i` of the batch is either this call or the bundle that holds it.
+   */
   #executeCall(call: Invocation, batch: Batch, i: number, results: BatchResults): void {
     const handler = this.#commands.find(call.name);
-    if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
+    if (handler === undefined) throw unknownCommandError(`no command is named ${call.name}`);
     let result: unknown;
     try {
       result = this.#runCommand(handler, call.args, batch, i);
@@ -209,7 +225,7 @@ export class RunningMachine implements StateMachine {
     const checks = this.#checks;
     const offset = this.#commandCount;
     this.#commandCount += 1;
-    // Creating a context takes longer than many handlers do.
+    // Skip the context if it is unused. Creating it often takes longer than running the handler.
     if (handler.ignoresContext && checks === undefined)
       return (handler.run as ContextFreeHandler)(this.#state, args);
     const context = createCommandContext(batch, offset, batch.session(i));
@@ -242,7 +258,8 @@ export class RunningMachine implements StateMachine {
     this.#runHook('timeReset', slot, 0, (state, context) =>
       this.#definition.timeReset?.(state, previousTimeMs, context),
     );
-    // A skipped slot resets the time too, but `execute` is not called for it.
+    // Record the slot here too. A slot that an operator has skipped can still reset the time, and
+    // `execute` is not called for it.
     this.#slot = slot.slot;
   }
 
@@ -275,7 +292,8 @@ export class RunningMachine implements StateMachine {
 
   #runQuery({ name, args }: Invocation): unknown {
     const { run, version } = this.#queries.get(name);
-    // A read can become ready just before the next slot fails halfway.
+    // Do not expose a partly updated state. A slot can fail halfway between the moment that a read
+    // becomes ready and the moment that its query runs.
     if (this.#isChanging)
       throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
     if (version > this.#stateVersion) {
@@ -326,7 +344,7 @@ export class RunningMachine implements StateMachine {
     const { state, version } = loader.end();
     const { load } = this.#definition;
     const hasOwnSave = Object.hasOwn(state as object, slotKey);
-    if (hasOwnSave !== (load !== undefined)) throw otherStorageError(hasOwnSave);
+    if (hasOwnSave !== (load !== undefined)) throw saveMismatchError(hasOwnSave);
     if (load === undefined) this.#state = state as object;
     else {
       const { [slotKey]: slot, saved } = state as { [slotKey]: Slot; saved: never };
@@ -342,10 +360,11 @@ export class RunningMachine implements StateMachine {
 }
 
 /**
- * The replica that proposed the command knew it, so this replica runs different code. Failing the
- * command here would silently drop a write that may have been acknowledged.
+ * The error that stops a replica when a decided command has an unknown name or class. The proposing
+ * replica accepted the command, so this replica must be running different code. Failing only the
+ * command would silently drop a write that may have been acknowledged.
  */
-const otherCodeError = (reason: string, options?: ErrorOptions): Error =>
+const unknownCommandError = (reason: string, options?: ErrorOptions): Error =>
   new Error(
     `the log holds a command that this code cannot execute (${reason}). Run the code that ` +
       'defines it. A new command needs `version` and `introducedIn`, and an old one must remain',
@@ -358,7 +377,7 @@ const reusedInstanceError = (slot: Slot): Error =>
       'has used it. Call create() for each start of each replica',
   );
 
-const otherStorageError = (hasOwnSave: boolean): Error =>
+const saveMismatchError = (hasOwnSave: boolean): Error =>
   new Error(
     `the snapshot was saved by a machine ${hasOwnSave ? 'with' : 'without'} \`save\`, unlike ` +
       'this one. A release cannot add or remove `save` and `load`; run the earlier code',

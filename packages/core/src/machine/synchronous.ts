@@ -1,11 +1,14 @@
-/** Detects a promise that a function of the user returns in place of its result. */
+/** Detects when a user function that must be synchronous returns a promise. */
 import { types } from 'node:util';
 
-/** True for any thenable. A rejection is discarded, as it would end every replica's process. */
+/**
+ * Returns whether `value` is a thenable. Also suppresses a promise's rejection, because an
+ * unhandled rejection would end the process on every replica.
+ */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
   if (typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')
     return false;
-  // Other thenables, such as query builders, may start their work when `then` is called.
+  // Handle only native promises. Calling `then` on a query builder, for example, may run the query.
   if (types.isPromise(value)) value.catch(() => {});
   return true;
 }

@@ -8,7 +8,7 @@ import type { Distribution, HistogramTotals } from '../api.ts';
 const valueMax = 3_600_000_000;
 /** The range from one power of two to the next is divided into at most 2^10 buckets. */
 const bucketBits = 10;
-/** The totals divide that range into only 2^2 buckets, since they are read and copied often. */
+/** `totals()` uses only 2^2 buckets per power of two, since totals are read and copied often. */
 const totalBucketBits = 2;
 /** A page holds 2^7 buckets, or 512 bytes. */
 const pageBits = 7;
@@ -23,7 +23,7 @@ export class Histogram {
   readonly #totalCounts: number[] = [];
   #totalSum = 0;
 
-  /** Values below 1 count as 1. */
+  /** Records `value`, rounded to an integer. Values below 1 are recorded as 1. */
   record(value: number): void {
     const clamped = Math.min(valueMax, Math.max(1, Math.round(value)));
     const bucket = bucketOf(clamped, bucketBits);
@@ -56,7 +56,7 @@ export class Histogram {
     return { count, sum: this.#totalSum, buckets };
   }
 
-  /** All fields are zero if nothing was recorded. */
+  /** Summarizes the values since the last reset. All fields are zero if nothing was recorded. */
   distribution(): Distribution {
     if (this.#count === 0) return empty;
     const percentile = (percent: number): number => this.#percentile(percent);
@@ -104,7 +104,10 @@ export class Histogram {
   }
 }
 
-/** Values below 2^(bits + 1) get one bucket each. Then the width doubles at each power of two. */
+/**
+ * Returns the bucket index for `value`. Values below 2^(bits + 1) get one bucket each. Above that,
+ * the bucket width doubles at each power of two.
+ */
 function bucketOf(value: number, bits: number): number {
   const shift = Math.max(0, 31 - bits - Math.clz32(value));
   return (shift << bits) + (value >>> shift);

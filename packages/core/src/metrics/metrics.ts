@@ -37,7 +37,7 @@ export class Metrics {
   #tickMs: number;
   /** A cached clock reading, which `LocalEngine` updates before each input to the protocol. */
   nowMs: number;
-  /** Starts at infinity, so that the first tick is never late. */
+  /** When the last tick fired. Starts at infinity, so that the first tick is never late. */
   #lastTickMs = Infinity;
   #turnStartedMs = 0;
   #tickDelayMs = 0;

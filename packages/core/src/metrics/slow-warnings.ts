@@ -1,4 +1,6 @@
-/** Logs slow operations and large commands, rate-limited so as not to add to the problem. */
+/**
+ * Warns of slow operations and large commands. Warnings are rate-limited, so they add little load.
+ */
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -10,9 +12,9 @@ export type SlowKind = 'append' | 'execute' | 'turn';
 /** The minimum interval between warnings of the same kind. */
 const warningIntervalMs = 1_000;
 
-/** A command counts as large from this fraction of its limit on. */
+/** A command is large if its size is at least this fraction of the limit. */
 const largeFraction = 0.8;
-/** Large commands may well be normal for a group, so these warnings are rarer. */
+/** The minimum interval between size warnings. It is long because large commands may be normal. */
 const sizeWarningIntervalMs = 60_000;
 
 const counterOf = { append: 'slowAppends', execute: 'slowExecutes', turn: 'slowTurns' } as const;

@@ -1,7 +1,8 @@
 /**
- * The commit point of a migration. Two logs cannot be written atomically, so an empty file decides
- * between them: while it is named `….source`, the source is usable, and once it has been renamed to
- * `….target`, the target is. A missing file never makes a log usable.
+ * The commit point of a migration from one log to another. Two logs cannot be written atomically,
+ * so the name of an empty file decides which log is usable. The extension `.source` selects the
+ * source log, and renaming the file to `.target` selects the target log. A missing file never makes
+ * a log usable.
  */
 import fs from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -12,7 +13,7 @@ type Side = 'source' | 'target';
 export class CommitFile {
   readonly #path: string;
 
-  /** `path` lacks the extension. */
+  /** `path` is the file's path without the `.source` or `.target` extension. */
   constructor(path: string) {
     this.#path = path;
   }
@@ -24,7 +25,9 @@ export class CommitFile {
     });
   }
 
-  /** The caller must hold the locks of both logs. */
+  /**
+   * Durably switches from the source to the target. The caller must hold the locks of both logs.
+   */
   commit(): Promise<void> {
     return this.#translateErrors(async () => {
       await fs.rename(`${this.#path}.source`, `${this.#path}.target`);
@@ -40,7 +43,8 @@ export class CommitFile {
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
         throw error;
       }
-      // The process that renamed the file may have crashed before the new name was durable.
+      // Make the name durable before relying on it. The process that renamed the file may have
+      // crashed before its fsync.
       await this.#syncDirectory();
       return true;
     });

@@ -14,7 +14,10 @@ const batchSlotsMax = 1024;
 /** Called with the last slot of each batch. */
 type OnBatch = (slot: Slot) => void;
 
-/** The target must have no promise or undecided vote. Its decided slots are not copied again. */
+/**
+ * Copies `source` to `target`, skipping the slots that are already decided in the target. The
+ * target must have no promise or undecided vote.
+ */
 export async function copyLog(
   source: LogSummary,
   target: LogSummary,
@@ -24,7 +27,8 @@ export async function copyLog(
   target.log.truncate(info.firstSlot);
   await appendDurably(target.log, [{ kind: 'promise', ballot: promised }, ...metadata.values()]);
   for await (const { values, through } of readBatches(source, target.decidedThrough + 1)) {
-    // Recovery keeps every value in memory until a `decided-through` record covers it.
+    // End each batch with a `decided-through` record. When the log is opened, values stay in memory
+    // until such a record marks them as decided.
     const slot = Math.min(through, decidedThrough);
     await appendDurably(target.log, [...values.map(toRecord), { kind: 'decided-through', slot }]);
     onBatch(through);
@@ -49,7 +53,9 @@ async function* readBatches({ location, log, slots }: LogSummary, firstSlot: Slo
   }
 }
 
-/** Names the first thing that a replica would find different in the two logs, if there is one. */
+/**
+ * Describes the first difference between the logs that is visible to a replica, if there is one.
+ */
 export async function findDifference(
   source: LogSummary,
   target: LogSummary,

@@ -9,7 +9,7 @@ import { applyMigration } from './migrated-log.ts';
 export interface LogSummary {
   readonly log: LogStore;
   readonly location: string;
-  /** As a replica would see it, with `migration` applied. */
+  /** The log's info as a replica would see it, after `applyMigration`. */
   readonly info: LogInfo;
   readonly migration: LogMigration | undefined;
   readonly isEmpty: boolean;
@@ -18,7 +18,7 @@ export interface LogSummary {
   readonly startCount: number;
   /** The slots that have a value. */
   readonly slots: SlotRanges;
-  /** The record in effect for each remaining kind, such as `configuration` and `lease`. */
+  /** The current record of each kind not summarized above, such as `configuration` and `lease`. */
   readonly metadata: ReadonlyMap<LogRecordKind, LogRecord>;
 }
 
@@ -43,7 +43,9 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
   return { log, location, info, migration, startCount, slots, metadata, ...totals };
 }
 
-/** Among the records of one kind, the newest of those with the highest rank is in effect. */
+/**
+ * Ranks records of the same kind. The highest rank is in effect, and the newest record wins a tie.
+ */
 function rankOf(record: LogRecord | undefined): number {
   if (record?.kind === 'configuration') return record.membership.number;
   if (record?.kind === 'lease') return record.leaseMs;

@@ -1,9 +1,11 @@
 /**
- * Moves a stopped replica from one log store (the source) to another (the target). Two usable logs
- * with one store ID would be two acceptors with one identity, so the order of the steps matters:
+ * Moves a stopped replica from one log store (the source) to another (the target). The target takes
+ * over the source's store ID, by which peers identify the acceptor. If both logs were ever usable,
+ * two acceptors would share one identity, so the order of the steps matters:
  *
  *   1. Mark the target as `incoming`, and copy the records.
- *   2. Create the commit file, which selects the source, and mark the source as `outgoing`.
+ *   2. Create the commit file, whose name selects the usable log (at first the source), and mark
+ *      the source as `outgoing`.
  *   3. Reopen both logs, and compare them.
  *   4. Rename the commit file, so that it selects the target. This is the commit point.
  *   5. Mark the source as `retired` and the target as `active`, and remove the file.
@@ -24,23 +26,27 @@ import { resolveMigrationOptions } from './migration-options.ts';
 /**
  * Moves the log of a stopped replica to another store. The replica keeps its store ID, promise and
  * votes, so it remains a voter. Snapshots are not moved. Once this resolves, a replica refuses to
- * start with `from`, which can be deleted. After a crash or a rejection, a replica can start with
- * exactly one of the two logs, and the same call finishes the migration.
+ * start with `from`, which can be deleted. After a crash or a rejection, exactly one of the two
+ * logs is usable. Repeat the call to finish the migration.
  *
- * Rejects with RSL_STORAGE_LOCKED if either log is in use; RSL_STORAGE_FULL if `to` is too small;
- * RSL_WRONG_STORE if `from` is empty or was migrated elsewhere, if `to` holds another log, or if
- * either is a copy; and RSL_LOG_CORRUPT if `from` has corrupt values or `to` fails verification.
+ * Rejects with:
+ * - RSL_STORAGE_LOCKED if either log is in use.
+ * - RSL_STORAGE_FULL if `to` is too small.
+ * - RSL_WRONG_STORE if `from` is empty or was migrated elsewhere, if `to` holds another log, or if
+ *   either log's files were copied or restored from a backup.
+ * - RSL_LOG_CORRUPT if `from` has corrupt values or `to` fails verification.
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<MigrationResult> {
   const settings = resolveMigrationOptions(options);
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // Closing makes a store record its end, so that damage to its tail cannot silently undo step 2.
+  // Close and reopen both logs before committing. A store records where its log ends when it
+  // closes, so damage to the last records cannot silently undo step 2.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
-/** Opening a missing store would create it. */
+/** True if the store's path does not exist. Check this first, because opening would create it. */
 const isMissing = ({ location = '' }: MigrateLogOptions['from']): boolean =>
   isAbsolute(location) && !existsSync(location);
 
@@ -70,14 +76,14 @@ async function withLogs<T>(
   }
 }
 
-/** Returns the logs' records if step 2 is done, and no replica has used the source since. */
+/** Returns both migration records if step 2 is done and no replica has used the source since. */
 function findPrepared({ migration: outgoing }: LogSummary, { migration: incoming }: LogSummary) {
   if (outgoing?.phase !== 'outgoing' && outgoing?.phase !== 'retired') return undefined;
   if (incoming?.phase !== 'incoming' && incoming?.phase !== 'active') return undefined;
   return incoming.commitFile === outgoing.commitFile ? { outgoing, incoming } : undefined;
 }
 
-/** Steps 1 and 2. */
+/** Copies the log and creates the commit file (steps 1 and 2). */
 async function prepare(
   source: LogSummary,
   target: LogSummary,
@@ -123,8 +129,9 @@ async function prepare(
 }
 
 /**
- * Reuses an unfinished copy of the source, or a log that the replica has left. Its decided values
- * are still right, and `changeStoreId` discards its promise and other votes.
+ * Prepares a non-empty target for reuse. It must be an unfinished copy of the source, or a log that
+ * this replica was migrated from. Its decided values are still correct and are kept.
+ * `changeStoreId` discards its promise and undecided votes.
  */
 async function resetTarget(source: LogSummary, target: LogSummary): Promise<void> {
   const { migration } = target;
@@ -134,7 +141,7 @@ async function resetTarget(source: LogSummary, target: LogSummary): Promise<void
   await new CommitFile(migration.commitFile).remove('source');
 }
 
-/** Steps 3 to 5. */
+/** Verifies the copy, commits the migration and cleans up (steps 3 to 5). */
 async function finish(
   source: LogSummary,
   target: LogSummary,
@@ -149,7 +156,8 @@ async function finish(
   const commitFile = new CommitFile(incoming.commitFile);
   if (!(await isUsable(incoming))) {
     await verify(source, target, settings);
-    // If the file was deleted, neither log has been usable since, and step 5 alone is safe.
+    // Skip the rename if the commit file was deleted. Neither log has been usable since then, so it
+    // is safe to go straight to step 5.
     if (await commitFile.selects('source')) await commitFile.commit();
   }
   if (outgoing.phase !== 'retired')
@@ -175,7 +183,10 @@ async function verify(
   throw new CorruptionError(target.location, 0, problem, advice);
 }
 
-/** The original of a copy may still be in use, and the target would not be recognizable as one. */
+/**
+ * Throws if the log's files were copied or restored. The original may still be in use, and after a
+ * migration nothing would show that the target came from a copy.
+ */
 function checkIsOriginal(summary: LogSummary): void {
   if (summary.info.copyStatus !== 'files') return;
   const advice =
@@ -183,7 +194,10 @@ function checkIsOriginal(summary: LogSummary): void {
   throw refusal(summary, `was copied or restored; ${advice}`);
 }
 
-/** No record can represent a vote without its value, so the target would forget the vote. */
+/**
+ * Throws if the log has corrupt values. A vote cannot be written without its value, so the target
+ * would forget those votes.
+ */
 function checkIsIntact({ info, location }: LogSummary): void {
   const [slot] = info.damaged.keys();
   if (slot === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * Interprets a log's `migration` record. A store only retains that record. The functions here
- * decide whether a replica may use the log, and give it the identity of the log that it replaced.
+ * Interprets a log's `migration` record, which log stores keep but do not act on. These functions
+ * decide whether a replica may use the log, and give a migrated log the identity of the log that it
+ * replaced.
  */
 import { StorageError } from '../errors/errors.ts';
 import { higherBallot } from '../paxos/ballot.ts';
@@ -9,8 +10,9 @@ import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
 import { CommitFile } from './commit-file.ts';
 
 /**
- * Translates what a store reports into what peers know it by. Pass the log's `startCount` for the
- * state in which the log was opened, and omit it for any later state.
+ * Adjusts a store's `info` to show the store ID and log position by which peers know the replica.
+ * If `info` describes the log as it was opened, pass the log's `startCount` (its number of recorded
+ * starts). Otherwise omit it.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -18,11 +20,12 @@ export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' |
   startCount?: number,
 ): T {
   if (migration === undefined) return info;
-  // The migration's own writes must not hide an earlier rollback. They count only once the peers
-  // have checked the position, which is when the replica records its next start.
+  // Peers use the position to detect a log that was rolled back, and the migration's own writes
+  // could hide a rollback. Report the position from before the migration until the replica records
+  // its next start. By then, the peers have checked that position.
   const isUnchecked = startCount === migration.startCount;
   const position = isUnchecked ? migration.position : info.position + migration.positionOffset;
-  // After `changeStoreId`, the log is a new acceptor.
+  // If `changeStoreId` was called since the migration, the log is a new acceptor. Keep its new ID.
   if (info.store !== migration.ownStore) return { ...info, position };
   const lostTail = mergeBounds(info.lostTail, migration.lostTail);
   return { ...info, position, store: migration.store, lostTail };
@@ -54,14 +57,14 @@ export async function isUsable(migration: LogMigration): Promise<boolean> {
 }
 
 /**
- * Rejects with RSL_WRONG_STORE unless the log is usable. If its migration was interrupted, records
- * the outcome in the log, so that a rerun cannot commit a copy that has become stale.
+ * Rejects with RSL_WRONG_STORE unless the log is usable. If a migration was interrupted, marks this
+ * log as `active`, so that a rerun of the migration cannot commit an outdated copy of it.
  */
 export async function claimLog(log: LogStore, migration: LogMigration): Promise<void> {
   await checkLogIsUsable(migration);
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
-  // A copy of the log must leave the file to the original.
+  // If this log's files are a copy, keep the commit file, because the original log still needs it.
   if (log.info().copyStatus === 'files') return;
   await new CommitFile(migration.commitFile).remove(sideOf(migration));
 }

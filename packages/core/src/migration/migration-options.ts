@@ -18,7 +18,7 @@ import { checkOptionNames, type OptionNames } from '../suggest.ts';
 export interface MigrateLogOptions {
   /** The replica's current `log` option. */
   readonly from: Factory<LogStore>;
-  /** Its new `log` option: an empty store, or one that this replica was migrated from. */
+  /** The replica's new `log` option: an empty store, or one that this replica was migrated from. */
   readonly to: Factory<LogStore>;
   /** The replica's `group` option. */
   readonly group: string;
@@ -37,7 +37,7 @@ export interface MigrateLogOptions {
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
 }
 
-/** A migration passes twice from `firstSlot` to `lastSlot`, and has reached `slot`. */
+/** A migration copies and then verifies `firstSlot` to `lastSlot`. `step` has reached `slot`. */
 export interface MigrationProgress {
   readonly step: 'copying' | 'verifying';
   readonly slot: Slot;
@@ -50,7 +50,7 @@ export interface MigrationResult {
   /** The store ID by which the group knows the replica. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** 0 if the log holds no slot. */
+  /** The last slot in the log, or 0 if there is none. */
   readonly lastSlot: Slot;
 }
 

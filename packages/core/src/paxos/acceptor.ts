@@ -37,12 +37,16 @@ export interface AcceptorOptions {
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
-/** Votes that are far ahead stop at this many times `voteAheadSlotsMax` votes in memory. */
+/**
+ * Once memory holds this multiple of `voteAheadSlotsMax` votes, `#slotMax` allows no extra slots.
+ */
 const voteWindowsMax = 3;
-/** More than one, so that votes leave memory faster than they arrive. */
+/**
+ * Votes moved to the backlog per 2a. More than one, so they leave memory faster than they arrive.
+ */
 const backlogSlotsPer2a = 2;
-/** Decided votes stay in memory up to this many times `replyValueBytesMax`. */
-const nearRepliesMax = 16;
+/** Decided votes just after a gap stay in memory, up to this multiple of `replyValueBytesMax`. */
+const nearBytesFactor = 16;
 
 export class Acceptor {
   readonly #options: AcceptorOptions;
@@ -154,11 +158,14 @@ export class Acceptor {
   }
 
   /**
-   * Returns the highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot. Three
-   * other kinds of slot count as dispatched here, so that a member can vote while it catches up:
-   * those of earlier configurations, those below the base, and those that this 2a reports as
-   * decided and in which this acceptor has voted in the same ballot. The last two count only while
-   * there is room, because a vote stays in memory until its slot is known to be decided.
+   * Returns the highest slot to vote in, normally `voteAheadSlotsMax` past the last dispatched
+   * slot. So that a member can vote while it catches up, these slots are treated as dispatched too:
+   * 1. Slots of earlier configurations.
+   * 2. Slots below the base.
+   * 3. Slots that this 2a reports as decided, if this acceptor voted in them in the same ballot.
+   *
+   * Cases 2 and 3 apply only while `#votes` has room, because a vote stays in memory until its slot
+   * is known to be decided.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
@@ -169,7 +176,7 @@ export class Acceptor {
     return Math.max(start, base - 1, dispatchableThrough) + voteAheadSlotsMax;
   }
 
-  /** Moves some decided votes that wait for a missing slot from memory to the backlog. */
+  /** Frees memory by moving a few votes to the backlog, if they are decided but follow a gap. */
   moveVotesToBacklog(out: Outbox): void {
     const learner = this.#learner;
     if (learner.knownThrough <= learner.dispatchedThrough) return;
@@ -179,8 +186,9 @@ export class Acceptor {
     let count = 0;
     for (const [slot, vote] of this.#votes) {
       bytes += vote.value.bytes.length;
-      // A short gap is soon filled, so the votes just after it are not worth writing again.
-      const isNear = slot <= nearThrough && bytes <= nearRepliesMax * replyValueBytesMax;
+      // Keep the votes just after the gap in memory. A short gap is soon filled, and moving a vote
+      // means writing its value to the log again.
+      const isNear = slot <= nearThrough && bytes <= nearBytesFactor * replyValueBytesMax;
       if (isNear || !learner.tryAddToBacklog(slot, vote, out)) continue;
       this.forget(slot);
       count += 1;
@@ -218,8 +226,8 @@ export class Acceptor {
   }
 
   /**
-   * Returns the slot that a 2b acknowledges. Every slot from `base` through that one is decided or
-   * has a vote in `ballot`.
+   * Returns the highest slot that a 2b may acknowledge. Every slot from `base` through the returned
+   * slot is decided or has a vote in `ballot`.
    */
   watermark(ballot: Ballot, base: Slot): Slot {
     const isCached =
@@ -321,7 +329,9 @@ export class Acceptor {
     return true;
   }
 
-  /** Lets a scan pass a range of the backlog in one step. */
+  /**
+   * Returns the end of the backlog range that contains `slot`, or `slot` if there is no such range.
+   */
   #endOfRun(slot: Slot): Slot {
     return this.#learner.backlog.endOfRangeAt(slot) ?? slot;
   }
@@ -360,7 +370,8 @@ export class Acceptor {
     for (const [slot, ballot] of this.#lostVotes) bySlot.set(slot, { slot, state: 'lost', ballot });
     for (const [slot, { ballot, value }] of this.#votes) {
       const lost = this.#lostVotes.get(slot);
-      // An older vote must not hide a lost one, whose value may have been different.
+      // If the lost vote has the higher ballot, report it instead. Its value may have been
+      // different.
       if (lost !== undefined && compareBallots(ballot, lost) < 0) continue;
       bySlot.set(slot, { slot, state: 'voted', ballot, value });
     }
@@ -376,7 +387,10 @@ export class Acceptor {
   }
 }
 
-/** A lost vote has no value, but a lost log tail can yield more reports than fit in one frame. */
+/**
+ * The size assumed for a report without a value. It must not be zero: if the end of the log was
+ * lost, there can be more such reports than fit in one frame.
+ */
 const lostReportBytes = 64;
 
 /** Counts the leading reports whose values fit in `bytesMax`. Always includes the first report. */

@@ -16,7 +16,7 @@ export interface Ballot {
 export interface LeaderView {
   readonly id: ReplicaId;
   readonly ballot: Ballot;
-  /** The leader cookie in the latest heartbeat. Unset on the leader itself. */
+  /** The application-defined text in the leader's latest heartbeat. Unset on the leader itself. */
   readonly cookie?: string | undefined;
 }
 

@@ -46,7 +46,7 @@ export type Effect =
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
     }
-  /** This replica needs a snapshot: it has not learned `neededSlot`, which `peer` has truncated. */
+  /** This replica needs a snapshot, because `peer` cannot supply the missing `neededSlot`. */
   | { readonly kind: 'snapshot-needed'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** This slot, just passed to the state machine, holds the value that ends the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
@@ -54,10 +54,10 @@ export type Effect =
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'reconfiguration-complete' }
-  /** Admit these non-members, and stay connected to them. Replaces the previous list. */
+  /** Accept these non-members as peers, and stay connected to them. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** See `LogStore.leaveFree`. */
+  /** Ask the log to leave `bytes` free on `volume`. See `LogStore.leaveFree`. */
   | { readonly kind: 'leave-free'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
@@ -81,7 +81,9 @@ export type Effect =
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
-  /** This replica stopped leading, or its leader or that leader's cookie changed. */
+  /**
+   * This replica stopped leading, or the leader or its cookie (application-defined text) changed.
+   */
   | {
       readonly kind: 'following';
       readonly leader: ReplicaId | undefined;

@@ -10,13 +10,13 @@ import type { Slot } from './slot.ts';
 /** What the leader knows about one follower, for its status. Times are monotonic. */
 export interface FollowerView {
   readonly acceptedThrough: Slot;
-  /** When `acceptedThrough` last advanced. Undefined if it has not in this ballot. */
+  /** When `acceptedThrough` last advanced. Undefined until it first advances in this ballot. */
   readonly acceptedAtMs: number | undefined;
   /** The highest slot that was sent, and when the last 2a was sent, even if it was a resend. */
   readonly sentThrough: Slot;
   readonly sentAtMs: number | undefined;
   readonly executedThrough: Slot;
-  /** The vote payload in the latest 2b, if one has arrived in this ballot. */
+  /** The application-defined number in the latest 2b, if a 2b has arrived in this ballot. */
   readonly payload: bigint | undefined;
 }
 
@@ -42,11 +42,14 @@ export class FollowerProgress implements FollowerView {
   payload: bigint | undefined;
   readonly #resendMsMin: number;
   readonly #resendTimer: TransferTimer;
-  /** Holds the slots after `acceptedThrough`, up to `sentThrough`. */
+  /** Limits the bytes in flight: the slots after `acceptedThrough`, up to `sentThrough`. */
   readonly #window: SendWindow;
   /** The number of resends since the watermark last advanced. */
   #resendCount = 0;
-  /** True from a new connection until the next 2b. A replica that is starting ignores a 2a. */
+  /**
+   * True from a reconnection until the next 2b. No 2a is sent meanwhile, because a follower that is
+   * still starting would ignore it.
+   */
   #isAwaiting2b = false;
   /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
@@ -87,13 +90,15 @@ export class FollowerProgress implements FollowerView {
     );
   }
 
-  /** True if the follower can take the next slot, with a value of this size. */
+  /** True if the next slot may be sent now, given that its value has `bytes` bytes. */
   hasRoomFor(bytes: number): boolean {
     if (this.#isAwaiting2b) return false;
     return this.nextSlot <= this.sentThrough || this.#window.hasRoomFor(bytes);
   }
 
-  /** What was in flight is lost. Sending resumes when a 2b shows what the follower lacks. */
+  /**
+   * Treats all slots in flight as lost. Sending resumes once a 2b shows which slots are missing.
+   */
   onReconnected(): void {
     this.hasReplied = false;
     this.#isAwaiting2b = true;
@@ -124,7 +129,7 @@ export class FollowerProgress implements FollowerView {
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
-    // The follower has the slot, and its 2b is only waiting for its disk.
+    // Do not resend a slot that the follower has executed. Its 2b is only waiting for a disk write.
     if (this.executedThrough > this.acceptedThrough) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
     if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;

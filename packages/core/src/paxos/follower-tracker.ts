@@ -24,7 +24,7 @@ export class FollowerTracker {
   readonly #settings: PaxosSettings;
   readonly #learner: Learner;
   readonly #others: readonly ReplicaId[];
-  /** An observer ignores 2a messages, and requests the decided values instead. */
+  /** The non-voting members. They are sent no 2a messages, and request decided values instead. */
   readonly #observers: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
   /** The slot whose decision the leader is waiting for, and since when. */
@@ -84,9 +84,13 @@ export class FollowerTracker {
   }
 
   /**
-   * If no quorum votes for a heartbeat interval, asks the followers that are behind to vote without
-   * the decided slots that they lack. Until then, those followers use their bandwidth to catch up.
-   * A follower learns its new base from the next heartbeat, and its 2b then covers the base.
+   * Raises the base of lagging followers if no slot was decided for a heartbeat interval. A
+   * follower's base is the first slot in which its vote is needed, so a higher base lets it vote
+   * before it has the earlier, decided slots. Bases are left alone while slots are being decided,
+   * so that those followers can use their bandwidth to catch up.
+   *
+   * A follower learns its new base from the next heartbeat. Its 2b then acknowledges all slots
+   * below that base.
    */
   raiseBasesIfStalled(nowMs: number): void {
     const { dispatchedThrough } = this.#learner;
@@ -99,14 +103,15 @@ export class FollowerTracker {
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // A follower that has restarted may have lost a slot that it had acknowledged.
+      // Even if the follower is not far behind, move its base past the decided slots that it has
+      // acknowledged. It may have lost one of them in a restart.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);
     }
   }
 
-  /** Counts the values of a catch-up reply as sent, so that no 2a repeats them. */
+  /** Marks the values of a catch-up reply as sent, so that no 2a repeats them. */
   onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
     const progress = this.#progress.get(to);
     if (progress === undefined || fromSlot > progress.nextSlot) return;
@@ -122,8 +127,8 @@ export class FollowerTracker {
   }
 
   /**
-   * Sends the unsent slots that fit in the follower's window, up to the first value not in memory,
-   * which the follower must request.
+   * Sends the unsent slots that fit in the follower's send window. Stops at the first value that is
+   * not in memory; the follower must request that value itself.
    */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot } = this.#leader;

@@ -26,7 +26,8 @@ export class IdleCheck {
     if (stoppedAt !== undefined || executedThrough < dispatchedThrough) return false;
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
-    // A leader notices withheld votes, and its own veto, only while its timers run.
+    // Stay awake if this leader may no longer lead, or if this follower withholds its votes from
+    // the leader. A leader notices either condition only while its timers run.
     const { willingness } = this.#context;
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
@@ -37,7 +38,7 @@ export class IdleCheck {
     );
   }
 
-  /** Restarts the timers. Silence while idle does not mean that the leader has failed. */
+  /** Restarts the timers, so that the silence of the idle period is not mistaken for a failure. */
   onWoken(nowMs: number): void {
     const { election, proposer } = this.#context;
     election.onLeaderContact(nowMs);

@@ -11,7 +11,7 @@ export type ReadId = number;
 
 /** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** Delivered every `tickMs`, and about every 100 ms or sooner while the protocol is idle. */
+  /** Delivered every `tickMs`. While the protocol is idle, the interval is up to about 100 ms. */
   | { readonly kind: 'tick' }
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
@@ -51,7 +51,7 @@ export type Input =
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
   /** Whether the log is slow to complete an append. Repeated on every tick while it is. */
   | { readonly kind: 'log-stall'; readonly isLogStalled: boolean }
-  /** The owner of this replica changed its election settings. */
+  /** The application changed this replica's election settings. */
   | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
   /**
    * Lists the members whose wall clocks disagree with a quorum. The other members are preferred as
@@ -62,14 +62,18 @@ export type Input =
   | { readonly kind: 'admitted' }
   /** Ticks have resumed. They were stopped while the group was idle. */
   | { readonly kind: 'woken' }
-  /** The machine slept since the last step, and the monotonic clock did not count that time. */
+  /**
+   * The host was suspended since the last step, and the monotonic clock did not count that time.
+   */
   | { readonly kind: 'suspended' }
   /**
    * This pass of the event loop has no more inputs, so deferred messages can be sent.
    * `awaitsDecisions` is true if a local caller is waiting for a slot to execute.
    */
   | { readonly kind: 'turn-end'; readonly awaitsDecisions?: boolean }
-  /** Start phase 1 now, unless vetoed. This is always safe: safety does not depend on timers. */
+  /**
+   * Start phase 1 now, if this replica may lead. Safety does not depend on when a campaign starts.
+   */
   | { readonly kind: 'campaign' }
   /**
    * Ask the leader, which may be this replica, to hand over to `to` or to a voter of its choice. On
@@ -79,7 +83,7 @@ export type Input =
       readonly kind: 'transfer';
       readonly to: ReplicaId | undefined;
       readonly among?: readonly ReplicaId[];
-      /** A caller asked for this transfer, so priorities must not undo it. */
+      /** An operator requested this transfer, so election priorities must not reverse it. */
       readonly isOperatorChoice?: boolean;
     }
   /** The replica will stop as soon as another one leads. */
@@ -89,7 +93,9 @@ export type Input =
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }
-  /** A message for the layer that `channel` identifies. Its codec has allowed the sender. */
+  /**
+   * A message for the layer that `channel` identifies. The sender's permission has been checked.
+   */
   | {
       readonly kind: 'layer-message';
       readonly channel: number;
@@ -98,5 +104,7 @@ export type Input =
     }
   /** A response from the part of a layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
-  /** A replica that may read the log has connected, or is no longer connected and admitted. */
+  /**
+   * A replica that may read the log has connected (`up`), or has disconnected or lost that access.
+   */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -23,7 +23,10 @@ export class Learner {
   readonly #executor: Executor;
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
-  /** Never includes a stop, so that a new leader cannot skip the end of its configuration. */
+  /**
+   * The slots in the backlog. The value that ends a configuration (a *stop*) is never added: a new
+   * leader may skip backlog slots, and it must not skip the end of its configuration.
+   */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
   /** The latest announcement from the highest ballot seen. */
@@ -42,7 +45,8 @@ export class Learner {
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // Not `Math.max(...keys)`: if an early slot is corrupt, the keys can exceed the argument limit.
+    // Avoid `Math.max(...keys)`. If an early slot is corrupt, all later slots are in `#decided`,
+    // and their number can exceed the limit on function arguments.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
     this.noteDecidedThrough(this.#backlog.ranges.at(-1)?.through ?? 0);
   }
@@ -95,7 +99,7 @@ export class Learner {
   tryAddToBacklog(slot: Slot, vote: Vote, out: Outbox): boolean {
     if (this.isDecided(slot) || !this.#isVoteAnnounced(slot, vote)) return false;
     if (valueKindOf(vote.value) === 'stop') return false;
-    // After a restart, only this record tells the vote from one that was not decided.
+    // Write a `decided` record. Without it, the vote would look undecided after a restart.
     out.persist([{ kind: 'decided', slot, value: vote.value }]);
     this.#backlog.add(slot);
     return true;
@@ -107,7 +111,8 @@ export class Learner {
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
     const order = compareBallots(ballot, this.#announcement.ballot);
     if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;
-    // A base that the leader has raised for this replica still leaves its earlier votes valid.
+    // Keep the lowest base of this ballot. The leader may raise the base for a lagging replica, but
+    // the votes that the replica has already cast stay valid.
     const lowestBase = order === 0 ? Math.min(base, this.#announcement.base) : base;
     this.#announcement = { ballot, base: lowestBase, through };
     ensures(

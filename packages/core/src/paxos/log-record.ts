@@ -22,29 +22,45 @@ export type LogRecord =
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
   /** The longest lease granted. After a restart, the replica makes no promise for this long. */
   | { readonly kind: 'lease'; readonly leaseMs: number }
-  /** The slots that are not executed, ascending. Supersedes earlier records of this kind. */
+  /**
+   * The slots that an operator chose to skip, in ascending order. Supersedes earlier records of
+   * this kind.
+   */
   | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] }
-  /** Why the state may be wrong; undefined if it no longer is. Supersedes earlier such records. */
+  /**
+   * Why this replica's state may be wrong, or undefined once the suspicion is cleared. Supersedes
+   * earlier records of this kind.
+   */
   | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined }
   /** Written by `migrateLog`. Supersedes earlier records of this kind. */
   | { readonly kind: 'migration'; readonly migration: LogMigration };
 
-/** A log's part in its latest move between stores. It is plain JSON, which a store only retains. */
+/**
+ * The state of the latest migration, which copies a source log to a target log in another log
+ * store. Both logs record it. It is plain JSON, which a log store saves without interpreting it.
+ */
 export interface LogMigration {
   /**
-   * A replica may use an `active` log, and never a `retired` one. Of an `outgoing` source and its
-   * `incoming` target, it may use the one that `commitFile` selects.
+   * A replica may use an `active` log, but never a `retired` log. During the migration, the source
+   * is `outgoing` and the target is `incoming`, and `commitFile` determines which of them is
+   * usable.
    */
   readonly phase: 'incoming' | 'outgoing' | 'active' | 'retired';
-  /** An absolute path without its extension, `.source` or `.target`. Unique to the migration. */
+  /**
+   * The absolute path of a file that is unique to the migration, without the extension. The
+   * extension on disk, `.source` or `.target`, indicates which log to use.
+   */
   readonly commitFile: string;
-  /** The locations of the two logs, for messages. */
+  /** The locations of the source and target logs, for display only. */
   readonly from: string;
   readonly to: string;
-  /** The store ID that peers know. It applies for as long as the store reports `ownStore`. */
+  /**
+   * The store ID by which peers know this replica's log. It replaces the ID that the log store
+   * reports, for as long as the reported ID equals `ownStore`.
+   */
   readonly store: StoreId;
   readonly ownStore: StoreId;
-  /** The source's `LogInfo.lostTail`. It applies for as long as `store` does. */
+  /** The source's `LogInfo.lostTail`. It applies while the log store's ID equals `ownStore`. */
   readonly lostTail?: { readonly through: Slot; readonly ballot: Ballot };
   /** The source's position and number of starts before the migration. */
   readonly position: number;
@@ -53,7 +69,7 @@ export interface LogMigration {
   readonly positionOffset: number;
 }
 
-/** This replica differed from another member, and no quorum has agreed with it since. */
+/** Records a mismatch with another member. No quorum has agreed with this replica since then. */
 export interface RecordedDifference {
   /** A state that includes any slot after this one is suspected of containing the fault. */
   readonly after: Slot;

@@ -20,8 +20,9 @@ export interface PeerAddress {
 }
 
 /**
- * A member is identified by its store as well as its replica ID. A wiped, replaced or copied store
- * may have forgotten promises, so it is not the same member and may not promise or vote.
+ * An entry in a configuration, identified by both its replica ID and the ID of its store (its log).
+ * A replica whose store was wiped, replaced or copied may have forgotten promises, so it is no
+ * longer the same member and must not promise or vote.
  */
 export interface Member {
   readonly id: ReplicaId;
@@ -77,7 +78,7 @@ export const emptyMembership: Membership = {
 export const votersOf = (membership: Membership): readonly Member[] =>
   membership.members.filter((m) => m.role === 'voter');
 
-/** True if the configuration names this store as a voter, so it may promise, vote and campaign. */
+/** True if this replica ID and store ID belong to a voter, which may promise, vote and campaign. */
 export const isVoter = (
   membership: Membership,
   { self, store }: { readonly self: ReplicaId; readonly store: StoreId },

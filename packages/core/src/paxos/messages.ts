@@ -38,7 +38,7 @@ export interface Phase1a {
   readonly fromSlot: Slot;
   /** The ballot of a leader that gave up its lease to make the sender leader, or `zeroBallot`. */
   readonly releasedLeaseBallot: Ballot;
-  /** The most bytes of values that the sender wants in one 1b. A 1b holds at least one value. */
+  /** Limits the total size of the values in one 1b. The first value may exceed the limit. */
   readonly bytesMax: number;
   /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
   readonly cookie?: string | undefined;
@@ -114,7 +114,7 @@ export interface Heartbeat {
   readonly round: number;
   /** The requested lease duration in milliseconds, or 0 for no lease. */
   readonly leaseMs: number;
-  /** The sender's leader cookie, as in a 1a. */
+  /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
   readonly cookie?: string | undefined;
 }
 
@@ -158,7 +158,7 @@ export interface PreVoteGranted {
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly ballot: Ballot;
-  /** Present if a caller asked for the transfer, so that priorities must not undo it. */
+  /** Present if a caller requested the transfer. Leader priorities must then not reverse it. */
   readonly isOperatorChoice?: true;
 }
 
@@ -184,7 +184,7 @@ export interface TransferReply {
   readonly kind: 'transfer-reply';
   readonly ballot: Ballot;
   readonly to: ReplicaId | undefined;
-  /** `leading` means that the sender is the requested target. */
+  /** `leading` means that the requested target is already the leader. */
   readonly outcome: TransferFailure | 'leading';
 }
 
@@ -195,17 +195,24 @@ export interface LearnRequest {
   /** Limits the total size of the values in the reply. The first value may exceed the limit. */
   readonly bytesMax: number;
 }
-/** Carries only decided values, so it is valid across ballots and configurations. */
+/**
+ * The response to a learn-request. It carries only decided values, so it is valid across ballots
+ * and configurations.
+ */
 export interface LearnReply {
   readonly kind: 'learn-reply';
   readonly fromSlot: Slot;
   /** The decided values of consecutive slots, starting at `fromSlot`. */
   readonly values: readonly Value[];
-  readonly firstSlot: Slot; // The sender has truncated the slot before it, or cannot read that.
+  /** The first slot that the sender can serve. The previous slot is truncated or unreadable. */
+  readonly firstSlot: Slot;
   readonly decidedThrough: Slot;
 }
 
-/** Asks the leader for a read index (a slot), which serves all reads begun before this request. */
+/**
+ * Asks the leader for a read index: the slot that the sender must execute before it runs the reads
+ * that began before this request.
+ */
 export interface ReadRequest {
   readonly kind: 'read-request';
   readonly number: number;

@@ -317,10 +317,12 @@ export class MultiPaxos implements Protocol {
     if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);
   }
 
-  /** Starts phase 1, unless this replica is vetoed or has granted another leader a valid lease. */
+  /**
+   * Starts phase 1, unless this replica may not lead or has granted another leader a valid lease.
+   */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
     if (!this.willingness.canLead) {
-      // A leader campaigns only when it cannot continue in its ballot.
+      // Step down, because a leader gets here only when it cannot continue in its current ballot.
       if (this.proposer.isLeading) this.#stepDown(nowMs);
       return;
     }
@@ -426,8 +428,10 @@ export class MultiPaxos implements Protocol {
   }
 
   /**
-   * Only the leader can release its lease, so a replica that wants to lead asks the leader. If no
-   * leader is heard, it starts a pre-vote, which raises no ballot unless a quorum hears none too.
+   * Starts a leadership transfer. A follower forwards the request to the leader, because only the
+   * leader can release its lease. If the follower is itself the target and has not heard from a
+   * leader recently, it starts a pre-vote instead. The pre-vote leads to a new ballot only if a
+   * quorum has also lost contact with the leader.
    */
   #onTransfer(request: Input & { kind: 'transfer' }, nowMs: number): void {
     const { self } = this.#settings;
@@ -486,7 +490,8 @@ export class MultiPaxos implements Protocol {
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
-    // This writes values, so it happens only here: the engine drops a 2a while the log is full.
+    // Move decided votes from memory to the log. This needs log space, so it is done only on a 2a,
+    // which the engine does not deliver while the log is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
@@ -517,7 +522,8 @@ export class MultiPaxos implements Protocol {
     this.#succession.priorities.onHeartbeat(from, nowMs);
     this.#updateLeader({ id: from, ballot, cookie: message.cookie });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
-    // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.
+    // A replica that withholds its votes still follows the leader, but does not reply. The leader
+    // steps down only if the remaining voters are not a quorum.
     if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
     const isDiskFull = this.#isDiskFull;
@@ -532,7 +538,7 @@ export class MultiPaxos implements Protocol {
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logCatchUp.onDecidedHint(from, through);
     if (leader === undefined || this.#isVoter) return;
-    // A hint carries no cookie, so it must not erase the one from that leader's heartbeats.
+    // A hint carries no cookie, so keep the cookie from the same leader's heartbeats.
     const cookie = this.#leader?.id === leader.id ? this.#leader.cookie : undefined;
     this.#updateLeader({ ...leader, cookie });
   }

@@ -1,4 +1,4 @@
-/** Collects, in order, the effects (sends, log writes and so on) of one protocol step. */
+/** Collects, in order, the effects (sends, log writes and so on) of one `Protocol.step` call. */
 import type { Effect, Send } from './effect.ts';
 import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';

@@ -2,18 +2,19 @@
 import type { PeerAddress, StoreId } from './membership.ts';
 
 /**
- * What a peer is to this replica, judged by its replica ID and its store ID (the random ID of its
- * log). A peer can be in several classes. A peer in no other class is a `guest`.
+ * A peer's relationship to this replica, based on the peer's replica ID and store ID (the random ID
+ * of its log). A peer can be in several classes. A peer in no other class is a `guest`.
  *
- * - `member`: the current configuration lists its ID and its store.
- * - `successor`: a later configuration lists it, and a trusted peer reported that configuration.
- * - `predecessor`: a `former` member, while this replica still lacks the slots that it decided.
- * - `new-store`: it has the ID of a member but another store, for example after losing its disk.
- * - `joiner`: a pending membership change adds it.
- * - `leaving`: it was removed, and is still handing over or completing its clients' commands.
- * - `former`: the latest membership change removed it.
- * - `seed`: this replica has no group or cannot reach its group, and the operator named the peer's
- *   ID, either in a list or in a change whose outcome this replica has missed.
+ * - `member`: the current configuration lists the peer's replica ID and store ID.
+ * - `successor`: a later configuration, reported by a trusted peer, lists the peer.
+ * - `predecessor`: a `former` member, while this replica lacks slots from before the removal.
+ * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.
+ * - `joiner`: a pending membership change adds the peer.
+ * - `leaving`: the peer was removed, but is still handing over or completing its clients' commands.
+ * - `former`: the latest membership change removed the peer.
+ * - `seed`: a peer to contact while this replica has no group or cannot reach its group. The
+ *   operator supplied the peer's ID, either in a list of peers or in a membership change whose
+ *   outcome this replica has missed.
  */
 export type PeerClass =
   | 'member'
@@ -26,7 +27,7 @@ export type PeerClass =
   | 'seed'
   | 'guest';
 
-/** A peer qualifies if it is in at least one of these classes. An empty list admits nobody. */
+/** The classes that have a permission. A peer must be in at least one, so `[]` allows nobody. */
 export type PeerClasses = readonly PeerClass[];
 
 /** Who may send a kind of message to this replica, and to whom this replica may send it. */
@@ -35,13 +36,16 @@ export interface MessageAccess {
   readonly to: PeerClasses;
 }
 
-/** The peers whose word on what was decided counts. */
+/** The peers that are trusted to report what was decided. */
 export const sourceClasses: PeerClasses = ['member', 'successor', 'predecessor'];
 
 /** The peers that may read the log and the snapshots. */
 export const readerClasses: PeerClasses = ['member', 'successor', 'new-store', 'joiner', 'leaving'];
 
-/** A non-member that a layer admits. Without a `store`, any store of that replica qualifies. */
+/**
+ * A non-member to which a protocol layer (middleware) grants access. If `store` is undefined, only
+ * the replica ID must match.
+ */
 export interface ExtraPeer extends PeerAddress {
   readonly class: 'joiner' | 'leaving';
   readonly store: StoreId | undefined;

@@ -38,8 +38,9 @@ export class Proposer implements LeaderState {
   readonly #notices: NoticeSchedule;
   /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
-  /** The size of the values in `#proposed`, and of all values proposed in this ballot. */
+  /** The total size of the values in `#proposed`. */
   #undecidedBytes = 0;
+  /** The total size of all values proposed in this ballot. */
   #ballotBytes = 0;
   #ballot: Ballot = zeroBallot;
   #candidacy: Candidacy | undefined;
@@ -79,12 +80,17 @@ export class Proposer implements LeaderState {
     return this.#barrier;
   }
 
-  /** True if this ballot only settles the slots before some that are in an acceptor's log. */
+  /**
+   * True if phase 1 reported a range of decided slots without their values, which are only in an
+   * acceptor's log. The leader then proposes only the slots before that range, and campaigns again.
+   */
   get isAdoptionPartial(): boolean {
     return this.#isAdoptionPartial;
   }
 
-  /** True once a partial adoption is dispatched, so that the next ballot can start after it. */
+  /**
+   * True if the adoption is partial and all its slots are dispatched, so the leader must campaign.
+   */
   get needsNewBallot(): boolean {
     const { dispatchedThrough } = this.#options.learner;
     return this.#isAdoptionPartial && dispatchedThrough >= this.proposedThrough;
@@ -126,7 +132,8 @@ export class Proposer implements LeaderState {
     if (this.#isAdoptionPartial) return 0;
     const { learner, settings } = this.#options;
     const { slotsInFlightMax, undecidedBytesMax, voteAheadSlotsMax } = settings.limits;
-    // While a slot below the base is missing, the decided values stay in memory too.
+    // While a slot below `base` is missing, decided values cannot be dispatched and stay in memory.
+    // The limit then applies to all values proposed in this ballot.
     const isMissingSlots = learner.dispatchedThrough + 1 < this.#base;
     if ((isMissingSlots ? this.#ballotBytes : this.#undecidedBytes) >= undecidedBytesMax) return 0;
     // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
@@ -139,7 +146,10 @@ export class Proposer implements LeaderState {
     return this.#proposed.get(slot) ?? this.#options.learner.decidedValue(slot);
   }
 
-  /** `round` must exceed every round seen. `releasedLeaseBallot` is explained in `Phase1a`. */
+  /**
+   * Starts a campaign in `round`, which must exceed every round seen. `releasedLeaseBallot` is the
+   * ballot of a leader that gave up its lease to hand over to this replica.
+   */
   startPhase1(round: number, nowMs: number, out: Outbox, releasedLeaseBallot = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
@@ -160,7 +170,7 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** Returns false if this replica is not a candidate, or if phase 1 needs a new ballot. */
+  /** Resends the 1a. Returns false if this replica is not a candidate or needs a new ballot. */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
   }
@@ -364,7 +374,7 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = nowMs;
   }
 
-  /** Time during which missing slots were in transit does not count as a stall. */
+  /** Extends the stall timeout by `delayMs`, the time for which missing slots were in transit. */
   onLearningDelayed(delayMs: number, nowMs: number): void {
     this.#lastLearnedAtMs = Math.min(nowMs, this.#lastLearnedAtMs + delayMs);
   }
@@ -426,7 +436,7 @@ export class Proposer implements LeaderState {
     this.#ownWatermark = 0;
   }
 
-  /** Empty unless this replica leads. */
+  /** The replication progress of each follower. Empty unless this replica is the leader. */
   get followers(): ReadonlyMap<ReplicaId, FollowerProgress> {
     return this.#followers.byId;
   }
@@ -445,7 +455,8 @@ export class Proposer implements LeaderState {
     this.#nextSlot = base;
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
-    // The base may lie past an acceptor's backlog, which this replica must now fetch.
+    // All slots below `base` are decided, even those past the `decidedThrough` of every 1b. Tell
+    // the learner, so that this replica fetches them.
     learner.noteDecidedThrough(base - 1);
     this.#followers.beginBallot(base);
     this.sendHeartbeat(nowMs, out);

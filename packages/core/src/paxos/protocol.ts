@@ -73,12 +73,14 @@ export interface RestoredState {
   readonly leaseMs: number;
   /**
    * True if the replica became a voter after startup and its log may be an outdated copy. It must
-   * not promise or vote until it receives the `admitted` input: peers have then ruled this out.
+   * not promise or vote until the `admitted` input reports that peers have confirmed that the log
+   * is current.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
-   * Set if no snapshot covers the slots truncated from the log. Nothing has been executed then,
-   * whatever `decidedThrough` is, and a layer must fetch a snapshot before it starts Paxos.
+   * Set if slots were truncated from the log and no snapshot includes them. In that case nothing
+   * has been executed, regardless of `decidedThrough`, and a snapshot must be fetched before Paxos
+   * starts.
    */
   readonly isAwaitingSnapshot?: true;
 }

@@ -24,7 +24,7 @@ export interface Roles {
   readonly leaseGrantor: LeaseGrantor;
 }
 
-/** Advances the roles past a durable snapshot of `slot`. The other roles need no update. */
+/** Advances the executor, learner and acceptor past a durable snapshot of `slot`. */
 export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
   roles.executor.onInstalled(slot);
   roles.learner.onSnapshotInstalled(slot);

@@ -22,10 +22,15 @@ export interface PaxosSettings {
   readonly timings: Timings;
   readonly random: Random;
   readonly userData?: UserData;
-  /** Tells slow messages from lost ones. Without it, every late message counts as lost. */
+  /**
+   * Distinguishes slow messages from lost ones. If unset, every late message is treated as lost.
+   */
   readonly links?: LinkView;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
-  /** Applies until the first `policy` input. By default, any voter may lead and has priority 0. */
+  /**
+   * The election policy until the first `policy` input. By default, any voter may lead and has
+   * priority 0.
+   */
   readonly policy?: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
 }

@@ -16,7 +16,7 @@ export type ValueKind = 'batch' | 'stop' | 'no-op';
 
 /** The first byte of a batch. */
 export const batchByte = 1;
-/** The first byte of a stop. */
+/** The first byte of a stop, the value that ends a configuration. */
 export const stopByte = 2;
 /** The first and only byte of a no-op. */
 export const noOpByte = 3;

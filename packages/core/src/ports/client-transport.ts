@@ -17,14 +17,15 @@ export interface ClientIdentity {
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
   frame(frame: Uint8Array): void;
-  /** On a listener: called after each read, which may have changed `receiveBufferBytes`. */
+  /** On the replica's end: called after each read, which may have changed `receiveBufferBytes`. */
   received?(): void;
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may
-   * be of any type: `connectClient` quotes its message, and makes it the `cause` of its own errors.
-   * A ConnectError lets the client tell another protocol from a failure that is worth retrying.
+   * be of any type: `connectClient` quotes its message and uses it as a `cause`. Pass a
+   * ConnectError so that the client can distinguish a protocol mismatch from a failure that is
+   * worth retrying.
    */
   closed(error: Error | undefined): void;
 }
@@ -35,7 +36,7 @@ export interface ClientConnection {
   readonly remote: string;
   /** Set on the replica's end if the client presented a certificate. It never changes. */
   readonly identity?: ClientIdentity | undefined;
-  /** On a listener: true for TLS, over which a client needs a certificate or a password. */
+  /** On the replica's end: true for TLS. A TLS client needs a certificate or a password. */
   readonly isEncrypted?: boolean;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
@@ -52,12 +53,14 @@ export interface ClientConnection {
   pause(): void;
   /** Resumes reading, starting with the frames that were held back. */
   resume(): void;
-  /** The bytes that have arrived of an incomplete frame. A client waits while this number grows. */
+  /**
+   * How many bytes of an incomplete frame have arrived. A client keeps waiting while this grows.
+   */
   readonly partialFrameBytes?: number;
   /**
-   * On a listener: `serveClients` passes false while it accepts the connection, and true once the
-   * client has logged in. In between, the listener should accept only a few KiB, and should
-   * close this connection rather than refuse a new one.
+   * Tells the replica's end whether the client has logged in. `serveClients` passes false when it
+   * accepts the connection, and true after the login. Until then, the listener should accept only a
+   * few KiB from this connection, and should close it rather than refuse a new connection.
    */
   setAuthenticated?(isAuthenticated: boolean): void;
   /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */

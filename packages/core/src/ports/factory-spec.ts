@@ -5,7 +5,10 @@ import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 /** Describes a factory as plain data: the function that creates it, and that function's options. */
 export type FactorySpec = NonNullable<Factory<unknown>['remote']>;
 
-/** Imports the module only in `open`, so that an import error is reported as a failure to open. */
+/**
+ * Returns the factory that `spec` describes. The module is imported only in `open`, so that an
+ * import error is reported as a failure to open.
+ */
 export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>(
   spec: FactorySpec,
 ): Factory<T, Context> {

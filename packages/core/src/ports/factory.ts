@@ -21,8 +21,9 @@ export interface OpenContext extends ProcessContext {
   readonly self: ReplicaId;
   /**
    * Resolves with the slot of the replica's newest verified snapshot of `group`, or 0 if there is
-   * none. A log that is corrupt may discard the slots up to that one instead of failing to open.
-   * This reads the whole snapshot, and may be called only while the log is being opened.
+   * none. A corrupt log may discard the slots that the snapshot includes, instead of failing to
+   * open. This function reads the whole snapshot, and may be called only while the log is being
+   * opened.
    */
   readonly findSnapshotSlot?: (group: GroupId) => Promise<Slot>;
 }

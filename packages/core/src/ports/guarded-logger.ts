@@ -1,7 +1,7 @@
-/** Keeps the failures of the user's logger and event listeners away from the replica. */
+/** Prevents exceptions in the user's logger and event listeners from affecting the replica. */
 import type { Logger } from './logger.ts';
 
-/** Calls `run`, and then `onSuccess` or `onFailure`. If it returns a promise, awaits that first. */
+/** Calls `run`, waits for its promise if it returns one, then calls `onSuccess` or `onFailure`. */
 export function callGuarded(
   run: () => unknown,
   onFailure: (error: unknown) => void,
@@ -52,7 +52,7 @@ class GuardedLogger implements Logger {
     const onSuccess = (): void => this.#reportDropped();
     const log: Logger['warn'] = (fields, message) => {
       const onFailure = (): void => {
-        // `err` can be anything that the application threw, so it may be what the logger fails on.
+        // Retry without `err`. It can be any thrown value, so it may have made the logger fail.
         const { err: _, ...otherFields } = fields as { readonly err?: unknown };
         if ('err' in fields) return log(otherFields, message);
         this.#failedCount += 1;
@@ -76,8 +76,8 @@ class GuardedLogger implements Logger {
 }
 
 /**
- * Returns a logger that never throws. A call for which `logger` throws or rejects counts in
- * `droppedLines`, and a warning reports such lines once `logger` works again.
+ * Returns a logger that never throws. If `logger` throws or rejects, the line is counted in
+ * `droppedLines`. A warning reports the dropped lines once `logger` works again.
  */
 export const guardLogger = (logger: Logger): Logger =>
   logger instanceof GuardedLogger ? logger : new GuardedLogger(logger);

@@ -5,19 +5,26 @@
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { basename } from 'node:path';
 
-/** A service manager signals all processes at once, but the parent needs the helper to stop. */
+/**
+ * Makes the helper ignore termination signals. A service manager signals all processes at once, but
+ * the parent still needs the helper while it shuts down.
+ */
 const prelude = "for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(name, () => {});";
 
-/** Bun, Electron and single executable applications can have any name, even `node`. */
+/**
+ * True if this process runs the standard Node executable. The file name is not enough: Bun,
+ * Electron and single executable applications can also be named `node`.
+ */
 const isPlainNode = (): boolean =>
   /^node(js|-?\d+)?(\.exe)?$/i.test(basename(process.execPath)) &&
   !['bun', 'deno', 'electron'].some((name) => name in process.versions) &&
   !process.getBuiltinModule('node:sea').isSea();
 
 /**
- * Starts the CommonJS `script`, which must end once its parent has. The helper does not keep this
- * process alive. Returns undefined if no process can be started, or if the executable is not plain
- * Node, in which case starting it could run the whole application a second time.
+ * Runs the CommonJS `script` in a child process, which does not keep this process alive. The script
+ * must exit when its parent exits. Returns undefined if no process can be started. Also returns
+ * undefined if the executable is not plain Node, because starting it could run the whole
+ * application a second time.
  */
 export function startHelperProcess(
   title: string,

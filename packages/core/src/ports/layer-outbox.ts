@@ -1,9 +1,9 @@
-/** Builds the effects (I/O requests) that a layer, a plug-in that wraps the protocol, returns. */
+/** Builds the list of effects (I/O requests) for a layer: middleware that wraps the protocol. */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { noEffects } from '../paxos/outbox.ts';
 
-/** Collects the effects of one step of a layer, in order. */
+/** Collects, in order, the effects that a layer produces while it handles one input. */
 export class LayerOutbox<Message extends object, Request extends object> {
   /** The number that identifies this layer in messages. */
   readonly #channel: number;

@@ -55,11 +55,14 @@ export interface LayerContext {
   /** Returns a random integer in [0, limit), for choices that may differ between replicas. */
   readonly randomInt: (limit: number) => number;
   /**
-   * Returns what this replica or a peer supports. Undefined unless the peer is connected and has
-   * reported since it connected, because it may have restarted with other capabilities.
+   * Returns what this replica or a peer supports. For a peer, returns undefined unless the peer is
+   * connected and has reported on this connection: it may have restarted with other capabilities.
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
-  /** Returns what is known of the links to peers. A `TransferTimer` uses it to await bulk data. */
+  /**
+   * Returns the state of the connections to peers. A `TransferTimer` uses it to pause while a large
+   * message is in transit.
+   */
   readonly links: () => LinkView;
   /** Returns the group's versions and size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
@@ -92,8 +95,9 @@ export interface LayerCodec {
   /** Returns undefined for an unknown kind. Throws FrameError for a malformed frame. */
   read(frame: Frame): LayerMessage | undefined;
   /**
-   * Returns the classes of peers from which the layer accepts this message. The engine drops it if
-   * `sender` is in none of them. A guest's frames never reach a layer, whatever this returns.
+   * Returns the classes of peers from which the layer accepts this message. The engine drops the
+   * message if `sender` is in none of them. Frames from an unknown peer (class `guest`) never reach
+   * a layer, whatever this method returns.
    */
   sendersOf(message: LayerMessage, sender: PeerIdentity, membership: Membership): PeerClasses;
   /** Returns the classes of peers that may receive this message. It is sent to no other peer. */
@@ -125,22 +129,27 @@ export interface ApplicationLayerContext {
   setMembership(membership: Membership): void;
   /** Sends a response to the layer's engine side. */
   sendToEngine(response: LayerResponse): void;
-  /** Stops the replica with a fatal error. A verdict against this replica is recorded first. */
+  /**
+   * Stops the replica with a fatal error. If the error shows that this replica has diverged, the
+   * divergence is recorded first.
+   */
   fail(error: Error): void;
   /**
    * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when the
-   * state differs from a member's and no quorum agrees. Undefined ends this layer's alarm.
-   * The alarm is recorded in the log. After a restart, it lasts until the state has been rebuilt.
+   * state differs from another member's state and no quorum agrees. Pass undefined to clear this
+   * layer's alarm. The alarm is recorded in the log. After a restart, it lasts until the state has
+   * been rebuilt.
    */
   setDivergence(error: DivergedError | undefined): void;
   /**
    * Raises the `diverged` alarm for each of `error.others`. Call it when those members differ from
-   * a quorum that includes this replica. Undefined ends this layer's alarms about other members.
+   * a quorum that includes this replica. Pass undefined to clear this layer's alarms about other
+   * members.
    */
   setDivergedPeers(error: DivergedError | undefined): void;
   /**
-   * Returns the error with which the replica rejects reads, because the library or a layer found
-   * that its state may be wrong. A layer must not pass the state on while there is such an error.
+   * Returns an error if the library or a layer has found that the replica's state may be wrong. The
+   * replica then rejects reads with that error, and a layer must not share the state.
    */
   divergence(): RslError | undefined;
 }
@@ -183,9 +192,11 @@ export interface ReplicatedState {
   readonly isComparable: boolean;
   /**
    * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
-   * caller owns. Requires `canSave`. A caller that stops early must call `return`. If
-   * `isComparable` and the state machine saves deterministically, all replicas save the same bytes
-   * for a `comparison`. That omits the running checksums, which not every replica knows.
+   * caller owns. Requires `canSave`. A caller that stops early must call `return`.
+   *
+   * With the purpose `comparison`, all replicas save the same bytes, provided that `isComparable`
+   * is true and the state machine saves deterministically. That output omits the running checksums
+   * of the executed slots, because not every replica knows them.
    */
   save(
     purpose?: 'snapshot' | 'comparison',

@@ -10,13 +10,13 @@ import { startHelperProcess } from './helper-process.ts';
 
 export interface LogOutlet {
   /**
-   * Writes `line`, which ends in a line break, from `offset` on. Returns the number of bytes taken,
-   * which is 0 if the destination is full. Throws if the destination has failed.
+   * Writes `line`, which ends in a line break, from `offset` on. Returns the number of bytes
+   * accepted, which is 0 if the destination is full. Throws if the destination has failed.
    */
   write(line: Uint8Array, offset: number): number;
   /**
-   * Present if taking a line does not mean that it was written. Returns the outcomes of the lines
-   * that have finished since the last call, in order: true if the line was written.
+   * Returns, in order, an outcome for each line that has finished since the last call: true if the
+   * line was written. Present only if a line that `write` accepted can still fail later.
    */
   takeOutcomes?(): readonly boolean[];
 }
@@ -30,11 +30,12 @@ interface StreamHandle {
 const handleOf = (stream: unknown): StreamHandle | undefined =>
   (Reflect.get(stream as object, '_handle') as StreamHandle | null) ?? undefined;
 
-/** Throws if the descriptor is closed. */
+/** Returns an outlet that suits the type of `fd`. Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
   // Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
   const stats = fs.fstatSync(fd, { bigint: true });
-  // Windows has no non-blocking descriptors, and a device such as /dev/null never blocks.
+  // Write directly: Windows has no non-blocking descriptors, and a device such as /dev/null never
+  // blocks.
   if (process.platform === 'win32' || (stats.isCharacterDevice() && !isatty(fd)))
     return { write: (line, offset) => writeNow(fd, line, offset) };
   const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;
@@ -44,7 +45,8 @@ export function openLogOutlet(fd: number): LogOutlet {
   if (handle === undefined) return new RelayOutlet(fd);
   return {
     write(line, offset) {
-      // The application, or a process that shares the descriptor, may rely on it being blocking.
+      // Restore blocking mode after the write. The application, or a process that shares the
+      // descriptor, may rely on that mode.
       const wasBlocking = isBlocking(fd);
       handle.setBlocking(false);
       try {
@@ -56,7 +58,10 @@ export function openLogOutlet(fd: number): LogOutlet {
   };
 }
 
-/** Only Linux shows the mode. Elsewhere this assumes Node's default, which is non-blocking. */
+/**
+ * True if `fd` is in blocking mode. Only Linux exposes the mode. On other systems, assumes Node's
+ * default, which is non-blocking.
+ */
 function isBlocking(fd: number): boolean {
   try {
     const flags = /^flags:\s*(\d+)/m.exec(fs.readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8'))?.[1];
@@ -86,8 +91,9 @@ function writeNow(fd: number, bytes: Uint8Array, offset: number): number {
 }
 
 /**
- * Copies lines from stdin to descriptor 3, and answers each with 1 (written) or 0 (failed). A line
- * may contain line breaks, so its final one is sent as NUL.
+ * The helper process's code. It copies log lines from stdin to descriptor 3, and answers each with
+ * 1 (written) or 0 (failed). A log line may contain line breaks, so NUL marks its end on stdin, and
+ * the helper turns the NUL back into a line break.
  */
 const relayScript = `
 const fs = require('node:fs');
@@ -119,12 +125,15 @@ for (let length; (length = read()) > 0; ) {
   }
 }`;
 
-/** A helper that has died, or that could not start for lack of descriptors, is tried again. */
+/**
+ * The minimum time between attempts to start the helper process, which may die or fail to start.
+ */
 const restartDelayMs = 10_000;
 
 /**
- * A write to a file cannot be non-blocking, so a helper process does it. The helper also writes the
- * lines that it has received if this process crashes. Without a helper, lines are written directly.
+ * Writes lines through a helper process, because a write to a file can always block. Even if this
+ * process crashes, the helper writes the lines that it has received. Without a helper, lines are
+ * written directly.
  */
 class RelayOutlet implements LogOutlet {
   readonly #fd: number;
@@ -147,7 +156,7 @@ class RelayOutlet implements LogOutlet {
     helper?.stdout?.on('data', (answers: Buffer) => this.#onAnswers(answers));
     helper?.once('close', () => {
       this.#helper = undefined;
-      // If helpers crash as they start, each attempt would lose more lines.
+      // Stop restarting if no helper has ever answered: each attempt would only lose more lines.
       if (!this.#hasHelperAnswered) this.#startAtMs = Infinity;
       for (; this.#unansweredCount > 0; this.#unansweredCount -= 1) this.#outcomes.push(false);
     });
@@ -168,7 +177,7 @@ class RelayOutlet implements LogOutlet {
     return taken;
   }
 
-  /** Also reads directly, because no `data` events arrive while the process exits. */
+  /** Polls the helper's stdout first, because no `data` events arrive while this process exits. */
   takeOutcomes(): readonly boolean[] {
     const handle = this.#helper && handleOf(this.#helper.stdout);
     if (handle !== undefined && this.#unansweredCount > 0) {

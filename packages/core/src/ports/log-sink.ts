@@ -1,4 +1,7 @@
-/** Queues log lines for stdout or stderr. A destination that blocks or fails only costs lines. */
+/**
+ * Queues log lines for stdout or stderr. If the destination blocks or fails, lines may be dropped,
+ * but nothing else is affected.
+ */
 import { type LogOutlet, openLogOutlet } from './log-outlet.ts';
 
 export const queuedLogBytesMax = 1024 * 1024;
@@ -8,10 +11,11 @@ const retryMs = 1_000;
 /** At exit, a destination counts as stuck after this long without progress. */
 const stuckMs = 1_000;
 const exitWaitMsMax = 3_000;
+const lineFeed = 0x0a;
 
 interface Line {
   readonly bytes: Uint8Array;
-  /** For the notice about dropped lines, the number that it reports. Otherwise 0. */
+  /** If this line is a notice about dropped lines, how many it reports. Otherwise 0. */
   readonly reportedCount: number;
 }
 
@@ -24,16 +28,17 @@ export interface LogSinkOptions {
 }
 
 /**
- * Writes lines without blocking, throwing or keeping the process alive. Up to 1 MiB of lines wait
- * for a slow destination. When the process exits, they get up to 3 s, or 1 s without progress.
+ * Writes lines without blocking, throwing or keeping the process alive. Queues up to 1 MiB of lines
+ * for a slow destination. At process exit, it spends up to 3 s flushing the queue, and gives up
+ * after 1 s without progress.
  */
 export class LogSink {
   readonly #options: LogSinkOptions;
   #outlet: LogOutlet | undefined;
   readonly #unsent: Line[] = [];
-  /** The lines that the outlet has taken, and whose outcome it has not reported yet. */
+  /** The lines that the outlet has accepted, but has not yet reported as written or failed. */
   readonly #sent: Line[] = [];
-  /** The number of bytes of the first unsent line that the outlet has taken. */
+  /** How many bytes of the first unsent line the outlet has accepted. */
   #offset = 0;
   #queuedBytes = 0;
   #droppedLines = 0;
@@ -64,7 +69,7 @@ export class LogSink {
   #encode(text: string, reportedCount: number): Line {
     const prefix = this.#isMidLine ? '\n' : '';
     this.#isMidLine = false;
-    // A small `Buffer` would keep its whole pool alive, which the limit does not account for.
+    // Avoid `Buffer`: a small one keeps its whole pool alive, which the queue limit does not count.
     const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
     return { bytes, reportedCount };
   }
@@ -106,7 +111,7 @@ export class LogSink {
         if (this.#offset < line.bytes.length) continue;
       } catch {
         isWritten = false;
-        this.#isMidLine ||= this.#offset > 0 || line.bytes[0] === 10;
+        this.#isMidLine ||= this.#offset > 0 || line.bytes[0] === lineFeed;
       }
       this.#offset = 0;
       this.#unsent.shift();
@@ -140,7 +145,7 @@ export class LogSink {
     this.#unreportedCount += Math.max(1, reportedCount);
   }
 
-  /** Blocks, because the event loop has ended. */
+  /** Flushes the queue at process exit. Waits synchronously, because the event loop has ended. */
   #drain(): void {
     const deadlineMs = performance.now() + exitWaitMsMax;
     const cell = new Int32Array(new SharedArrayBuffer(4));

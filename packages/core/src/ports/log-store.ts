@@ -6,7 +6,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/value.ts';
 
-/** An upper bound on a set of votes: none is in a later slot, and none has a higher ballot. */
+/** Upper bounds on a set of votes: no slot is above `through`, and no ballot is above `ballot`. */
 export interface VoteBounds {
   readonly through: Slot;
   readonly ballot: Ballot;
@@ -35,16 +35,16 @@ export interface LogInfo {
    */
   readonly copyStatus: 'no' | 'device' | 'files';
   /**
-   * An estimate of the bytes that can still be appended. Snapshots are saved in time only if it
-   * falls as the log grows, and rises after a truncation.
+   * An estimate of the bytes that can still be appended. It must fall as the log grows and rise
+   * after a truncation. Otherwise snapshots are not saved in time to keep the log from filling up.
    */
   readonly bytesFree: number;
-  /** Maps each slot whose vote is recorded but whose value is unreadable to the vote's ballot. */
+  /** The slot and ballot of each recorded vote whose value is unreadable. */
   readonly damaged: ReadonlyMap<Slot, Ballot>;
   /**
-   * Set if the log has ever lost its tail (its newest durable records) under this store ID. Bounds
-   * the votes that may be missing. The replica abstains in each of those slots until the log has
-   * the slot's decided value, or a vote in `ballot` or a higher one.
+   * Upper bounds on the votes that may be missing. Set if the log has ever lost its tail (its
+   * newest durable records) under this store ID. The replica abstains in each affected slot until
+   * the log has the slot's decided value, or a vote in `ballot` or a higher ballot.
    */
   readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
@@ -64,7 +64,7 @@ export interface StoredValue {
  * file or device. All calls come from one thread.
  *
  * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
- * After a crash it must erase an unfinished write, but must never mistake corruption for one.
+ * After a crash it must erase an unfinished write, but never treat corruption as such a write.
  *
  * A store must also notice that it has lost its tail, as when a file is zeroed, truncated or
  * deleted. It does so by recording its durable end in a second place, shortly after each append and
@@ -114,9 +114,9 @@ export interface LogStore {
    */
   truncate(before: Slot): void;
   /**
-   * Asks a log that is stored on `volume` (see `SnapshotFootprint`) to leave `bytes` of it free,
-   * and to exclude them from `bytesFree`. Replaces the previous request. A log of fixed size, or
-   * one that shares no volume with snapshots, may omit this method.
+   * If the log is stored on `volume` (see `SnapshotFootprint`), asks it to leave `bytes` free there
+   * for snapshots, and to exclude that space from `bytesFree`. Replaces the previous request. A log
+   * may omit this method if it has a fixed size or shares no volume with snapshots.
    */
   leaveFree?(volume: string, bytes: number): void;
   /** Returns the current state, counting only the appends that are durable. */

@@ -14,7 +14,7 @@ export interface Logger {
   warn(fields: object, message: string): void;
   /** Logs failures that need attention. The error, if any, is in `fields.err`. */
   error(fields: object, message: string): void;
-  /** The lines that this logger has lost, if it counts them. Part of `logLinesDropped`. */
+  /** How many lines this logger has lost, if it counts them. Included in `logLinesDropped`. */
   readonly droppedLines?: number;
 }
 

@@ -7,11 +7,14 @@ export const roles: readonly Role[] = ['read-only', 'read-write', 'admin'];
 
 export const isRole = (value: unknown): value is Role => roles.includes(value as Role);
 
-/** True if `role` has the rights of `required`. No role has the rights of an unknown one. */
+/** True if `role` has the rights of `required`. False if `required` is not a known role. */
 export const hasRole = (role: Role, required: Role): boolean =>
   isRole(required) && roles.indexOf(role) >= roles.indexOf(required);
 
-/** Throws RSL_PERMISSION_DENIED unless `role` suffices. `action` is such as "this query". */
+/**
+ * Throws RSL_PERMISSION_DENIED unless `role` has the rights of `required`. `action` is the subject
+ * of the error message, for example "this query".
+ */
 export function checkRole(role: Role, required: Role, action: string): void {
   if (hasRole(role, required)) return;
   throw new PermissionDeniedError(

@@ -65,22 +65,28 @@ export interface SnapshotStore {
   quarantine(meta: SnapshotMeta): Promise<void>;
   /** Returns the free space for new snapshots. A store that cannot tell may omit this method. */
   bytesFree?(): Promise<number>;
-  /** Says where the snapshots are stored. A store that shares no volume with a log may omit it. */
+  /**
+   * Returns the snapshots' volume and the size of the newest snapshot. A store that shares no
+   * volume with a log may omit this method.
+   */
   footprint?(): Promise<SnapshotFootprint>;
   /**
-   * Frees the space that no committed snapshot uses: a quarantined snapshot, deletions that are
-   * being throttled, and, with `partialCopy`, a copy that is not open. Called when space is short.
+   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot and finishes
+   * throttled deletions. With `partialCopy`, also deletes a partial copy that is not open. Called
+   * when space is low.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
   /** Aborts all writers and closes all readers. Idempotent. */
   close(): Promise<void>;
 }
 
-/** Lets a log on the same volume leave space for the next snapshot. */
+/**
+ * The disk usage of snapshots, so that a log on the same volume can leave room for the next one.
+ */
 export interface SnapshotFootprint {
   /** Identifies the volume: for files, the device number of their file system, in decimal. */
   readonly volume: string;
-  /** The space that the newest snapshot takes, which compression affects; 0 if there is none. */
+  /** The stored size of the newest snapshot, after any compression; 0 if there is none. */
   readonly newestBytes: number;
 }
 

@@ -78,8 +78,9 @@ export interface StateMachine {
    */
   readonly version?: number;
   /**
-   * For a machine that packs several of its own commands into one: how many the last `execute` ran.
-   * Only the metric `batchCommands` uses this. Defaults to `batch.count`.
+   * How many commands the last `execute` ran, if the state machine packs several of its commands
+   * into one replicated command. Only the metric `batchCommands` uses this. Defaults to
+   * `batch.count`.
    */
   readonly lastBatchCommands?: number;
   /**
@@ -96,13 +97,18 @@ export interface StateMachine {
    */
   commandVersion?(bytes: Uint8Array, start: number, end: number): number | undefined;
   /**
-   * Returns the role that a remote client needs for a command; `read-write` if undefined or lower.
+   * Returns the role that a remote client needs for a command. At least `read-write` is always
+   * required, even if this method returns undefined or `read-only`.
+   *
    * Called before the command enters the log, on the replica that serves the client, unless the
    * client is an admin. The bytes are untrusted: parse them exactly as `execute` does. If this
    * method throws, the command fails with RSL_COMMAND_UNREADABLE.
    */
   commandRole?(command: Uint8Array): Role | undefined;
-  /** Like `commandRole`, for a query; `read-only` if undefined. A throw fails the query. */
+  /**
+   * Like `commandRole`, but for a query, and the default is `read-only`. If this method throws, the
+   * query fails.
+   */
   queryRole?(query: Uint8Array): Role | undefined;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
@@ -133,10 +139,9 @@ export interface StateMachine {
    */
   wakeAtMs?(): number | undefined;
   /**
-   * Answers a client's query from the current state, without modifying the state. If this method
-   * throws, the replica keeps running. The client receives an RslError as it is, and any other
-   * exception as RSL_QUERY_FAILED. The caller copies the result at once,
-   * so its buffer can be reused.
+   * Answers a client's query from the current state, without modifying the state. The result is
+   * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.
+   * The client receives an RslError unchanged, and any other exception as RSL_QUERY_FAILED.
    */
   query?(query: Uint8Array): Uint8Array;
   /**
@@ -165,9 +170,10 @@ export interface CommandCodec<C, R> {
    */
   decodeResultRange?(bytes: Uint8Array, start: number, end: number): R;
   /**
-   * Decodes a command. Required for `Replica.executed`. It also validates commands from clients: if
-   * it throws, the command is rejected with RSL_COMMAND_UNREADABLE, and streams omit it. Limit the
-   * depth of nesting, or a command may overflow the stack on some replicas only.
+   * Decodes a command. Required for `Replica.executed`, which omits any command that fails to
+   * decode. Also validates commands from clients: if it throws, the command is rejected with
+   * RSL_COMMAND_UNREADABLE. Limit the depth of nesting, or a command may overflow the stack on some
+   * replicas but not on others.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Used in place of `decodeCommand` by `Replica.executed`, if one command can bundle several. */

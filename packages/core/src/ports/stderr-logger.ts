@@ -5,7 +5,7 @@ import { guardLogger } from './guarded-logger.ts';
 import { LogSink } from './log-sink.ts';
 import type { Logger } from './logger.ts';
 
-/** Each level has its own budget, so that a flood of warnings cannot hide an error. */
+/** The rate limit. It applies per log level, so that a flood of warnings cannot hide an error. */
 const linesPerWindowMax = 50;
 const windowMs = 10_000;
 const lineLengthMax = 2_000;
@@ -22,8 +22,8 @@ class LevelWriter {
   droppedLines = 0;
   readonly #level: string;
   #windowStartMs = -Infinity;
-  #written = 0;
-  #dropped = 0;
+  #linesInWindow = 0;
+  #unreportedDrops = 0;
 
   constructor(level: string) {
     this.#level = level;
@@ -33,18 +33,20 @@ class LevelWriter {
     const nowMs = performance.now();
     if (nowMs - this.#windowStartMs >= windowMs) {
       this.#windowStartMs = nowMs;
-      this.#written = 0;
+      this.#linesInWindow = 0;
     }
-    if (this.#written >= linesPerWindowMax) {
-      this.#dropped += 1;
+    if (this.#linesInWindow >= linesPerWindowMax) {
+      this.#unreportedDrops += 1;
       this.droppedLines += 1;
       return;
     }
-    this.#written += 1;
-    const dropped = this.#dropped > 0 ? ` (${this.#dropped} earlier lines were dropped)` : '';
-    this.#dropped = 0;
+    this.#linesInWindow += 1;
+    const dropped =
+      this.#unreportedDrops > 0 ? ` (${this.#unreportedDrops} earlier lines were dropped)` : '';
+    this.#unreportedDrops = 0;
     const text = `rsl ${this.#level}${source}: ${message}${describeFields(fields, message)}`;
-    // Peers and clients choose some of this text, which must not forge lines or drive a terminal.
+    // Replace control characters. Some of the text comes from peers and clients, which must not be
+    // able to forge log lines or send terminal escape sequences.
     const line = text.slice(0, lineLengthMax).replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
     sink.write(`${new Date().toISOString()} ${line}${dropped}`);
   }
@@ -103,8 +105,8 @@ export const stderrLogger: Logger = createLogger('');
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 /**
- * Applies the default to a `logger` option. Lines on stderr then name the group and `member`. The
- * result never throws. This function throws RSL_INVALID_OPTION if the logger lacks a method.
+ * Returns a wrapper around `logger` that never throws. Defaults to a stderr logger that labels each
+ * line with `group` and `member`. Throws RSL_INVALID_OPTION if `logger` lacks a method.
  */
 export function resolveLogger(
   logger: Logger | undefined,

@@ -6,7 +6,7 @@ export type { PeerAddress };
 /** The largest frame that a guest (a peer that `Endpoint.setPeers` does not list) can exchange. */
 export const guestFrameBytesMax = 4_096;
 
-/** The most bytes queued on one lane between a guest and its host: two full frames with headers. */
+/** The maximum bytes queued on one `Lane` to or from a guest: two full frames with headers. */
 export const guestQueueBytesMax = 2 * guestFrameBytesMax + 64;
 
 /** One of two independently ordered streams to a peer, so that bulk data cannot delay votes. */
@@ -93,9 +93,9 @@ export interface Endpoint {
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
   /**
-   * The bytes that have arrived of an incomplete frame on the bulk lane from a peer's process, or
-   * 0. Their growth shows that the peer is alive while its heartbeats queue behind that frame. A
-   * transport that cannot tell may omit this method.
+   * Returns how many bytes of an incomplete frame have arrived on the bulk lane from a peer's
+   * process, or 0. A growing count shows that the peer is alive, even while its heartbeats are
+   * queued behind that frame. A transport that cannot tell may omit this method.
    */
   partialFrameBytes?(from: ReplicaId): number;
   /**

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 
 /**
  * Returns the URL of `file`, a relative path that ends in `.js`. `base` is the caller's
- * `import.meta.url`. A CommonJS bundle has none, which is an error only once a worker starts.
+ * `import.meta.url`, which is undefined in a CommonJS bundle. The placeholder default postpones the
+ * resulting error until a worker is actually started.
  */
 export const workerModuleOf = (file: string, base = 'bundle:/'): URL =>
   new URL(base.endsWith('.ts') ? file.replace(/\.js$/, '.ts') : file, base);

@@ -1,4 +1,7 @@
-/** Settles the promise of one proposed command. It is one object, so that a call costs little. */
+/**
+ * Settles the promise of one proposed command. A single object holds all state, to save
+ * allocations.
+ */
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';

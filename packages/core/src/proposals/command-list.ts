@@ -27,7 +27,7 @@ export function commandSizesOf(commands: CommandList): readonly [total: number, 
   return [total, largest];
 }
 
-/** Returns a view, not a copy. */
+/** Returns command `i`, without copying its bytes. */
 export const commandAt = (commands: CommandList, i: number): Uint8Array =>
   isPacked(commands)
     ? commands.bytes.subarray(commands.offsets[i], commands.offsets[i + 1])

@@ -4,7 +4,7 @@ import { copyBytes } from '../codec/bytes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 
-/** Measures latencies within one call that proposes commands. `i` is a command's index in it. */
+/** Measures the latency of commands that were proposed in one call. `i` is a command's index. */
 export interface LatencySampler {
   onResult(i: number): void;
 }

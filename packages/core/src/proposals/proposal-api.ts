@@ -20,7 +20,7 @@ import type { controlMarker, SessionRef } from './proposal-ring.ts';
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
 
-/** Applies the default to a call's `timeoutMs`. Throws RSL_INVALID_OPTION. */
+/** Returns `timeoutMs` or the default. Throws RSL_INVALID_OPTION if it is invalid. */
 export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
   checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
   return timeoutMs;
@@ -30,13 +30,13 @@ export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
 export interface SessionTag {
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
-  /** For a single command that a remote client wants alone in its slot. */
+  /** Set if a remote client asked for its command to be the only one in its slot. */
   readonly placement?: Placement | undefined;
 }
 
 /** Accepts encoded commands and reports their results. Implemented by replicas and clients. */
 export interface ProposalSink {
-  /** Returns the first command's sequence number, which `cancel` accepts. */
+  /** Proposes the commands. Returns the first command's sequence number, for use with `cancel`. */
   propose(
     commands: CommandList,
     listener: ResultListener,
@@ -44,7 +44,9 @@ export interface ProposalSink {
     session?: SessionRef | typeof controlMarker,
     firstSessionSequence?: number,
   ): number;
-  /** Keeps the command that `propose` has just returned alone in its slot. */
+  /**
+   * Gives a command a slot of its own. `sequence` is the number that `propose` has just returned.
+   */
   place(sequence: number, placement: Placement): void;
   cancel(sequence: number, reason: unknown): void;
 }
@@ -55,7 +57,7 @@ export interface ProposalApiOptions<C, R> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly source: DiagnosticSource;
-  /** Starts a latency measurement for `count` commands. Returns undefined to take none. */
+  /** Starts a latency measurement for `count` commands, or returns undefined to skip it. */
   readonly startSample?: (count: number) => LatencySampler | undefined;
 }
 
@@ -104,7 +106,10 @@ export class ProposalApi<C, R> {
     return this.#proposeAwaited(undefined, codec, options, tag);
   }
 
-  /** Calls `tag()` only once nothing can fail, because it consumes a session sequence number. */
+  /**
+   * Proposes one command and resolves with its result. `tag()` consumes a session sequence number,
+   * so it is called only after validation and encoding have succeeded.
+   */
   #proposeAwaited<A, T>(
     command: A,
     codec: CommandCodec<A, T>,
@@ -146,7 +151,10 @@ export class ProposalApi<C, R> {
     return new GuardedResultListener(results, undefined, this.#logger);
   }
 
-  /** `flush` proposes commands that were held back, which later commands must not overtake. */
+  /**
+   * Registers `flush` to run before the next proposal, so that new commands cannot overtake
+   * commands that the caller is holding back. Any previously registered callback runs now.
+   */
   beforeNextProposal(flush: (() => void) | undefined): void {
     const previous = this.#flush;
     this.#flush = undefined;

@@ -56,9 +56,11 @@ export interface ProposalQueueOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
-  /** True if the queue holds back large commands until `setGroupLimit` has been called. */
+  /** If true, the queue holds back large commands until `setGroupLimit` has been called. */
   readonly awaitsGroupLimit?: boolean;
-  /** Receives the size of the largest command of each call that fits, and the limit for it. */
+  /**
+   * Called by `add`, once the limits are checked, with the largest command's size and its limit.
+   */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
 
@@ -76,13 +78,16 @@ export class ProposalQueue {
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   #sentRanges: SentRange[] = [];
-  /** The pending commands with an earlier copy that may have executed, or may still execute. */
+  /**
+   * The pending commands that were resent although an earlier attempt may have executed, or may
+   * still execute.
+   */
   readonly #uncertain = new Set<number>();
   /** The placement of each pending command that must be alone in its slot. */
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
-  /** True if a command may be too large for some member. Nothing is sent until that is known. */
+  /** True while all sending is paused, because a large command is waiting for `setGroupLimit`. */
   #isHeld = false;
 
   constructor(options: ProposalQueueOptions) {
@@ -180,7 +185,8 @@ export class ProposalQueue {
 
   #checkRoom(count: number, bytes: number): void {
     const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
-    // An empty queue takes any one command, or a command above `pendingBytesMax` could never run.
+    // An empty queue accepts a single command even above `pendingBytesMax`. Otherwise such a
+    // command could never run.
     const isOnlyCommand = count === 1 && this.#pendingCount === 0;
     if (this.#pendingBytes + bytes > pendingBytesMax && !isOnlyCommand)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, count > 1 ? bytes : 0);
@@ -189,15 +195,19 @@ export class ProposalQueue {
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
   }
 
-  /** Gives an unsent command a segment of its own, which tells the leader where to put it. */
+  /**
+   * Requests a separate slot for an unsent command. The command is sent in its own segment, whose
+   * header carries `placement` to the leader.
+   */
   place(sequence: number, placement: Placement): void {
     requires(() => this.isUnsent(sequence), 'proposals-6 a command is placed before it is sent');
     this.#placements.set(sequence, placement);
   }
 
   /**
-   * Sets the size that every member can handle, and fails the unsent commands that exceed it. Small
-   * commands stay, since one of them may be a bundle of calls that are each within the limit.
+   * Sets the command size that every member can handle, and fails the unsent commands that exceed
+   * it. Commands of up to `alwaysFitsBytes` are kept, because such a command may combine several
+   * calls that are each within the limit.
    */
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
@@ -246,7 +256,10 @@ export class ProposalQueue {
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
   }
 
-  /** Marks the queued commands that can share a segment with `from`, and returns where they end. */
+  /**
+   * Marks as sent the queued commands that fit in one segment, starting at `from`. Returns the
+   * sequence after the last marked command.
+   */
   #markSent(from: number, commandsMax: number, bytesMax: number): number {
     const ring = this.#ring;
     const { states, versions } = ring;
@@ -349,8 +362,9 @@ export class ProposalQueue {
 
   /**
    * Like `resolve`, for `count` commands from `first` on. Their results are adjacent in `bytes`:
-   * the first from `offsets[at]` to `offsets[at + 1]`, and so on. The commands of one call finish
-   * together, so a listener that closes the replica still gets the rest of their results.
+   * the first from `offsets[at]` to `offsets[at + 1]`, and so on. Commands of the same call are all
+   * marked as done before any result is delivered. A listener that closes the replica therefore
+   * still receives the remaining results.
    */
   resolveRange(first: number, count: number, { bytes, offsets }: PackedCommands, at = 0): void {
     for (let s = first, i = at, end = first + count; s < end; ) {
@@ -372,7 +386,10 @@ export class ProposalQueue {
     }
   }
 
-  /** Returns the first sequence in [from, to] that is not a sent command of the same call. */
+  /**
+   * Returns the exclusive end of the run of sent commands that starts at `from`. The run stays
+   * within one call, and ends at `to` at the latest.
+   */
   #endOfSentRun(from: number, to: number): number {
     if (!this.isPending(from)) return from;
     const ring = this.#ring;
@@ -382,16 +399,20 @@ export class ProposalQueue {
     return s;
   }
 
-  /** Fails a command whose latest copy was refused. That says nothing about an earlier copy. */
+  /**
+   * Fails a command whose latest attempt was refused. If an earlier attempt may have executed, a
+   * `not-executed` error is replaced by an error with an unknown outcome.
+   */
   reject(sequence: number, error: RslError): void {
     if (!this.isPending(sequence)) return;
-    // A skipped slot uses up the command's number in its session, so no other copy can execute.
+    // RSL_SLOT_SKIPPED applies to all attempts: the skipped slot consumes the command's session
+    // sequence number, so no other attempt can execute.
     const isAboutOneCopy = error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
     const isUnknown = isAboutOneCopy && this.#uncertain.has(sequence);
     this.#fail(sequence, () => (isUnknown ? earlierCopyError(error) : error));
   }
 
-  /** Requeues one command whose latest copy did not execute and never will. */
+  /** Requeues one command whose latest attempt did not execute and never will. */
   requeue(sequence: number): void {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateQueued);
   }
@@ -517,7 +538,7 @@ export class ProposalQueue {
     call.listener.error(sequence - call.from, error(state));
   }
 
-  /** The commands [from, to) must be pending, and belong to `call`. */
+  /** Marks the commands [from, to) as done. They must be pending and belong to `call`. */
   #finish(call: Call, from: number, to: number): void {
     this.#pendingBytes -= this.#ring.release(call, from, to, stateDone);
     this.#pendingCount -= to - from;
@@ -546,7 +567,7 @@ export class ProposalQueue {
   }
 }
 
-/** True if both calls have one session, with no gap in its numbering. */
+/** True if both calls have the same session (or none), with no gap in the session's numbering. */
 function canShareSegment({ session, sessionShift }: Call, next: Call): boolean {
   if (session !== next.session) return false;
   if (session === undefined || session === controlMarker) return true;
@@ -592,7 +613,10 @@ const snapshotInstalledError = (): RslError =>
     `the replica caught up from a snapshot, which may include the command; ${retryAdvice}`,
   );
 
-/** `callSize` is what the refused call needs by itself. If that is too much, no retry can help. */
+/**
+ * Returns the error for a full queue. `callSize` is the refused call's own size, in the unit of
+ * `max`. If it exceeds `max`, a retry cannot help, and the message advises a smaller call.
+ */
 function pendingLimitError(limit: string, max: number, callSize: number): OverloadedError {
   const message =
     callSize > max

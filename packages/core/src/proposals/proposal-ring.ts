@@ -1,13 +1,13 @@
 /**
- * A ring buffer of pending commands, indexed by sequence number. What the commands of one call have
- * in common is stored once, and the rest is in parallel arrays, so no command needs an object.
+ * A ring buffer of pending commands, indexed by sequence number. Commands that were added together
+ * share one `Call` object. Per-command data is in parallel arrays, so no command needs an object.
  */
 import type { CommandList, ResultListener } from '../api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';
 
-/** A client session, identified by the slot of the command that opened it and its index there. */
+/** A client session. `slot` and `offset` locate the command that opened the session. */
 export interface SessionRef {
   slot: number;
   offset: number;
@@ -37,11 +37,17 @@ export class ProposalRing {
   states = new Uint8Array(0);
   /** The application version that each command requires; 0 for any. */
   versions = new Uint32Array(0);
-  /** Each command is a range of its call's `packed` buffer, or else of its own buffer. */
+  /**
+   * Each command's buffer, or undefined if the command is in its call's `packed` buffer. `#starts`
+   * and `#ends` give the command's range in either buffer.
+   */
   #buffers: (Uint8Array | undefined)[] = [];
   #starts = new Uint32Array(0);
   #ends = new Uint32Array(0);
-  /** Each call is at the index of its last command, because that index is reused last. */
+  /**
+   * Each call is stored at the index of its last command, because that index is reused last.
+   * `#distancesToLast` holds each command's distance to that index.
+   */
   #calls: (Call | undefined)[] = [];
   #distancesToLast = new Uint32Array(0);
   #capacity = 0;
@@ -91,7 +97,7 @@ export class ProposalRing {
     this.#calls[this.indexOf(to - 1)] = call;
   }
 
-  /** The command must be pending. */
+  /** Returns the call that added a command. The command must be pending. */
   callOf(sequence: number): Call {
     const distance = this.#distancesToLast[this.indexOf(sequence)] as number;
     return this.#calls[this.indexOf(sequence + distance)] as Call;
@@ -111,7 +117,7 @@ export class ProposalRing {
     return bytes;
   }
 
-  /** Passes each command of `call` to `read`, without allocating a view, and stores the answer. */
+  /** Fills in `versions` for the commands of `call`, by passing each command's bytes to `read`. */
   readVersions(call: Call, read: (bytes: Uint8Array, start: number, end: number) => number): void {
     for (let s = call.from; s < call.to; s += 1) {
       const i = this.indexOf(s);

@@ -4,9 +4,14 @@ export const sessionLimits = {
   sessionsMax: 16_384,
   /** How far a command's sequence number may exceed that of the last acknowledged result. */
   sessionWindowMax: 4_096,
-  /** The bytes of results cached per session. If a session exceeds this, all are dropped. */
+  /**
+   * The most bytes of results cached per session. A session that exceeds it loses all its results.
+   */
   sessionResultBytesMax: 4 * 1024 * 1024,
-  /** The bytes of results cached in total. The least recently used sessions lose theirs first. */
+  /**
+   * The most bytes of results cached in total. Above it, the results of the least recently used
+   * sessions are dropped.
+   */
   resultBytesMax: 256 * 1024 * 1024,
   /** The bytes charged for each retained result in addition to its length. */
   resultOverheadBytes: 64,

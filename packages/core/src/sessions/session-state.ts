@@ -26,7 +26,10 @@ export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
 
 /** An empty ring buffer of results shrinks only if it has more than this many entries. */
 const shrinkAboveEntries = 256;
-/** The ring also must exceed this many entries per incoming command, or it would soon regrow. */
+/**
+ * An empty ring buffer shrinks only if it also has more than this many entries per incoming
+ * command. Otherwise it would soon have to grow again.
+ */
 const entriesPerIncomingMax = 64;
 const stateNew = 0;
 const stateExecuting = 1;
@@ -38,7 +41,7 @@ export class SessionState implements SessionKey {
   readonly offset: number;
   readonly id: SessionId;
   readonly ttlMs: number;
-  /** The remote user who opened the session. It is set at once, and never changes. */
+  /** The remote user who opened the session. Set when the session opens, and never changed. */
   owner: string | undefined;
   /** The time of last use, in *leader time*: a clock that runs only while a leader can propose. */
   lastUsedMs: number;
@@ -83,8 +86,9 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If no
-   * higher number was seen, marks up to `countMax` numbers from `sequence` on. Returns the count.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If it is
+   * the highest sequence number so far, marks up to `countMax` consecutive numbers. Returns how
+   * many numbers were marked.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
@@ -155,7 +159,7 @@ export class SessionState implements SessionKey {
     return this.#results[index]?.subarray(this.#starts[index], this.#ends[index]);
   }
 
-  /** True if no unacknowledged result is missing. */
+  /** True if the results of all executed, unacknowledged commands are retained. */
   get hasAllResults(): boolean {
     for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       if (this.#states[this.#indexOf(s)] === stateGone) return false;

@@ -19,6 +19,9 @@ import { SessionTable } from './session-table.ts';
 
 const formatVersion = 1;
 const sessionBytesMin = 36;
+const indexBytes = 4;
+const ownerEntryBytesMin = 6;
+const executedEntryBytesMin = 12;
 const { sessionsMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
 
 export function encodeSessions(sessions: SessionTable): Uint8Array {
@@ -57,7 +60,7 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
     sessionList.push(readSession(reader, sessions, sessionList.at(-1)));
   }
   const notInLru = new Set(sessionList.filter((session) => session.bytes > 0));
-  for (let left = readCount(reader, 4); left > 0; left -= 1) {
+  for (let left = readCount(reader, indexBytes); left > 0; left -= 1) {
     const session = sessionList[reader.u32()];
     if (session === undefined || !notInLru.delete(session)) {
       throw new FrameError('session LRU list has a duplicate or a session without results');
@@ -71,7 +74,7 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
 }
 
 function readOwners(reader: ByteReader, sessionList: readonly SessionState[]): void {
-  const count = readCount(reader, 6);
+  const count = readCount(reader, ownerEntryBytesMin);
   if (count === 0) throw new FrameError('the list of session owners is empty');
   for (let left = count, previous = -1; left > 0; left -= 1) {
     const index = reader.u32();
@@ -117,7 +120,7 @@ function readSession(
   const session = sessions.open(key, ttlMs, lastUsedMs);
   if (session === undefined) throw new FrameError(`more than ${sessionsMax} sessions`);
   session.acknowledge(reader.u64());
-  for (let left = readCount(reader, 12); left > 0; left -= 1) {
+  for (let left = readCount(reader, executedEntryBytesMin); left > 0; left -= 1) {
     const sequence = reader.u64();
     const length = reader.u32();
     const result = length === 0 ? undefined : reader.copy(length - 1);

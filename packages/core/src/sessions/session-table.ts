@@ -30,7 +30,10 @@ export class SessionTable {
     this.leaderTimeMs += ms;
   }
 
-  /** Clamps `ttlMs` to the allowed range. Returns undefined if too many sessions are open. */
+  /**
+   * Opens a session, with `ttlMs` clamped to the allowed range. Returns undefined if too many
+   * sessions are open.
+   */
   open(key: SessionKey, ttlMs: number, lastUsedMs = this.leaderTimeMs): SessionState | undefined {
     requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2 a key is used once (P9)');
     if (this.#byId.size >= sessionsMax) return undefined;
@@ -41,7 +44,10 @@ export class SessionTable {
     return session;
   }
 
-  /** Restarts a session's TTL. A closed session stays closed, or a command could run twice. */
+  /**
+   * Restarts a session's TTL and returns the session, or undefined if it is not open. A closed
+   * session is never reopened, because its commands could then run twice.
+   */
   touch(key: SessionKey): SessionState | undefined {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return undefined;
@@ -100,7 +106,7 @@ export class SessionTable {
     }
   }
 
-  /** Returns false if the session was not open. */
+  /** Closes a session. Returns false if the session was not open. */
   close(key: SessionKey): boolean {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return false;

@@ -30,7 +30,7 @@ export interface ClientTurnOptions {
   readonly world: SimWorld;
   readonly process: SimProcess;
   readonly checkers: CheckerSet;
-  /** Returns a number that no other command of the run has. */
+  /** Returns a command ID that is unique within the run. */
   readonly nextCommandId: () => number;
   readonly session: SimSession;
 }
@@ -107,7 +107,7 @@ export class ClientTurn {
     });
   }
 
-  /** Proposes a command of zeros that has exactly this size, including the simulator's prefix. */
+  /** Proposes a zero-filled command whose size is `bytes`, including the simulator's ID prefix. */
   async proposeOfSize(bytes: number, timeoutMs = defaultTimeoutMs): Promise<Uint8Array> {
     if (bytes >= commandIdBytes)
       return this.propose(new Uint8Array(bytes - commandIdBytes), { timeoutMs });

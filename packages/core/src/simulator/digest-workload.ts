@@ -1,4 +1,4 @@
-/** The simulator's default workload. In each turn (step), a client reads or proposes commands. */
+/** The simulator's default workload: a random mix of reads and proposals. */
 import { RslError } from '../errors/errors.ts';
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
@@ -10,15 +10,18 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** The `commandBytesMax` of a run with boundary limits. */
+  /** `commandBytesMax` if the run sets its limits to extreme values (`boundaryLimits`). */
   readonly boundaryBytes: number | undefined;
-  /** Bursts can exceed the bandwidth, so they end with the faults. */
+  /**
+   * Returns true while faults are injected. Bursts of commands are proposed only then, because they
+   * can exceed the bandwidth.
+   */
   readonly isFaultPhase: () => boolean;
   readonly groupVersion: () => number;
   readonly onThrowingCommand: (replica: number) => void;
 }
 
-/** Mixes the ordinary calls with the commands that the enabled kinds of faults need. */
+/** Creates a workload of ordinary calls, plus any special commands that the enabled faults need. */
 export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
   const { exclusiveCommand, limitsChange, throwingCommand, versionChange } = options.faultProfile;
   const { boundaryBytes } = options;
@@ -42,7 +45,10 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
   };
 }
 
-/** The caller must get the command's error, or an error that leaves the outcome open. */
+/**
+ * Proposes a command that throws or cannot be decoded. Unless the command is sent in a session,
+ * checks that the call fails.
+ */
 async function proposeThrowing(turn: ClientTurn): Promise<void> {
   const kind = turn.random.pick(['throw', 'undecodable'] as const);
   const command = encodeInstruction({ kind });
@@ -71,7 +77,10 @@ const makeOrdinaryCall: Workload = async (turn) => {
   else await turn.proposeMany(randomCommands(turn, 20 + random.nextInt(60)));
 };
 
-/** Proposes the command between others, which would otherwise share its batch. */
+/**
+ * Proposes a command that must be alone in its slot, between ordinary commands that would otherwise
+ * share its batch.
+ */
 async function proposeExclusive(turn: ClientTurn): Promise<void> {
   const options = turn.random.chance(20) ? { last: true } : { exclusive: true };
   await Promise.all([

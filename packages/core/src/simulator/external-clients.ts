@@ -87,7 +87,7 @@ export class ExternalClients {
       logger: silentLogger,
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // A keep-alive is sent every TTL / 3, which must be long enough for the group to go idle.
+      // A keep-alive is sent every TTL / 3. Make that gap long enough for the group to go idle.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
       ...(isSoak ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
@@ -131,7 +131,10 @@ export class ExternalClients {
     }
   }
 
-  /** The simulator's state machine answers a query with the slot of its last executed batch. */
+  /**
+   * Sends a query and checks that the answer is not stale. The simulator's state machine answers
+   * with the slot of its last executed batch.
+   */
   async #query(client: Client, timeoutMs: number): Promise<void> {
     const { reads } = this.#options.checkers;
     const { highestAcknowledgedSlot } = reads;
@@ -162,7 +165,7 @@ export class ExternalClients {
   }
 }
 
-/** Rethrows anything but an RslError, which is expected while faults are being injected. */
+/** Ignores an RslError, which injected faults can cause. Rethrows any other error. */
 function ignoreRslError(error: unknown): undefined {
   if (!(error instanceof RslError)) throw error;
 }

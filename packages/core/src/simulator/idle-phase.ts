@@ -24,7 +24,7 @@ export class IdlePhase {
     this.#options = options;
   }
 
-  /** Returns false if the phase is disabled. May leave random fault injection turned on. */
+  /** Runs the phase, or returns false if it is disabled. May leave fault injection turned on. */
   async run(): Promise<boolean> {
     const { advance, clients, random, quiesceAfterMs } = this.#options;
     if (quiesceAfterMs === 0) return false;

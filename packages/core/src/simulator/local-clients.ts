@@ -53,7 +53,7 @@ export class LocalClients {
     scheduleNext();
   }
 
-  /** Runs one turn of another workload, as a client of its own. */
+  /** Runs one turn of `workload` as an additional client with a new session. */
   takeExtraTurn(process: SimProcess, random: SeededRandom, workload: Workload): void {
     void this.#takeTurn(this.#sessions.length, random, process, new SimSession(), workload);
   }
@@ -71,7 +71,10 @@ export class LocalClients {
     return workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }
 
-  /** Faults explain a `ReplicaDownError` or a library error (which has an `outcome` field). */
+  /**
+   * Fails the run, unless injected faults can explain the error. They explain a `ReplicaDownError`
+   * and any library error (one with an `outcome` field).
+   */
   #onTurnError(error: unknown): void {
     const hasOutcome = error instanceof Error && 'outcome' in error;
     if (!hasOutcome && !(error instanceof ReplicaDownError)) this.#options.onFailure(error);

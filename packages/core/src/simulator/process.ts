@@ -28,7 +28,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
-/** The actions just before which the simulator may kill a process. */
+/** An action of a process. The simulator may kill the process just before the action. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
 /** Callbacks through which a `SimProcess` reports to the simulation. */
@@ -113,12 +113,12 @@ export const memoryAddress = (id: ReplicaId): string => `memory:${id}`;
 /** A process that can be paused, killed and restarted. Its disks and machine clock survive. */
 export class SimProcess {
   readonly id: ReplicaId;
-  /** The limits of the latest start. */
+  /** The limits with which the process was last started. */
   limits: Limits;
   /** The limits and the application version that the next start uses. */
   nextLimits: Limits;
   nextVersion = 1;
-  /** The priority and the hooks that the next start uses. */
+  /** The election priority and hooks that the next start uses. */
   electionOptions: ElectionOptions = {};
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
@@ -304,7 +304,8 @@ export class SimProcess {
   }
 
   #onStarted(startCount: number, replica: Replica): void {
-    // The logger reports a failure, because it runs before any further simulated event.
+    // Ignore the event. Failures are reported through the logger instead, which is called before
+    // any further simulated event.
     replica.on('error', () => {});
     if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;

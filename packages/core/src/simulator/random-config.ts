@@ -6,7 +6,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 
 const KiB = 1024;
 
-/** Some of the choices are so small that the simulation reaches those limits constantly. */
+/** Returns random limits, some so small that the simulation reaches them constantly. */
 export function randomLimits(random: SeededRandom): Partial<Limits> {
   const isSmall = random.chance(50);
   return {
@@ -28,7 +28,10 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
   };
 }
 
-/** Soak runs, which are long, use the slower timings of a geographically distributed group. */
+/**
+ * Returns random timings. Long (soak) runs use the slower timings of a geographically distributed
+ * group.
+ */
 export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Timings> {
   const heartbeatMs = random.pick(isSoak ? [250, 500] : [50, 100, 150]);
   return {
@@ -65,7 +68,10 @@ export interface ClockConfig {
   readonly changedRates: readonly number[];
 }
 
-/** Enables leases for up to half of the seeds, and then keeps clocks within the lease's drift. */
+/**
+ * Returns random lease and clock settings. Up to half of the seeds enable leases. Their clock rates
+ * stay within the drift that the lease tolerates.
+ */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
   const narrowRates = [0.95, 1, 1.05];
   const wideRates = [0.8, 0.95, 1, 1.05, 1.25];

@@ -1,7 +1,8 @@
 /**
- * The simulator's default state machine: a `DigestMachine` with an application version, whose
- * results and errors come from the code behind `defineMachine`. A command that starts with a marker
- * holds an *instruction*, which makes it throw, need a version, or differ between replicas.
+ * The simulator's default state machine. It wraps a `DigestMachine`, adds an application version,
+ * and encodes results and errors as `defineMachine` does. A command that starts with `marker` holds
+ * an *instruction*, which makes the command throw, require a version, or behave differently on some
+ * replicas.
  */
 import { pushException, pushUnreadable } from '../machine/command-errors.ts';
 import { MachineCodec, resultKinds } from '../machine/machine-codec.ts';
@@ -16,7 +17,7 @@ export type Instruction =
   /** Throws an exception, or cannot be decoded, on every replica. */
   | { readonly kind: 'throw' | 'undecodable' }
   | { readonly kind: 'version'; readonly version: number }
-  /** Gives each victim a result or an error of its own. `origin` proposes the command. */
+  /** Produces a different result or error on each victim. Replica `origin` proposes the command. */
   | {
       readonly kind: 'other-result' | 'other-error';
       readonly victims: readonly ReplicaId[];
@@ -25,7 +26,7 @@ export type Instruction =
   /** Has no effect, unless a fault has changed `copy` in one replica's log. */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
-/** The first execution in which a state differed from the correct one. Snapshots include it. */
+/** The point at which a state first differed from the correct state. It is saved in snapshots. */
 export interface Deviation {
   readonly kind: 'other-result' | 'other-error' | 'value';
   readonly slot: Slot;
@@ -98,23 +99,24 @@ export class SimMachine implements StateMachine {
     const isWanted = results.isWanted(offset);
     let result = `${slot}.${offset}`;
     try {
-      if (instruction !== undefined) result += this.#follow(instruction, slot, isWanted);
+      if (instruction !== undefined) result += this.#runInstruction(instruction, slot, isWanted);
     } catch (exception) {
       return pushException(exception, slot, codec, results);
     }
     results.push(isWanted ? codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
-  /** Returns the text to append to the command's result. */
-  #follow(instruction: Instruction, slot: Slot, isWanted: boolean): string {
+  /** Carries out an instruction. Returns the text to append to the command's result. */
+  #runInstruction(instruction: Instruction, slot: Slot, isWanted: boolean): string {
     const { id } = this.#options;
     if (instruction.kind === 'throw') throw new TypeError('a command that throws');
     if (instruction.kind === 'value' && instruction.copy !== 0)
       this.#deviate({ kind: 'value', slot, source: instruction.copy });
     if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
     const { kind, origin } = instruction;
-    // Results are compared only in sampled slots. Those are the slots in which the result is
-    // wanted on a replica that has no caller for it.
+    // Change a result only where replicas can detect it. They compare results only in a sample of
+    // the slots. If a replica other than the proposing one wants the result, the slot is in that
+    // sample.
     if (kind === 'other-result' && (id === origin || !isWanted)) return '';
     this.#deviate({ kind, slot, source: id });
     if (kind === 'other-result') return ` on ${id}`;
@@ -130,7 +132,7 @@ export class SimMachine implements StateMachine {
     return this.#digest.query();
   }
 
-  /** Reads the state lazily, as `DigestMachine` does. */
+  /** Captures the state when the first chunk is pulled, as `DigestMachine` does. */
   *save(version: number): Iterable<Uint8Array> {
     const { digest, slot } = this.#digest;
     yield Buffer.from(JSON.stringify({ version, slot, digest, deviation: this.deviation }));

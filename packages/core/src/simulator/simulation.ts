@@ -76,9 +76,9 @@ export interface SimulationOptions extends ResourceOptions {
   /** If true, a majority of the members may lose data or diverge, and liveness is not checked. */
   readonly safetyOnly?: boolean;
   /**
-   * Ends the run after the round (one cycle of faults and recovery) that reaches this simulated
-   * time. By default, a run lasts until it has covered 500 commands, 5 fault events and 60 s, or
-   * 30 s with boundary limits or finite bandwidth, which cost more per second.
+   * The simulated time after which the run ends, once the current round of faults and recovery is
+   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. With
+   * `boundaryLimits` or `finiteBandwidth`, which are slower to simulate, the 60 s become 30 s.
    */
   readonly durationMs?: number;
   /**
@@ -124,29 +124,31 @@ export interface SimulationReport {
   readonly membershipChanges: number;
   /** Calls of `transferLeadership` and `campaign` that succeeded. */
   readonly transfers: number;
-  /** Exclusive and last commands that executed. */
+  /** The number of executed commands that were proposed with `exclusive` or `last`. */
   readonly exclusiveCommands: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];
   /** The group's application version at the end. */
   readonly version: number;
-  /** How often a replica stopped because its version or its limits were too low. */
+  /** How many times a replica stopped because its application version was too low. */
   readonly incompatibleStops: number;
-  /** How often `resetTime` brought replicated time back after a quorum of clocks was ahead. */
+  /**
+   * How many times `resetTime` corrected the group's time after a quorum of clocks had been ahead.
+   */
   readonly timeResets: number;
-  /** All zero without the `divergence` fault. */
+  /** Counts of the replicas that diverged. All zero without the `divergence` fault. */
   readonly divergence: DivergenceCounts;
   readonly frames: number;
   /** The bytes of values that replicas sent during fault-free bursts, with and without resends. */
   readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
   readonly faults: Readonly<Record<string, number>>;
-  /** All zero unless the replicas save snapshots. */
+  /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
   readonly snapshots: SnapshotCounts;
   /** A hash of every frame, execution and fault. Identical on every machine and build. */
   readonly traceHash: string;
 }
 
-/** After faults end, each step of the recovery must complete within this time, plus transfers. */
+/** The time limit for each step of recovery, not counting the time to send outstanding data. */
 const recoveryMsMax = 30_000;
 const durationMsMin = 60_000;
 const commandsMin = 500;
@@ -191,7 +193,9 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /** How long replicas need to exchange log positions, by which they detect a rolled-back disk. */
+  /**
+   * How long replicas need to exchange log positions, which they use to detect a rolled-back disk.
+   */
   readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
@@ -256,7 +260,7 @@ export class Simulation {
     this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
   }
 
-  /** Whether this run has boundary limits and finite bandwidth. */
+  /** The values of the `boundaryLimits` and `finiteBandwidth` options in this run. */
   get resources(): Required<Omit<ResourceOptions, 'limits'>> {
     const { boundaryLimits, finiteBandwidth } = this.#resources;
     return { boundaryLimits, finiteBandwidth };
@@ -338,7 +342,8 @@ export class Simulation {
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
       this.#localClients.start(client, this.#random.fork(`client ${client}`));
-    // External (network) clients send `DigestMachine` commands, so a custom workload omits them.
+    // External (network) clients send only `DigestMachine` commands, so start none if the workload
+    // is custom.
     const externalCount = this.#options.workload === undefined ? 2 : 0;
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     for (this.#rounds = 0; this.#needsAnotherRound(durationMs); this.#rounds += 1) {
@@ -426,7 +431,7 @@ export class Simulation {
   /** Restores a replica from a backup. The replica must detect this and rejoin as a non-voter. */
   async #testRollback(): Promise<void> {
     if (this.#faultContext.faultProfile.storeRollback === 0) return;
-    // A replica with a stalled disk cannot report its final log position to its peers yet.
+    // Wait for stalled disks, so that each replica can report its final log position to its peers.
     await this.#runUntil('pending writes to complete', this.#diskFaults.trackPendingWrites());
     await this.#advance(this.#positionExchangeMs);
     const victim = this.#diskFaults.rollBackStore();
@@ -582,7 +587,8 @@ export class Simulation {
     this.#electionFaults.tick();
     this.#upgradeFaults.tick();
     this.#forgeryFaults.tick();
-    // Replicas that diverge use up the failures that a quorum tolerates.
+    // Inject no disk or membership faults once replicas are made to diverge. The diverged replicas
+    // may already be as many failures as the group tolerates.
     if (!this.#divergenceFaults.hasStarted) {
       this.#diskFaults.tick();
       this.#membershipFaults.tick();
@@ -593,7 +599,10 @@ export class Simulation {
     }
   }
 
-  /** Lets a replica restart with other boundary limits than those with which it wrote its log. */
+  /**
+   * Occasionally picks new boundary limits for a replica's next start. The replica must then read a
+   * log that it wrote under different limits.
+   */
   #redrawLimits(): void {
     if (!this.#resources.boundaryLimits || !this.#random.chance(1)) return;
     const process = this.#random.pick(this.processes);

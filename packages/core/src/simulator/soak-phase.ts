@@ -27,7 +27,7 @@ export class SoakPhase {
     this.#options = options;
   }
 
-  /** Returns false if the phase is disabled. */
+  /** Runs the phase, or returns false if it is disabled. */
   async run(): Promise<boolean> {
     const { advance, clients, soakMsMax, faultContext, heal, random } = this.#options;
     if (soakMsMax === 0) return false;

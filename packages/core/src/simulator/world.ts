@@ -16,7 +16,10 @@ export interface SimWorldOptions {
 /** Yields to the real event loop at least this often, so that signals and timers still run. */
 const eventsPerYieldMax = 20_000;
 
-/** Bun and Deno lack the hooks, so there the simulation yields after each event. */
+/**
+ * False on Bun and Deno, which lack V8's promise hooks. The simulation then yields after each
+ * event.
+ */
 const hasPromiseHooks = !('bun' in process.versions || 'deno' in process.versions);
 
 /** Detects promise activity, which may have queued microtasks. False positives are possible. */
@@ -99,7 +102,10 @@ export class SimWorld {
     }
   }
 
-  /** Runs events until it must yield. Returns a scheduler for the next call; undefined if done. */
+  /**
+   * Runs events until it must yield. Returns the function with which to schedule the next call, or
+   * undefined if the run is over.
+   */
   #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {
     const queue = this.#queue;
     const tracker = this.#tracker;
@@ -137,7 +143,7 @@ export class MachineClock {
   #baseMs = 0;
   /** An offset that is added to the wall clock only. */
   wallOffsetMs = 0;
-  /** A second such offset, which belongs to the `wrongClock` fault and ends with it. */
+  /** An additional wall clock offset, which the `wrongClock` fault sets and later clears. */
   wallErrorMs = 0;
   /** The highest wall time that a process has read. */
   highestWallMs = 0;

@@ -39,7 +39,10 @@ export class DigestMachine implements StateMachine {
     return Buffer.from(`${this.slot}`);
   }
 
-  /** Reads the state lazily, so tests fail if a replica executes a slot before it takes a chunk. */
+  /**
+   * Captures the state only when the first chunk is pulled. Tests therefore fail if a replica
+   * executes a slot between calling `save` and pulling that chunk.
+   */
   *save(): Iterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([this.slot, this.digest]));
   }

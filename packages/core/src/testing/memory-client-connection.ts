@@ -52,7 +52,7 @@ export class MemoryClientConnection implements ClientConnection {
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
   #handlers: ClientConnectionEvents | undefined;
-  /** Sent by this side and not yet delivered to the other. */
+  /** The items that this side has sent and that have not been delivered yet. */
   #inFlight: InFlightItem[] = [];
   #queuedBytes = 0;
   /** The size of the largest frame refused by `send`, or 0. `drain` waits until this much fits. */
@@ -157,7 +157,8 @@ export class MemoryClientConnection implements ClientConnection {
     if (this.#isClosed) return false;
     this.#isClosed = true;
     this.onClosed();
-    // If this side was paused, deliver what the other side has sent, or it would wait forever.
+    // If this side was paused, flush the other side's queued items, which would otherwise stay
+    // queued forever.
     const other = this.#other;
     if (this.#isPaused && other !== undefined) {
       this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
@@ -198,7 +199,8 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #receive(frame: Uint8Array): void {
-    // Frames can arrive after this side has closed, even after a reset if the sender closed first.
+    // Drop frames that arrive after this side has closed. Even a reset leaves frames in flight if
+    // their sender had already closed.
     if (this.#isClosed) return;
     try {
       this.#handlers?.frame(frame);

@@ -26,7 +26,9 @@ export interface PendingAppend {
  * partial writes; the real log stores have their own tests for those.
  */
 export class MemoryDisk {
-  /** The store ID: the random ID of this incarnation of the log. Undefined until first opened. */
+  /**
+   * The store ID: a random ID that identifies this log. Undefined until the disk is first opened.
+   */
   store: string | undefined;
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
@@ -36,9 +38,9 @@ export class MemoryDisk {
   /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
   readonly damaged = new Map<Slot, Ballot>();
   readonly #damagedDecisions = new Set<Slot>();
-  /** See `LogInfo.lostTail`. */
+  /** Set if the newest records were lost. See `LogInfo.lostTail`. */
   lostTail: VoteBounds | undefined;
-  /** Bounds every vote under the current store ID. Like an end marker, it outlives the tail. */
+  /** The highest slot and ballot of any vote under the current store ID. Survives `loseTail`. */
   #voteBounds = { through: 0, ballot: zeroBallot };
   bytes = 0; // The disk usage that the store reports.
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
@@ -59,7 +61,10 @@ export class MemoryDisk {
   generation = 0;
   /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
-  /** True after a failed write. Later appends never reach the disk, even with `appendsKept`. */
+  /**
+   * True after a failed write. Later appends never reach the disk, even through
+   * `crash(appendsKept)`.
+   */
   hasFailed = false;
   /** When a write of several appends fails, this many of them still reach the disk. */
   appendsKeptOnFailure = 0;
@@ -136,7 +141,10 @@ export class MemoryDisk {
     return decidedThrough;
   }
 
-  /** A vote implies a promise, so truncating the vote with the highest ballot writes a promise. */
+  /**
+   * Writes a promise record if truncation would delete the vote with the highest ballot. A vote
+   * implies a promise, which must not be lost.
+   */
   #retainPromise(before: Slot): void {
     let highestTruncated = zeroBallot;
     let highestRetained = zeroBallot;
@@ -184,15 +192,16 @@ export class MemoryDisk {
   }
 
   /**
-   * Loses the last `count` records, and restores the metadata among them as a real store does from
-   * its end marker. Call it while the log is closed.
+   * Simulates the loss of the last `count` records. Metadata records among them are kept, because a
+   * real store recovers those from a separate copy. Call it while the log is closed.
    */
   loseTail(count: number): void {
     const tail = this.records.splice(Math.max(0, this.records.length - count));
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // A value within the decided prefix replaced a corrupt one, of which this disk has no record.
+      // Keep values in slots up to `decidedThrough`. Such a value replaced a corrupt value, and
+      // this disk cannot bring the corrupt one back.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }

@@ -195,7 +195,10 @@ class MemoryLogStore implements LogStore {
     });
   }
 
-  /** Empty appends at the head of the queue succeed even on a full disk. */
+  /**
+   * Returns how many of the first `count` appends fit on the disk. Empty appends at the head of the
+   * queue fit even on a full disk.
+   */
   #countAppendsThatFit(appends: readonly PendingAppend[], count: number): number {
     const disk = this.#disk;
     if (!disk.isFull && disk.capacityBytes === Infinity) return count;

@@ -36,7 +36,7 @@ export class MemorySnapshotDisk {
   partialCopy: MemorySnapshot | undefined;
   /** Test hook: how many more bytes can be written. */
   bytesFree = Infinity;
-  /** Test hook: the space for all snapshots. Unlike `bytesFree`, a deletion makes room in it. */
+  /** Test hook: the total space for snapshots. Deletions free this space, but not `bytesFree`. */
   capacityBytes = Infinity;
   /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
@@ -113,7 +113,7 @@ export class MemorySnapshotDisk {
 
   /** Removes snapshots. Readers that already have them open can still read them. */
   remove(slots: readonly Slot[], reason: RemovalReason): void {
-    // Do not quarantine a snapshot that was repaired after it failed verification.
+    // Ignore a request to quarantine a corrupt snapshot if `repair` has since fixed it.
     const removed =
       reason === 'discarded' ? slots : slots.filter((slot) => !this.#wasRepaired(slot));
     this.on.removing(removed, reason);

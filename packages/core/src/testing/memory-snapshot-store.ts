@@ -112,7 +112,7 @@ class MemorySnapshotStore implements SnapshotStore {
     await this.#writers.copy?.suspend();
   }
 
-  /** False after a simulated crash of this store's process, when it must not modify the disk. */
+  /** False once this store's process has crashed. The store must then not modify the disk. */
   get #isAlive(): boolean {
     return this.#generation === this.#disk.generation;
   }
@@ -232,8 +232,8 @@ class MemoryWriter implements SnapshotWriter {
   #consumeSpace(bytes: number): void {
     const disk = this.#disk;
     checkWritable(disk, this.#operation);
-    const draftBytes = this.#source === undefined ? this.#bytes : 0;
-    if (bytes > Math.min(disk.bytesFree, disk.capacityBytes - disk.bytes - draftBytes)) {
+    const uncommittedBytes = this.#source === undefined ? this.#bytes : 0;
+    if (bytes > Math.min(disk.bytesFree, disk.capacityBytes - disk.bytes - uncommittedBytes)) {
       disk.on.faultHit('full', this.#operation);
       throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }

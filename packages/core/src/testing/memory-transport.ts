@@ -1,6 +1,8 @@
 /**
- * The in-memory Transport. Each replica opens an endpoint, and a link connects two endpoints.
- * Each link has two send queues, called lanes: `votes` for small messages and `bulk` for the rest.
+ * The in-memory Transport. Each replica opens an endpoint, and a link connects two endpoints. Each
+ * link has two send queues, called lanes: `votes` for small messages and `bulk` for large ones. A
+ * *guest* is a connected peer that `setPeers` has not listed. It is limited to small frames, and is
+ * disconnected after a timeout.
  */
 import { coreUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
@@ -23,8 +25,8 @@ import type { SimulatedLinks } from './simulated-links.ts';
 
 /**
  * Returns one delay in milliseconds for each copy of the frame to deliver, so an empty array drops
- * the frame. The frame leaves the sender's queue after the first delay in the array. On a link with
- * a finite bandwidth, the delays start once the frame has left the queue and was transmitted.
+ * the frame. The frame leaves the sender's queue after the first delay in the array. If bandwidth
+ * is limited, the delays instead start once the frame has been transmitted.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -41,7 +43,7 @@ export interface MemoryNetworkOptions {
   readonly deliveryDelays?: DeliveryPolicy;
   /** Lets a frame sent before a disconnect arrive after the reconnect. Defaults to false. */
   readonly deliverAfterReconnect?: boolean;
-  /** How long a peer that `setPeers` does not list stays connected. Defaults to 5000. */
+  /** How long a peer stays connected if `setPeers` does not list it. Defaults to 5000. */
   readonly guestTimeoutMs?: number;
 }
 
@@ -198,7 +200,7 @@ export class MemoryEndpoint implements Endpoint {
   readonly #on: TransportEvents;
   readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
   readonly #awaitingDrain = new Set<ReplicaId>();
-  /** The connected peers that `knownPeers` does not list. Each value cancels a timeout. */
+  /** For each guest, a function that cancels its disconnect timer. */
   readonly #guests = new Map<ReplicaId, () => void>();
   #isClosed = false;
 
@@ -265,7 +267,7 @@ export class MemoryEndpoint implements Endpoint {
         receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
     };
     const onDequeued = (): void => this.#dequeue(to, lane, bytes);
-    // The delivery policy may have broken the connection.
+    // Check the link again, because the `deliveryDelays` callback may have broken the connection.
     if (network.links?.onSend(from, to, frame) === true && isSameLink()) {
       const onTransmitted = (): void => {
         for (const delayMs of delays) network.schedule(delayMs, clock, deliver);
@@ -329,7 +331,7 @@ export class MemoryEndpoint implements Endpoint {
     if (sender !== undefined) this.#receive(sender, frame.slice());
   }
 
-  /** Starts or cancels the peer's timeout, after the connection or `knownPeers` has changed. */
+  /** Starts or cancels a peer's guest timeout after the connection or `knownPeers` has changed. */
   #updateGuest(peer: MemoryEndpoint): void {
     const { id } = peer.local;
     const isGuest = this.links.has(id) && !this.knownPeers.some((known) => known.id === id);
@@ -362,7 +364,7 @@ export class MemoryEndpoint implements Endpoint {
   #receive(from: MemoryEndpoint, frame: Uint8Array): void {
     const { id, store } = from.local;
     if (this.#isClosed) return;
-    // The sender may have become a guest while the frame was in flight.
+    // Drop a large frame if its sender became a guest while the frame was in flight.
     if (frame.length > guestFrameBytesMax && this.#guests.has(id)) return;
     try {
       this.#on.frame({ id, store }, frame);

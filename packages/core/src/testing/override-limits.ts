@@ -1,4 +1,7 @@
-/** Lets a test reach a derived limit, such as the size of a send queue, with little data. */
+/**
+ * Lets a test override derived limits, which are normally fixed or computed from other limits. For
+ * example, a test can shrink the send queue and then fill it with little data.
+ */
 import { defaultPrimaryLimits, type Limits, type PrimaryLimits } from '../limits.ts';
 import { derivedLimitsKey } from '../options.ts';
 

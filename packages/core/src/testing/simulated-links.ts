@@ -1,7 +1,8 @@
 /**
- * Gives the links of a `MemoryNetwork` a finite bandwidth, and counts the bytes that they carry.
- * Each lane to each peer is a *flow* that behaves like a TCP connection: it transmits one frame
- * after another, and shares the bandwidth equally with the other busy flows.
+ * Limits the bandwidth between the replicas of a `MemoryNetwork`, and counts the bytes sent. A
+ * replica has two ordered streams (lanes) to each peer. Each is modelled as a *flow* that behaves
+ * like a TCP connection: it transmits one frame after another, and shares the bandwidth equally
+ * with the other busy flows.
  */
 import { type EngineMessageKind, engineMessageKinds } from '../codec/engine-codec.ts';
 import type { WireCode } from '../codec/frame.ts';
@@ -22,7 +23,7 @@ export interface LinkClock {
 export interface TrafficFilter {
   readonly from?: ReplicaId;
   readonly to?: ReplicaId;
-  /** A message of the core, such as `2a` or `forward`, or the wire code of a layer's message. */
+  /** A core message kind, such as `2a` or `forward`, or the wire code of an extension's message. */
   readonly kind?: MessageKind | EngineMessageKind | WireCode;
 }
 
@@ -74,21 +75,24 @@ const roundingBytes = 1e-3;
 export class SimulatedLinks {
   readonly #clock: LinkClock;
   readonly #senders = new Map<ReplicaId, Sender>();
-  /** The time that a frame on a link with a finite rate travels after its transmission. */
+  /** The delay between a frame's transmission and its arrival, on links with a finite rate. */
   latencyMs = 0;
-  /** The kernel's buffer for each flow. `Endpoint.queuedBytes` omits the frames that it holds. */
+  /**
+   * The size of each flow's kernel send buffer. `Endpoint.queuedBytes` excludes frames in that
+   * buffer.
+   */
   socketBufferBytes = 0;
 
   constructor(clock: LinkClock) {
     this.#clock = clock;
   }
 
-  /** Limits what a replica sends to all of its peers together, as a network card does. */
+  /** Limits a replica's total send rate to all peers, as a network card does. */
   setSenderRate(from: ReplicaId, bytesPerSecond: number): void {
     this.#update(from, (sender) => (sender.bytesPerSecond = bytesPerSecond));
   }
 
-  /** Limits what a replica sends to one peer, on both lanes together. */
+  /** Limits a replica's send rate to one peer, summed over both lanes. */
   setLinkRate(from: ReplicaId, to: ReplicaId, bytesPerSecond: number): void {
     this.#update(from, (sender) => sender.bytesPerSecondByPeer.set(to, bytesPerSecond));
   }
@@ -115,7 +119,10 @@ export class SimulatedLinks {
     return total;
   }
 
-  /** Counts a frame. Returns true if a rate or a backlog requires it to go through `transmit`. */
+  /**
+   * Adds a frame to `sentBytes`. Returns true if the caller must pass the frame to `transmit`,
+   * because the rate is limited or earlier frames are still queued.
+   */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
     // Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel.
@@ -207,7 +214,9 @@ export class SimulatedLinks {
   }
 }
 
-/** Gives each flow an equal share. What a flow on a slower link cannot use goes to the others. */
+/**
+ * Divides bandwidth equally among flows. If a slow link limits a flow, other flows get the excess.
+ */
 function shareBandwidth({ flows, bytesPerSecond, bytesPerSecondByPeer }: Sender): void {
   for (const flow of flows) {
     const lanes = flows.some((other) => other !== flow && other.to === flow.to) ? 2 : 1;

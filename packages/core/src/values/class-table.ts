@@ -3,7 +3,7 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import { SnapshotMap } from './snapshot-map.ts';
 import { isOneToken, tags } from './tokens.ts';
 
-/** Classes by the name under which their instances are stored. A name must never change. */
+/** Classes, keyed by the name under which their instances are stored. A name must never change. */
 export type Classes = Readonly<Record<string, abstract new (...args: never) => object>>;
 
 export interface ObjectType {
@@ -11,7 +11,7 @@ export interface ObjectType {
   readonly name: string;
 }
 
-/** Creates each binary type on a buffer of its own. */
+/** Maps the name of each binary type to a function that wraps an ArrayBuffer in that type. */
 export const binaryTypes = new Map<string, (buffer: ArrayBuffer) => object>([
   ['ArrayBuffer', (buffer) => buffer],
   ['Buffer', (buffer) => Buffer.from(buffer)],
@@ -47,7 +47,7 @@ for (const [tag, { name, prototype }] of [
 ] as const)
   builtInTypes.set(prototype, { tag, name });
 
-/** Thrown for bytes that are well formed, but name a class that is not listed. */
+/** Thrown when an encoded value is well formed, but refers to a class that is not in `classes`. */
 export class UnknownClassError extends Error {
   constructor(name: string) {
     super(`the value contains an instance of ${name.slice(0, 100)}; add that class to \`classes\``);
@@ -98,7 +98,10 @@ const isNative = (prototype: object): boolean =>
 
 const typesInOtherRealms = new WeakMap<object, ObjectType>();
 
-/** Test runners run code in `vm` contexts, each of which has its own built-in classes. */
+/**
+ * Returns the type of a built-in class from another realm. Test runners run code in `vm` contexts,
+ * each of which has its own copies of the built-in classes.
+ */
 function typeInOtherRealm(prototype: object): ObjectType | undefined {
   const known = typesInOtherRealms.get(prototype);
   if (known !== undefined || !isNative(prototype)) return known;
@@ -107,20 +110,28 @@ function typeInOtherRealm(prototype: object): ObjectType | undefined {
   return type;
 }
 
-/** Private members as TypeScript, esbuild, Babel and SWC compile them for older targets. */
+/**
+ * Matches the helpers that TypeScript, esbuild, Babel and SWC emit for private members on older
+ * targets.
+ */
 const compiledPrivateMember = /_(?:classPrivate|class_private|_private(?:Get|Set|Add))/;
 const privateAccess = /\.(#[\p{ID_Start}$_][\p{ID_Continue}$]*)/gu;
 const staticDeclaration = /\bstatic[\s*]*(?:(?:async|get|set)[\s*]*)?(#[\p{ID_Continue}$]+)/gu;
 
-/** Static private members are allowed, because an instance does not hold them. */
+/**
+ * Returns true if a class's source uses private members. Ignores static members, which are not part
+ * of an instance.
+ */
 function hasPrivateMembers(source: string): boolean {
   const namesOf = (pattern: RegExp) => Array.from(source.matchAll(pattern), ([, name]) => name);
   const statics = namesOf(staticDeclaration);
-  const isInInstance = (name: string | undefined): boolean => !statics.includes(name);
-  return compiledPrivateMember.test(source) || namesOf(privateAccess).some(isInInstance);
+  const isInstanceMember = (name: string | undefined): boolean => !statics.includes(name);
+  return compiledPrivateMember.test(source) || namesOf(privateAccess).some(isInstanceMember);
 }
 
-/** Why the instances of a class cannot be restored from their fields. Undefined if they can. */
+/**
+ * Returns why a class's instances cannot be restored from their fields, or undefined if they can.
+ */
 export function problemOf(listed: object): string | undefined {
   let prototype: object | null = listed;
   for (; prototype !== null; prototype = Object.getPrototypeOf(prototype) as object | null) {

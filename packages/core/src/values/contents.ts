@@ -1,4 +1,6 @@
-/** Reads what one object holds, and finds anything in it that the encoding would lose. */
+/**
+ * Makes a shallow copy of an object for encoding, and detects anything that encoding would lose.
+ */
 import { isDeepStrictEqual, types } from 'node:util';
 import { type ClassTable, problemOf } from './class-table.ts';
 import type { Key } from './key-order.ts';
@@ -19,8 +21,8 @@ export class Contents {
   items: unknown[] = [];
   integrity: Integrity = 0;
   /**
-   * Why the object cannot be encoded, as text that continues the object's path. The text can become
-   * a command's result, so it must not depend on the version of Node.
+   * Why the object cannot be encoded. The text is appended to the object's path to form an error
+   * message. That message can become a command's result, so it must not depend on the Node version.
    */
   problem: string | undefined;
   /** The entries of a `SnapshotMap` in a state. The writer reads them into `items` gradually. */
@@ -35,9 +37,12 @@ const keyPath = (key: string | symbol): string =>
   typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
 
 /**
- * Never throws. With `save`, the object is part of a state: the contents record whether it is
- * frozen or sealed, and a `SnapshotMap` is frozen for that save instead of being copied. Without
- * it, the object is an argument or a result, whose receiver gets a copy that it may change.
+ * Returns a shallow copy of `object`. Never throws: failures are reported in `problem`.
+ *
+ * Pass `save` if the object is part of a state that is being saved. The copy then records whether
+ * the object is frozen or sealed, and holds a point-in-time view of a `SnapshotMap` instead of its
+ * entries. Without `save`, the object is an argument or a result, which is decoded as a mutable
+ * copy.
  */
 export function readContents(
   object: object,
@@ -53,7 +58,10 @@ export function readContents(
   return contents;
 }
 
-/** Like the functions that it calls, fills `contents` and returns the problem, if there is one. */
+/**
+ * Fills `contents`. Like the other `read` functions below, returns the reason if the object cannot
+ * be encoded.
+ */
 function read(
   object: object,
   contents: Contents,
@@ -109,7 +117,7 @@ function isGenuine(object: object, { name, tag }: Contents): boolean {
   return actualName === (name === 'Buffer' ? 'Uint8Array' : name);
 }
 
-/** `object` is not extensible. */
+/** For a non-extensible object, returns 3 if it is frozen, 2 if it is sealed, and 1 otherwise. */
 function integrityOf(object: object, tag: number): Integrity {
   if (tag === tags.binary || !Object.isSealed(object)) return 1;
   // V8 reports an empty array as frozen even if its length can still change.
@@ -135,7 +143,8 @@ const hiddenOrReadOnly = ' is hidden or read-only; use an ordinary property';
 function readProperties(object: object, contents: Contents, isState: boolean): string | undefined {
   const { integrity } = contents;
   const keys = Object.getOwnPropertyNames(object);
-  // An array that grows by `push` has room for 17 items, and most objects need far fewer.
+  // Allocate the exact size. `push` would reserve room for 17 items, far more than most objects
+  // need.
   const items = (contents.items = new Array<unknown>(2 * keys.length));
   for (let i = 0; i < keys.length; i += 1) {
     const key = keys[i] as string;
@@ -152,8 +161,9 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 }
 
 /**
- * Inspecting each property of a longer array is too slow. Such an array is compared with a copy,
- * which finds everything but the effects of `Object.defineProperty`.
+ * The longest array whose properties are inspected one by one, which is slow. A longer array is
+ * compared with a copy instead, which finds every problem except those caused by
+ * `Object.defineProperty`.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
@@ -185,7 +195,7 @@ function readElements(array: unknown[], contents: Contents, isState: boolean): s
   return hasOnlyElements ? undefined : extraProperty(array, 'Array');
 }
 
-/** A view stands for the bytes in its range. The rest of its buffer is not part of the value. */
+/** Copies a binary value. For a typed array or DataView, copies only the bytes in its range. */
 function readBinary(binary: object, contents: Contents, isState: boolean): string | undefined {
   const view = ArrayBuffer.isView(binary) ? binary : undefined;
   const buffer = (view?.buffer ?? binary) as ArrayBuffer & Record<string, unknown>;
@@ -205,7 +215,10 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
   return undefined;
 }
 
-/** Node 20 lacks `ArrayBuffer.prototype.detached`. */
+/**
+ * Tests by creating a view, which throws if `buffer` is detached. Node 20 lacks
+ * `ArrayBuffer.prototype.detached`.
+ */
 function isDetached(buffer: ArrayBuffer): boolean {
   try {
     return new Uint8Array(buffer).length < 0;

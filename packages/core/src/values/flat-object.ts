@@ -1,6 +1,8 @@
 /**
- * Fast paths for the most common argument: a plain object whose properties are all primitives. They
- * agree with `ValueWriter` and `ValueReader`, to which they leave all other values and all errors.
+ * Fast paths that encode and decode the most common kind of argument: a *flat* object, which is a
+ * plain object with only primitive properties. The encoding is a list of scalar tokens (see
+ * tokens.ts). The results match those of `ValueWriter` and `ValueReader`, which handle all other
+ * values and report all errors.
  */
 import { tags } from './tokens.ts';
 import { writePrimitive } from './value-writer.ts';
@@ -11,7 +13,7 @@ export function writeFlatObject(tokens: unknown[], value: unknown): boolean {
   try {
     if (typeof value === 'object' && value !== null && writeProperties(tokens, value)) return true;
   } catch {
-    // A Proxy has thrown. `ValueWriter` reports that with the path.
+    // A Proxy threw. The caller falls back to `ValueWriter`, which reports the error and its path.
   }
   tokens.length = length;
   return false;
@@ -30,7 +32,10 @@ function writeProperties(tokens: unknown[], object: object): boolean {
   return Object.getOwnPropertySymbols(object).length === 0;
 }
 
-/** Reads the tokens from `position` on, if they are an object whose items are one token each. */
+/**
+ * Decodes the tokens from `position` to the end. Returns undefined unless they are a plain object
+ * in which each key and each value is a single token.
+ */
 export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
   const first = position + 3;
   const count = tokens.length - first;
@@ -50,7 +55,10 @@ export function readFlatObject(tokens: readonly unknown[], position: number): ob
 /** The first keys of the last flat object. Consecutive commands tend to have the same keys. */
 const recentKeys = Array.from({ length: 16 }, () => '');
 
-/** Returns a string equal to `key`. V8 must look up a new string before it can name a property. */
+/**
+ * Returns the cached string that equals `key`, caching `key` if necessary. Reusing a string is
+ * faster, because V8 must intern each new string before using it as a property name.
+ */
 function recentKeyFor(key: string, index: number): string {
   if (index >= recentKeys.length) return key;
   if (recentKeys[index] !== key) recentKeys[index] = key;

@@ -1,6 +1,6 @@
 /**
- * The hash and the order of the keys of a `SnapshotMap`. Handlers observe this order and snapshots
- * are written in it, so a change would make replicas diverge.
+ * Defines the hash and the order of the keys of a `SnapshotMap`. Never change either: command
+ * handlers see this order and snapshots are written in it, so replicas would diverge.
  */
 
 export type Key = string | number;
@@ -9,7 +9,10 @@ export const hashBits = 30;
 
 const float = new DataView(new ArrayBuffer(8));
 
-/** FNV-1a, followed by the finalizer of MurmurHash3. Keys that a `Map` equates hash alike. */
+/**
+ * FNV-1a, followed by the finalizer of MurmurHash3. Keys that a `Map` treats as equal, such as 0
+ * and -0, have the same hash.
+ */
 export function hashOf(key: Key): number {
   let hash = 0x811c9dc5;
   if (typeof key === 'string') {
@@ -29,14 +32,15 @@ function mix(bits: number): number {
   return out ^ (out >>> 16);
 }
 
-/** A hash and a position below this limit fit in a double together. */
+/** An array position below this limit can be packed into one double together with a hash. */
 const positionsMax = 2 ** (53 - hashBits);
 
-/** Returns the positions of distinct keys in order of hash, and then of key. */
+/** Returns the indexes of `keys`, sorted by hash and then by key. The keys must be distinct. */
 export function sortedPositions(keys: readonly Key[]): number[] {
   const compare = (a: number, b: number): number => compareKeys(keys[a] as Key, keys[b] as Key);
   if (keys.length < 2 || keys.length > positionsMax) return [...keys.keys()].sort(compare);
-  // This blocks the event loop, and sorting packed numbers is 10x faster than sorting keys.
+  // Pack each hash and position into one number. The sort blocks the event loop, and sorting
+  // numbers is 10x faster than sorting keys.
   const packed = new Float64Array(keys.length);
   for (let i = 0; i < keys.length; i += 1) packed[i] = hashOf(keys[i] as Key) * positionsMax + i;
   packed.sort();

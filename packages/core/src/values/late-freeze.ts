@@ -12,7 +12,10 @@ let latestSaveNumber = 0;
 /** The save whose iterator is running right now, or 0. */
 let runningSaveNumber = 0;
 
-/** Returns 0 for changes made by `save()` itself, so that it can fill and freeze its own maps. */
+/**
+ * Returns the stamp that a map records when it changes. The stamp is 0 for changes made by `save()`
+ * itself, so that `save()` can fill and freeze temporary maps.
+ */
 export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
 
 /** Throws if a save is freezing or iterating a map that has changed since that save began. */

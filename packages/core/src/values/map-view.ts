@@ -10,9 +10,9 @@ export interface FrozenMap<K, V> extends Iterable<[K, V]> {
   close(): void;
 }
 
-/** Receives the objects that pass through a map while a save of the map is open. */
+/** Is notified of each value that is read from or stored in a map while the map is being saved. */
 export interface ValueObserver {
-  /** Called before the map hands out `value`, which the receiver may change in place. */
+  /** Called before the map returns `value` to a caller, which may then change it in place. */
   onRead(value: unknown): void;
   onStored(value: unknown): void;
 }
@@ -35,7 +35,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   /** The unvisited shards in hash order, each with the old values of keys that have changed. */
   readonly #shards = new Map<ReadonlyMap<K, V>, Map<K, V | typeof wasAbsent> | undefined>();
   #takenCount = 0;
-  #isIterated = false;
+  #hasBeenIterated = false;
   #isClosed = false;
 
   /** `shards` must be in hash order, and may repeat. */
@@ -46,7 +46,10 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     this.observer = hooks.observer;
   }
 
-  /** Call before changing `key`. Ignores shards already visited, or created since the freeze. */
+  /**
+   * Records the old value of `key`. Call before changing the key. Ignores shards that were already
+   * visited or were created after the freeze.
+   */
   preserve(shard: ReadonlyMap<K, V>, key: K): void {
     if (!this.#shards.has(shard)) return;
     let oldValues = this.#shards.get(shard);
@@ -56,9 +59,9 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   }
 
   *[Symbol.iterator](): IterableIterator<[K, V]> {
-    if (this.#isIterated || this.#isClosed)
+    if (this.#hasBeenIterated || this.#isClosed)
       throw new Error('a frozen map can be iterated only once');
-    this.#isIterated = true;
+    this.#hasBeenIterated = true;
     try {
       for (let items = this.takeItems(); items !== undefined; items = this.takeItems()) {
         for (let i = 0; i < items.length; i += 2) {
@@ -87,8 +90,8 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     }
     const [shard, oldValues] = next;
     this.#shards.delete(shard);
-    // The arrays get their size at once. Growing them would allocate three times as much, and V8
-    // makes each allocation pay for marking the heap.
+    // Allocate the arrays at full size. Growing them would allocate three times as much, and V8
+    // does garbage collection work in proportion to allocation.
     const keys = new Array<K>(shard.size + (oldValues?.size ?? 0));
     const values = new Array<V>(keys.length);
     let count = 0;

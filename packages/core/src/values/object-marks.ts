@@ -1,12 +1,15 @@
 /**
- * A map from objects to integers that never stalls the event loop. A `Map` or `WeakMap` rehashes
- * all of its entries at once, so beyond a limit the integer is kept in the object itself, in a
- * private field that no other code can see.
+ * Maps objects to integers (*marks*) without stalling the event loop. A growing `Map` or `WeakMap`
+ * rehashes all of its entries at once. So after `mappedObjectsMax` objects, each further mark is
+ * stored on the object itself, in a private field that no other code can see.
  */
 
 export const mappedObjectsMax = 32_768;
 
-/** A subclass adds its private fields to whatever object the base constructor returns. */
+/**
+ * A base class whose constructor returns its argument. A subclass then adds its private fields to
+ * that existing object.
+ */
 const ReturnsArgument = function (object: object) {
   return object;
 } as unknown as new (
@@ -15,7 +18,9 @@ const ReturnsArgument = function (object: object) {
 
 function createField() {
   return class Field extends ReturnsArgument {
-    /** Stored values below this one are left over from earlier users of the field. */
+    /**
+     * The offset added to each mark. Lower stored values were left by earlier users of the field.
+     */
     static base = 0;
     #value = 0;
 
@@ -34,7 +39,10 @@ function createField() {
   };
 }
 
-/** A proposed change to the language forbids new private fields on objects that are frozen. */
+/**
+ * False if the runtime forbids adding private fields to frozen objects, as a proposed change to
+ * JavaScript would.
+ */
 let canMarkFrozenObjects = true;
 try {
   createField().set(Object.freeze({}), 0);
@@ -44,7 +52,7 @@ try {
 
 type Field = ReturnType<typeof createField>;
 
-/** Fields are reused, so an object gains only as many as there are concurrent saves. */
+/** Released fields. They are reused, so an object gains at most one field per concurrent save. */
 const idleFields: Field[] = [];
 
 export class ObjectMarks {

@@ -1,7 +1,10 @@
-/** Finds binary values that share memory. Decoding would silently give each a copy of its own. */
+/** Finds binary values that share memory. Encoding and decoding would silently lose the sharing. */
 import { ObjectMarks } from './object-marks.ts';
 
-/** Where a binary value was when it was read. A handler may detach the buffer afterwards. */
+/**
+ * The location of a binary value. It is recorded when the value is read, because a command handler
+ * may detach the buffer afterwards.
+ */
 export interface Memory {
   readonly buffer: object;
   readonly bufferBytes: number;
@@ -10,11 +13,14 @@ export interface Memory {
 }
 
 export class OverlapDetector {
-  /** Most values hold only one binary value, which needs no bookkeeping. */
+  /**
+   * The first range added. Tracking starts only with the second range, because there usually is
+   * none.
+   */
   #first: Memory | undefined;
   /** For each buffer, its index in `#used`. */
   #indexes: ObjectMarks | undefined;
-  /** The only value seen so far on a buffer or, once there are several, a flag for each byte. */
+  /** The used bytes of each buffer: a single range or, once there are several, a flag per byte. */
   readonly #used: (Memory | Uint8Array)[] = [];
 
   /** Returns false if `memory` overlaps memory that was added earlier. */
@@ -33,7 +39,7 @@ export class OverlapDetector {
       this.#indexes.set(buffer, this.#used.push(memory) - 1);
       return true;
     }
-    // Sharing a buffer is not enough: Node allocates unrelated small Buffers from one pool.
+    // Compare the byte ranges, because Node allocates unrelated small Buffers from one ArrayBuffer.
     const flags = this.#flagsAt(index).subarray(start, start + length);
     if (flags.includes(1)) return false;
     flags.fill(1);

@@ -1,14 +1,20 @@
 /**
  * Presents a state as it was when a save began, while commands keep changing it in place.
  *
- * To *capture* an object is to take a shallow copy of it and of every object that it leads to,
- * stopping at each `SnapshotMap`, which is frozen instead. Before the writer pauses, the unwritten
- * items of its open containers are captured, starting with the root's. A frozen map reports each
- * value before a handler gets it, and the value is captured then. So a handler can reach only
- * objects that have been written or captured, or are new, and any other object is unchanged.
+ * To *capture* an object is to take a shallow copy of it and of every object reachable from it.
+ * Capturing stops at a `SnapshotMap`, which provides a point-in-time view instead. Objects are
+ * captured at two moments:
+ * - Before `ValueWriter` pauses, the remaining items of all partly written containers are captured,
+ *   starting with the root.
+ * - Before a `SnapshotMap` with an open view returns a value to a command handler, that value is
+ *   captured.
  *
- * The writer visits the objects in an order that depends only on the state, so all replicas write
- * the same bytes whatever their handlers touched, and an object that entries share stays shared.
+ * A handler can therefore reach only objects that are already written, captured or new. All other
+ * objects are unchanged.
+ *
+ * The writer visits the objects in an order that depends only on the state. All replicas therefore
+ * write the same bytes, whichever objects their handlers touched, and an object that several
+ * entries share stays shared.
  */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
@@ -17,7 +23,7 @@ import { ObjectMarks } from './object-marks.ts';
 import { tags } from './tokens.ts';
 import type { ObjectSource } from './value-writer.ts';
 
-/** The mark of an object that was stored after the save began. */
+/** Each known object has an integer *mark*. This mark means "stored after the save began". */
 const newMark = 0;
 /** Other marks are odd for a captured object, and even for one that has been written. */
 const capturedMark = (index: number): number => 2 * index + 1;
@@ -28,10 +34,13 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 export class PointInTimeSource implements ObjectSource, ValueObserver {
   readonly #classes: ClassTable;
   readonly #marks = new ObjectMarks();
-  /** The copies that have not been written yet, and the unused positions among them. */
+  /** The copies that have not been written yet. `#freeIndexes` lists the gaps in this array. */
   readonly #captured: (Contents | undefined)[] = [];
   readonly #freeIndexes: number[] = [];
-  /** An error in a call from a handler. It must fail the save, not the command on one replica. */
+  /**
+   * The first error in `onRead` or `onStored`, which `take` throws later to fail the save. Throwing
+   * it at once would fail the running command on this replica only.
+   */
   #failure: { readonly error: unknown } | undefined;
 
   constructor(classes: ClassTable) {
@@ -46,7 +55,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     }
   }
 
-  /** Marking a new object only avoids copying it. */
+  /** Marks `value` as new, so that it is not captured. This is only an optimization. */
   onStored(value: unknown): void {
     try {
       if (isObject(value) && this.#marks.get(value) === undefined) this.#marks.set(value, newMark);
@@ -64,7 +73,8 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // A handler may store a constant during the save that the old state also contains.
+    // The object was not captured, so read it now. It may even be marked as new, if a handler
+    // stored a constant that the old state also contains.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;
@@ -90,7 +100,10 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     return contents;
   }
 
-  /** Must be called, so that the maps stop reporting to this save. */
+  /**
+   * Closes the captured map views. Must be called, or the maps keep calling `onRead` and
+   * `onStored`.
+   */
   close(): void {
     for (const contents of this.#captured) contents?.view?.close();
     this.#marks.release();

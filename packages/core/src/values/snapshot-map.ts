@@ -7,9 +7,15 @@ import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
 
 export type { FrozenMap } from './map-view.ts';
 
-/** Shards stay small, because a V8 map holds at most 2^24 entries and blocks while it rehashes. */
+/**
+ * The size at which a shard splits. A V8 map holds at most 2^24 entries and blocks while it
+ * rehashes.
+ */
 const entriesPerShard = 4_096;
-/** Two sibling shards merge at this total, so that memory and iteration time follow the size. */
+/**
+ * Two sibling shards merge when their total size drops to this value, so that memory use and
+ * iteration time shrink with the map.
+ */
 const mergedEntriesMax = 512;
 
 /** The entries whose hashes start with the same `depth` bits. */
@@ -38,14 +44,15 @@ export let isSnapshotMap: (object: object) => boolean;
 
 /**
  * A map for large replicated state. No call stalls to rehash all entries, and the size is limited
- * only by memory. In the state of `defineMachine`, use it like a `Map`: the library saves it
- * gradually, and values may be changed in place. A byte-level state machine saves it with `freeze`.
+ * only by memory. With `defineMachine`, use it in the state like a `Map`: the library saves it
+ * gradually, and values may be changed in place. A state machine that implements `save()` itself
+ * calls `freeze`.
  *
- * It differs from a `Map` in two ways. Keys must be strings or numbers. And iteration is in order
- * of the keys' hashes, so equal maps iterate identically regardless of their history.
+ * It differs from a `Map` in two ways. Keys must be strings or numbers. Iteration is in order of
+ * the keys' hashes, so equal maps iterate identically regardless of their history.
  *
- * As with a `Map`, an iterator skips entries that are deleted before it reaches them, returns
- * current values, and visits the keys that are added during the iteration last.
+ * As with a `Map`, an iterator returns current values and skips entries that are deleted before it
+ * reaches them. Keys added during the iteration are visited last.
  */
 export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /**
@@ -58,7 +65,10 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   #size = 0;
   #lastChangeStamp = 0;
   #views: readonly MapView<K, V>[] = [];
-  /** The map refers only to the end of the list, so an abandoned iterator leaks nothing. */
+  /**
+   * The end of the list of keys added during iteration. Only iterators refer to earlier nodes, so
+   * an abandoned iterator leaks nothing.
+   */
   #lastAddition: Addition<K> | undefined;
   #iteratorCount = 0;
 
@@ -89,7 +99,9 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     return this.#shardOf(key).entries.has(key);
   }
 
-  /** Sets the value of the key. Throws RSL_UNSUPPORTED_VALUE unless it is a string or a number. */
+  /**
+   * Sets the value of the key. Throws RSL_UNSUPPORTED_VALUE unless the key is a string or a number.
+   */
   set(key: K, value: V): this {
     if (typeof key !== 'string' && typeof key !== 'number') throw unsupportedKeyError(key);
     const shard = this.#shardOf(key);
@@ -129,10 +141,10 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     this.#lastChangeStamp = currentChangeStamp();
   }
 
-  /** Iterates over the keys. Reaching the first one takes a sort of up to 4,096 keys. */
+  /** Iterates over the keys. Sorts up to 4,096 keys before it yields the first one. */
   *keys(): IterableIterator<K> {
-    // Whether a new key is in a shard that has yet to be sorted depends on the map's history.
-    // Setting all new keys aside gives the same order on a replica that restored a snapshot.
+    // Visit keys added during the iteration last. Otherwise their order would depend on the shard
+    // boundaries, which can differ on a replica that restored a snapshot.
     const added = new Set<K>();
     let seen = (this.#lastAddition ??= { key: undefined, next: undefined });
     const noteChanges = (): void => {
@@ -150,7 +162,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
         const [start, span] = [hash, 2 ** (hashBits - depth)];
         hash += span - (start % span);
         let keys = [...entries.keys()];
-        // The shard has merged with one that was already visited.
+        // If the shard has merged with one that was already visited, skip the visited keys.
         if (start % span > 0) keys = keys.filter((key) => hashOf(key) >= start);
         for (const position of sortedPositions(keys)) {
           const key = keys[position] as K;
@@ -229,7 +241,8 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /** Replaces the shard of `hash` with two. Open views retain the original, unchanged. */
   #split({ depth, entries }: Shard<K, V>, hash: number): void {
     if (depth === this.#depth) {
-      // Keys that were chosen to collide must not make the directory outgrow the map.
+      // Skip the split if the directory would outgrow the map, which deliberately colliding keys
+      // could cause.
       if (2 * this.#directory.length > this.#size) return;
       const old = this.#directory;
       this.#directory = Array.from(
@@ -255,7 +268,10 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     );
   }
 
-  /** Undoes the splits that led to the shard of `hash`. Open views retain the original shards. */
+  /**
+   * Merges the shard of `hash` with its sibling, repeatedly, while they are small enough. Open
+   * views retain the original shards.
+   */
   #merge(hash: number): void {
     for (let shard = this.#shardAt(hash); shard.depth > 0; ) {
       const { depth, entries } = shard;

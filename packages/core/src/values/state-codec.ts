@@ -1,7 +1,10 @@
 /**
  * Saves and loads a whole state. The bytes are a series of parts, each a u32 length (little-endian)
- * and an array of tokens. The first two tokens are the format and the state's application version.
- * Each part numbers its names afresh, which bounds the table of names.
+ * and an array of scalar tokens (see tokens.ts). The first two tokens are the format and the
+ * state's application version.
+ *
+ * A repeated property or class name is written as a number. The numbering restarts in each part,
+ * which keeps the table of names small.
  */
 import { put32, u32At } from '../codec/bytes.ts';
 import type { ClassTable } from './class-table.ts';
@@ -12,11 +15,15 @@ import { ValueWriter } from './value-writer.ts';
 
 const format = 1;
 const lengthBytes = 4;
-/** Writing a part takes a few milliseconds. Like the weights, this is part of the format. */
+/**
+ * The *weight* (`ValueWriter`'s measure of work) at which a part ends. Writing a part takes a few
+ * milliseconds. Both this limit and the way weight is computed are part of the format.
+ */
 const partWeight = 64 * 1024;
 /**
- * While V8 marks a large heap, it adds about 5 ms of that work to every 64 KiB of allocation, so
- * writing a part can take 200 ms. A step of this weight allocates less than 64 KiB.
+ * The weight to write between pauses, chosen to allocate less than 64 KiB. While the garbage
+ * collector marks a large heap, each 64 KiB of allocation costs about 5 ms, so writing a whole part
+ * at once can take 200 ms.
  */
 export const gradualStepWeight = 2 * 1024;
 const noBytes = new Uint8Array(0);
@@ -43,7 +50,8 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Commands execute at the `yield`, and can reach these items without a `SnapshotMap`.
+      // Copy the unwritten items now. Commands execute during the `yield`, and could change these
+      // items without going through a `SnapshotMap`, which would report the access.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;

@@ -1,12 +1,12 @@
 /**
  * The encoding of JavaScript values. A value is flattened into a list of *tokens*, which msgpackr
- * packs as one MessagePack array. msgpackr thus sees only scalars that it preserves exactly, and
- * neither side recurses, so a long linked list cannot overflow the stack.
+ * packs as one MessagePack array. msgpackr thus sees only scalars that it preserves exactly.
+ * Neither encoding nor decoding recurses, so a long linked list cannot overflow the stack.
  *
- * A boolean, and an ordinary number, string or 64-bit bigint, is one token. Any other value starts
- * with `null` and a tag, followed by the tokens listed below. Objects are numbered in order of
- * appearance. So are the names of properties and classes, and in a state a repeated name is written
- * as its number. Replicas compare these bytes, so the encoding of a value must never change.
+ * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value
+ * starts with `null` and a tag, followed by the tokens listed below. Objects are numbered in order
+ * of appearance, as are property and class names. In a saved state, a repeated name is written as
+ * its number. Replicas compare these bytes, so the encoding of a value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
@@ -51,7 +51,10 @@ export const isOneToken = (text: string): boolean =>
 const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 
-/** msgpackr keeps a buffer of several times the largest output, unless it is given a new one. */
+/**
+ * After a large output, msgpackr is given a new buffer of this size. Otherwise it would keep a
+ * buffer several times as large as that output.
+ */
 const packBufferBytes = 64 * 1024;
 const retainedOutputBytesMax = 1024 * 1024;
 
@@ -67,10 +70,13 @@ function viewOfOutput({ buffer, byteOffset, end, start }: PackBuffer): Uint8Arra
   return new Uint8Array(buffer, byteOffset + start, end - start);
 }
 
-/** Returns a view of msgpackr's buffer. msgpackr does not write to that range again. */
+/** Packs `tokens`. Returns a view of a range of msgpackr's buffer that is never overwritten. */
 export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutput(pack(tokens));
 
-/** One array of each length, because creating a view takes as long as packing a number. */
+/**
+ * Reusable arrays for outputs of 0 to 32 bytes. They avoid creating a view, which takes as long as
+ * packing a number.
+ */
 const smallOutputs = Array.from({ length: 33 }, (_, length) => new Uint8Array(length));
 
 /** Like `packTokens`, but the bytes are valid only until the next call. */
@@ -84,8 +90,8 @@ export function packTokensTemporarily(tokens: readonly unknown[]): Uint8Array {
 }
 
 /**
- * msgpackr creates a DataView for each new input, and caches it in a property of that input. That
- * takes longer than decoding a small value, so small inputs are copied here.
+ * A reusable buffer into which small inputs are copied. For each new input array, msgpackr creates
+ * a DataView and caches it on the array, which takes longer than decoding a small value.
  */
 const smallInput = new Uint8Array(4_096);
 
@@ -97,7 +103,7 @@ export function unpackTokens(bytes: Uint8Array, start: number, end: number): unk
   checkScalarArray(bytes, start, end);
   const length = end - start;
   if (length > smallInput.length) {
-    // A new view, so that msgpackr does not add its property to the caller's.
+    // Pass a new view, so that msgpackr does not cache its DataView on the caller's array.
     const view = new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
     return unpackr.unpack(view) as unknown[];
   }

@@ -1,4 +1,7 @@
-/** Encodes and decodes arguments and results, each of which is handled in one call. */
+/**
+ * Converts arguments and results to and from lists of scalar tokens (see tokens.ts). Unlike a
+ * state, each value is converted without pausing.
+ */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
 import { readFlatObject, writeFlatObject } from './flat-object.ts';
@@ -6,7 +9,7 @@ import { ObjectMarks } from './object-marks.ts';
 import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
-/** Searching this many objects is faster than creating a map of them. */
+/** Up to this many objects, a linear search is faster than creating a map. */
 const searchedObjectsMax = 16;
 
 /** Reads each object at the moment when the writer reaches it. */
@@ -76,6 +79,6 @@ export function readValue(
   return reader.end();
 }
 
-/** Returns what a remote receiver of `value` would get. Throws like `writeValue`. */
+/** Copies `value` by encoding and decoding it. Throws the same errors as `writeValue`. */
 export const copyValue = (value: unknown, name: string, classes: ClassTable): unknown =>
   readValue(writeValue([], value, name, classes), 0, classes);

@@ -1,4 +1,4 @@
-/** Rebuilds a value from untrusted tokens, which may arrive in several parts. */
+/** Rebuilds a value from untrusted tokens (see tokens.ts), which may arrive in several parts. */
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
 import { SnapshotMap } from './snapshot-map.ts';
@@ -25,7 +25,9 @@ export class ValueReader {
   readonly #stack: Frame[] = [];
   #tokens: readonly unknown[] = [];
   #position = 0;
-  /** The names of properties and classes in `#tokens` so far. A number can stand for one. */
+  /**
+   * The property and class names read from this part. Later tokens may refer to a name by index.
+   */
   #names: string[] = [];
   #hasValue = false;
   #value: unknown;
@@ -56,7 +58,7 @@ export class ValueReader {
       this.#hasValue = true;
       while (stack.length > 0 && (stack[stack.length - 1] as Frame).remaining === 0) {
         const { target, integrity } = stack.pop() as Frame;
-        restrict(target, integrity);
+        applyIntegrity(target, integrity);
       }
     }
   }
@@ -78,7 +80,8 @@ export class ValueReader {
     const token = this.#next();
     if (token === null) return this.#readTagged(this.#nextInteger());
     if (typeof token === 'object') throw malformed('binary data without a type');
-    // Its bits could reach a typed array, and engines differ in whether they preserve them.
+    // Reject a raw NaN. Its bit pattern is visible once it is stored in a typed array, and
+    // JavaScript engines differ in whether they preserve that pattern.
     if (Number.isNaN(token)) throw malformed('a NaN without a tag');
     return token;
   }
@@ -115,7 +118,8 @@ export class ValueReader {
         const integrity = this.#nextInteger();
         if (this.#next() !== null) throw malformed('a frozen primitive');
         const objectTag = this.#nextInteger();
-        // Versions of V8 differ in whether a typed array can be sealed.
+        // 1 is non-extensible, 2 sealed and 3 frozen. Allow only 1 for binary values, because
+        // versions of V8 differ in whether a typed array can be sealed.
         if (integrity > (objectTag === tags.binary ? 1 : 3)) throw malformed('a bad integrity');
         return this.#readObject(objectTag, integrity);
       }
@@ -161,7 +165,7 @@ export class ValueReader {
       case tags.binary: {
         const create = binaryTypes.get(this.#nextString());
         if (create === undefined) throw malformed('an unknown binary type');
-        // The token is a view of the log or of a network buffer, so the receiver gets a copy.
+        // Copy the bytes, because the token is a view of a log buffer or a network buffer.
         return create(new Uint8Array(this.#nextBytes()).buffer);
       }
       default:
@@ -211,14 +215,14 @@ function addItem(frame: Frame, item: unknown): void {
 function addProperty(frame: Frame, value: unknown): void {
   const { tag, target } = frame;
   const key = frame.key as string;
-  // An assignment would run an inherited setter, such as `__proto__`.
+  // Use `defineProperty` where an assignment could run an inherited setter, such as `__proto__`.
   if (tag === tags.instance ? key in target : key === '__proto__') {
     const descriptor = { value, writable: true, enumerable: true, configurable: true };
     Object.defineProperty(target, key, descriptor);
   } else (target as Record<string, unknown>)[key] = value;
 }
 
-function restrict(object: object, integrity: number): void {
+function applyIntegrity(object: object, integrity: number): void {
   if (integrity === 0) return;
   if (integrity === 1) Object.preventExtensions(object);
   else if (integrity === 2) Object.seal(object);

@@ -1,4 +1,7 @@
-/** Flattens a value into tokens, depth first. It can pause, so a large state takes many calls. */
+/**
+ * Flattens a value into scalar tokens (see tokens.ts), depth first. The writer can pause, so that a
+ * large state can be written over many calls.
+ */
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
 import { type Memory, OverlapDetector } from './overlap-detector.ts';
@@ -6,7 +9,9 @@ import { isOneToken, tags } from './tokens.ts';
 
 /** Supplies the objects of a value, and remembers which of them have been written. */
 export interface ObjectSource {
-  /** The number of an object that has been written, or undefined. */
+  /**
+   * Returns the number that `take` recorded for `object`, or undefined if it is not written yet.
+   */
   numberOf(object: object): number | undefined;
   /** Returns the contents of an object that has not been written, and records its number. */
   take(object: object, number: number): Contents;
@@ -20,7 +25,10 @@ interface Frame {
   isVisited: boolean;
 }
 
-/** The weight of an item. A string or binary value also adds its length. */
+/**
+ * The amount that each item adds to `ValueWriter.weight`. A string or binary value also adds its
+ * length.
+ */
 const itemWeight = 8;
 /** The weight of an object, excluding its items. Reading it takes as long as several items. */
 const objectWeight = 32;
@@ -28,9 +36,14 @@ const objectWeight = 32;
 export class ValueWriter {
   /** The output so far. The caller may replace the array between calls. */
   tokens: unknown[];
-  /** An estimate of the output's size in bytes, and of the work. It depends only on the value. */
+  /**
+   * A deterministic estimate of the bytes written so far, which also serves as a measure of work.
+   */
   weight = 0;
-  /** If the caller sets this, a repeated name of a property or class is written as its number. */
+  /**
+   * Numbers the property and class names written so far. If the caller supplies this map, a
+   * repeated name is written as its number.
+   */
   names: Map<string, number> | undefined;
   readonly #source: ObjectSource;
   readonly #rootName: string;
@@ -61,7 +74,10 @@ export class ValueWriter {
     }
   }
 
-  /** Returns true once the value is complete, or false as soon as `weight` reaches `weightMax`. */
+  /**
+   * Continues writing. Returns true once the value is complete, or false as soon as `weight`
+   * reaches `weightMax`.
+   */
   resume(weightMax = Infinity): boolean {
     const stack = this.#stack;
     while (stack.length > 0) {
@@ -80,8 +96,8 @@ export class ValueWriter {
   }
 
   /**
-   * Reports the items that the open containers have yet to write, except for the entries of a
-   * frozen `SnapshotMap`, and except for items that an earlier call has reported.
+   * Calls `visit` for the remaining items of each partly written container. Skips the entries of
+   * `SnapshotMap` views, and any items that an earlier call has visited.
    */
   visitUnwritten(visit: (item: unknown) => void): void {
     for (let depth = this.#stack.length - 1; depth >= 0; depth -= 1) {
@@ -93,7 +109,7 @@ export class ValueWriter {
     }
   }
 
-  /** Must be called, also after a failure. */
+  /** Releases the writer's resources. Must be called even after a failure. */
   close(): void {
     for (const { contents } of this.#stack) contents.view?.close();
     this.#overlaps?.release();

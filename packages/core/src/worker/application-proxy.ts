@@ -41,7 +41,10 @@ export interface ApplicationProxyOptions {
   readonly slotFeed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** True if there are layers (plug-ins), which can load a snapshot that is ahead of the feed. */
+  /**
+   * True if there are layers (plug-ins). A layer can load a snapshot that includes slots not yet
+   * sent to the state machine.
+   */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -62,7 +65,10 @@ export class ApplicationProxy implements Application {
     settings: initialGroupSettings,
     checksums: new ChecksumHistory(),
   };
-  /** Always false, as this thread cannot see pending calls. Heartbeats therefore never pause. */
+  /**
+   * Always false, because this thread cannot see whether calls are pending. As a result, the
+   * replica never suspends heartbeats for being idle.
+   */
   readonly isIdle = false;
   readonly awaitsDecisions = true;
   /** The application's reads that `takeRead` has not yet passed to the protocol. */
@@ -131,7 +137,10 @@ export class ApplicationProxy implements Application {
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /** Returns the combined reads that no caller awaits. Timeouts are handled by the application. */
+  /**
+   * Removes and returns the combined reads that no caller awaits anymore. The application handles
+   * timeouts.
+   */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {
@@ -188,7 +197,8 @@ export class ApplicationProxy implements Application {
       'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers,
     );
-    // Only a snapshot can advance past the sent slots. Ignore that until `onSnapshotInstalled`.
+    // A loaded snapshot can put the application ahead of the sent slots. Cap the progress until
+    // `onSnapshotInstalled` is called.
     const executedThrough = Math.min(progress.executedThrough, sentThrough);
     Object.assign(this.progress, progress, { executedThrough });
   }

@@ -1,7 +1,8 @@
 /**
  * Sends execution progress, reads and commands from the state machine's thread (the application) to
  * the protocol's worker thread (the engine), through a ring buffer in shared memory. The engine
- * buffers at most `stagedBytesMax` of commands. The rest wait here, where they can be canceled.
+ * buffers at most `stagedBytesMax` of commands. Further commands wait on the application's thread,
+ * where they can still be canceled.
  */
 import { ByteWriter } from '../codec/bytes.ts';
 import type { Limits } from '../limits.ts';
@@ -33,7 +34,10 @@ export class CommandFeed {
   readonly #options: CommandFeedOptions;
   readonly #commandsMax: number;
   readonly #bytesMax: number;
-  /** Undefined at first, because the engine also needs the progress that a snapshot restored. */
+  /**
+   * The last executed slot reported to the engine. Undefined after starting from a restored state,
+   * which forces a first report of the restored progress.
+   */
   #reportedThrough: Slot | undefined;
   #checksumsSentThrough: Slot = 0;
   #areChecksumsDue = false;
@@ -46,7 +50,8 @@ export class CommandFeed {
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
     this.#reportedThrough = executedThrough === 0 ? 0 : undefined;
-    // Send at most half a batch at a time, to leave space in it for commands from other replicas.
+    // Send at most half a batch at a time, so that commands from other replicas fit in the batch
+    // too.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
   }
@@ -55,7 +60,10 @@ export class CommandFeed {
     this.#canceledReads.push(...reads);
   }
 
-  /** Lets the next `pump` send the running checksums if they have changed. Called on each tick. */
+  /**
+   * Lets the next `pump` send the checksums of executed slots, if they have changed. Called on each
+   * tick.
+   */
   scheduleChecksums(): void {
     this.#areChecksumsDue = true;
   }

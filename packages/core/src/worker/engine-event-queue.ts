@@ -10,7 +10,7 @@ export class EngineEventQueue {
   readonly #send: (events: readonly EngineEvent[]) => void;
   #queue: EngineEvent[] = [];
   #isAwaitingAck = false;
-  #logLinesReported = 0;
+  #droppedLinesReported = 0;
   logLinesDropped = 0;
 
   constructor(send: (events: readonly EngineEvent[]) => void) {
@@ -39,8 +39,8 @@ export class EngineEventQueue {
     this.#isAwaitingAck = true;
     const events = this.#queue;
     this.#queue = [];
-    const dropped = this.logLinesDropped - this.#logLinesReported;
-    this.#logLinesReported = this.logLinesDropped;
+    const dropped = this.logLinesDropped - this.#droppedLinesReported;
+    this.#droppedLinesReported = this.logLinesDropped;
     if (dropped > 0) {
       const fields = { event: 'log-lines-dropped', dropped };
       const message = 'log lines were dropped, because the application thread was blocked';
@@ -61,8 +61,11 @@ export class EngineEventQueue {
 }
 
 /**
- * Drops all log lines, each peer's events except its latest, and leadership events before the last
- * `leadership-ended`. The application still ends up with the same leader, peers and configuration.
+ * Drops obsolete events, so that the application still ends up with the same leader, peers and
+ * configuration. It drops:
+ * - all log lines;
+ * - all but the latest `divergence`, `alarms` and `following` events, and each peer's older events;
+ * - leadership events before the last `leadership-ended`.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
@@ -82,7 +85,7 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return index === lastDivergenceIndex;
       case 'alarms':
         return index === lastAlarmsIndex;
-      case 'following': // One is emitted for each change of the leader's cookie.
+      case 'following': // Can be frequent: it is emitted whenever the leader's cookie changes.
         return index === lastFollowingIndex && index >= lastEndIndex;
       case 'configuration':
         return true;

@@ -66,7 +66,10 @@ export class EngineProxy implements Engine {
   readonly #calls = new Map<number, PendingCall>();
   readonly #stopTicks: () => void;
   #lastCallId = 0;
-  /** Counts requests to reset the metrics, which are stale until the engine has applied them. */
+  /**
+   * The number of metrics resets requested. Metrics are stale until the engine reports the same
+   * number.
+   */
   #resetCount = 0;
   #isWakeScheduled = false;
   #stopped: { readonly failure: RslError | undefined } | undefined;
@@ -167,7 +170,10 @@ export class EngineProxy implements Engine {
     this.end(undefined);
   }
 
-  /** The status can show a failure before its message arrives. Calls must fail from then on. */
+  /**
+   * Stops the application if the shared status shows a failure. This can happen before the
+   * `stopped` message arrives, and calls must fail as soon as the failure is visible.
+   */
   #endIfFailed(update: StatusUpdate | undefined): void {
     if (this.#stopped !== undefined || update?.failure === undefined) return;
     this.end(asRslError(deserializeError(update.failure)));
@@ -315,7 +321,9 @@ export class EngineProxy implements Engine {
     this.#calls.clear();
   }
 
-  /** A status is always available once the `running` message has arrived. */
+  /**
+   * Returns the latest status, which is always available once the `running` message has arrived.
+   */
   #readStatus(): StatusUpdate {
     const update = this.#sharedStatus.readStatus();
     if (update === undefined) throw new ClosedError('the engine has not started');

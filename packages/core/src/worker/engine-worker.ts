@@ -190,7 +190,8 @@ export class EngineWorker {
   #startReplay(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
     this.#isReplayStarted = true;
     this.#application.progress.executedThrough = executedThrough;
-    // The log may start after a snapshot that this replica lacks. Then nothing can be replayed yet.
+    // If the log starts after the next slot to execute, nothing can be replayed. The replica must
+    // first fetch a snapshot.
     const isAwaitingSnapshot = executedThrough < firstSlot - 1;
     this.#replayThrough = isAwaitingSnapshot ? executedThrough : decidedThrough;
     this.#slotFeed?.start(executedThrough, this.#replayThrough);

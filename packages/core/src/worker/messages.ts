@@ -1,6 +1,7 @@
 /**
  * The messages and ring buffer records that the application thread (state machine) and the engine
- * thread (protocol) exchange. A layer is a plug-in that runs on both; `channel` identifies it.
+ * thread (protocol) exchange. A layer is a plug-in that runs on both threads, and is identified by
+ * its `channel` number.
  */
 import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
@@ -82,7 +83,10 @@ export type EngineEvent =
 export type WorkerResponse =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
-  /** The log is corrupt, and opening it waits for `snapshot-slot`. */
+  /**
+   * The log is corrupt. The engine needs the slot of the latest snapshot to continue opening the
+   * log, and waits for `snapshot-slot`.
+   */
   | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
   /** The log and transport are open, and the engine is waiting for `begin`. */
   | {

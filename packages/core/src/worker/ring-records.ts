@@ -39,10 +39,13 @@ export function decodeSegmentRecord(bytes: Uint8Array): { ballot: Ballot; segmen
   return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
 }
 
-/** Encodes `undefined` for `wakeAtMs` and `nextExpiryInMs`. */
+/** Stands for an undefined `wakeAtMs` or `nextExpiryInMs`. */
 const noDeadline = Infinity;
 
-/** The checksums are larger and needed less often, so they travel in a record of their own. */
+/**
+ * Execution progress without the checksums, which are large and are sent less often in a separate
+ * record.
+ */
 export type ProgressRecord = Omit<ExecutionProgress, 'checksums'>;
 
 export function encodeProgress(progress: ProgressRecord): readonly Uint8Array[] {

@@ -19,7 +19,10 @@ const moreFlag = 0x1_00;
 
 export const ringBytesMin = 4_096;
 
-/** Rounds `bytesMax` down to a power of two, but not below `ringBytesMin`. */
+/**
+ * Allocates a ring whose capacity is `bytesMax` rounded down to a power of two, and at least
+ * `ringBytesMin`.
+ */
 export function allocateRing(bytesMax: number): SharedArrayBuffer {
   const bytes = 2 ** Math.floor(Math.log2(Math.max(ringBytesMin, bytesMax)));
   return new SharedArrayBuffer(controlBytes + bytes);

@@ -47,7 +47,10 @@ const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lo
 const controlBytes = 32;
 const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
-/** A member has up to 16 addresses, whose names and values have up to 1,024 two-byte chars. */
+/**
+ * The space for one member's status. A member has up to 16 addresses, each with a name and a value
+ * of up to 1,024 two-byte characters.
+ */
 const memberBytesMax = 64 * KiB;
 const membersAllocatedMax = 256;
 const attemptsMax = 1_000;
@@ -83,7 +86,10 @@ class SharedStatus {
     Atomics.store(this.control, word[name], value);
   }
 
-  /** Never blocks, because the other thread may have died while holding the lock. */
+  /**
+   * Returns false if the lock is held. Never waits, because the other thread may have died while
+   * holding the lock.
+   */
   protected tryLock(): boolean {
     return Atomics.compareExchange(this.control, word.lock, 0, 1) === 0;
   }
@@ -92,7 +98,7 @@ class SharedStatus {
 export class SharedStatusWriter extends SharedStatus {
   #lastWritten: LeaderInfo = noLeader;
 
-  /** Uses a seqlock: the version is odd while a write is in progress. */
+  /** Publishes `info` under a seqlock: the version is odd while a write is in progress. */
   writeLeaderInfo(info: LeaderInfo): void {
     if (sameLeaderInfo(info, this.#lastWritten)) return;
     this.#lastWritten = info;

@@ -81,7 +81,7 @@ export class SlotFeed {
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
     const skipCount = this.#skipCount;
-    // Until the slots are durable, the log may still hold outdated votes for them.
+    // Wait until the decisions are durable. Until then, a log read could return outdated votes.
     this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }
 
@@ -101,7 +101,8 @@ export class SlotFeed {
         if (this.#abandonIfSkipped(skipCount)) return;
         if (stored.length === 0) return this.#fail(missingSlotError(from));
         this.#isReading = false;
-        // If a slot does not fit, leave the retry to the next `pump` instead of spinning.
+        // If a slot does not fit, leave the retry to a later `sendBacklog` call instead of
+        // spinning.
         if (stored.every(({ slot, value }) => this.#send(slot, value))) this.sendBacklog();
       },
       (error: unknown) => {

@@ -1,8 +1,10 @@
 /**
- * Buffers ("stages") segments of encoded commands on the protocol's worker thread until they can be
- * proposed. Each segment is addressed to the leader of one ballot, and is sent to that leader or
- * dropped. The application thread resends the commands once it has executed a batch built by a
- * later leader, so if a segment also went to a later leader, its commands could execute twice.
+ * Buffers ("stages") segments, which are runs of encoded commands, on the protocol's worker thread
+ * until they can be proposed.
+ *
+ * Each segment is addressed to the leader of one ballot, and is either sent to that leader or
+ * dropped. Sending it to a later leader could execute its commands twice, because the application
+ * thread itself resends them once it has executed a batch from a later leader.
  */
 import { ensures } from '@rsl/contracts';
 import type { CommandSource } from '../boundary.ts';
@@ -20,7 +22,10 @@ export class StagedSegments implements CommandSource {
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
-  /** True if the segments may have different ballots. If false, the first one represents all. */
+  /**
+   * True if the segments may have different ballots. If false, checking the first segment is
+   * enough.
+   */
   #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
   droppedCount = 0;

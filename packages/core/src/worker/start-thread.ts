@@ -58,7 +58,8 @@ function launchWorker(
     logger,
   );
   port.on('message', (response: WorkerResponse) => handle.onMessage(response));
-  // If this thread was busy, the exit event can arrive before the worker's last messages.
+  // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
+  // last messages.
   const drainPort = (): void => {
     for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
       handle.onMessage(next.message as WorkerResponse);

@@ -1,7 +1,10 @@
 /** Builds the `postMessage` transfer list, so that payloads like snapshot chunks are not copied. */
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
-/** Lists the buffer behind `bytes` in a layer's (plug-in's) message, if `bytes` spans all of it. */
+/**
+ * If `message` is for a layer (a plug-in) and its `bytes` field spans a whole ArrayBuffer, returns
+ * that buffer. Otherwise returns an empty list.
+ */
 export function transferListOf(message: WorkerRequest | WorkerResponse): ArrayBuffer[] {
   const { bytes } = layerPayloadOf(message) as { readonly bytes?: unknown };
   if (!(bytes instanceof Uint8Array) || !(bytes.buffer instanceof ArrayBuffer)) return [];

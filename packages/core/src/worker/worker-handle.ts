@@ -34,7 +34,10 @@ export class WorkerHandle {
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
-  /** Answers the engine's question while it opens a corrupt log. */
+  /**
+   * Looks up the slot of the newest verified snapshot. The engine asks for it if the log is
+   * corrupt.
+   */
   findSnapshotSlot: OpenContext['findSnapshotSlot'];
 
   constructor(connection: WorkerConnection, logger: Logger) {
@@ -46,7 +49,8 @@ export class WorkerHandle {
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
-    // Startup awaits one promise at a time, so a failure would be unhandled on the others.
+    // Prevent unhandled rejections: a failure rejects all of these, but startup awaits one at a
+    // time.
     for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
   }
 

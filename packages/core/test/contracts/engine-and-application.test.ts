@@ -174,7 +174,7 @@ testViolation(
         self: member(1),
         clock: { ...systemClock, nowMs: () => 1_000 * idleChecks },
         protocol: () => ({ view, isIdle: true }) as unknown as Protocol,
-        connectedPeers: () => [],
+        connectedReaders: () => [],
         send: () => undefined,
         isIdle: () => (idleChecks += 1) < 4,
         flushStoreVersions: () => undefined,

@@ -1,5 +1,5 @@
 /**
- * The layout of a log directory. A *store ID* is a log's random ID, which changes if it is copied.
+ * The layout of a log directory. A *store ID* is a log's random ID. A copied log gets a new ID.
  *
  *   identity            format version, group name, replica ID and store ID, as checksummed JSON
  *   0000000001.log …    the log's data files (segments), numbered without gaps
@@ -61,8 +61,9 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   try {
     makeDirectory(path.resolve(directory), files);
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
-    // The lock is not held yet, so the probe file gets a random number in its name, far above
-    // those of other temporary files. If a crash leaves it behind, the next start deletes it.
+    // Create a test file. The directory is not locked yet, so use a large random number to avoid
+    // another process's temporary files. If a crash leaves the file behind, the next start deletes
+    // it.
     const probe = tempFile(directory, randomInt(probeNumberMin, probeNumberEnd));
     files.close(files.open(probe, 'create'));
     files.remove(probe);
@@ -73,7 +74,10 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   }
 }
 
-/** Recurses by hand, because Node's recursive mkdir hangs under a directory such as /proc. */
+/**
+ * Creates `directory` and any missing parents. Node's recursive mkdir is not used, because it hangs
+ * under a directory such as /proc.
+ */
 function makeDirectory(directory: string, files: FileSystem): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);
@@ -162,7 +166,10 @@ function toJson({ formerly, successor, ...rest }: StoreIdentity): object {
 
 const checksumOf = (identity: StoreIdentity): number => crc32(JSON.stringify(toJson(identity)));
 
-/** Returns undefined if invalid. If the format version differs, only `format` is filled in. */
+/**
+ * Parses an identity file, or returns undefined if it is invalid. If the format version differs,
+ * only `format` is filled in.
+ */
 export function parseIdentity(text: string): StoreIdentity | undefined {
   let parsed: unknown;
   try {

@@ -1,7 +1,8 @@
 /**
- * The end marker records how far the log is durable, outside the log's own files (segments), so
- * that a lost tail cannot pass for the end of the log. It also holds what a replica must not forget
- * if that happens. There are two copies, written in turn, so that one survives a torn write.
+ * The end marker records how far the log is durable. It is stored outside the log's data files
+ * (segments), so that recovery can detect a *lost tail*: durable records missing from the end of
+ * the log. For that case, the marker also holds the metadata that a replica must not forget, such
+ * as its promise. Two copies are written alternately, so that one survives a torn write.
  *
  *    0 u32 magic "RSLe"                 24 u64 position
  *    4 u32 checksum of bytes 8 … 127    32 zeros
@@ -25,7 +26,10 @@ import { decodeOwner, ownerKind } from './shared-record.ts';
 const magic = 0x65_4c_53_52;
 const headerBytes = 128;
 
-/** By owner: the number of a replica in a shared log, or 0 in an unshared log. */
+/**
+ * Records keyed by owner ID, which identifies a replica in a shared log and is 0 in an unshared
+ * log.
+ */
 export type RecordsByOwner = ReadonlyMap<number, readonly FileRecord[]>;
 
 export interface EndMarker {
@@ -34,7 +38,7 @@ export interface EndMarker {
   /** The log was durable through the write group (atomic append) with this number. */
   readonly position: number;
   readonly firstSlot: Slot;
-  /** Older segments hold only slots below `firstSlot`. */
+  /** The number of the oldest segment in use. Older segments hold only slots below `firstSlot`. */
   readonly oldestNeededSegment: number;
   /** The records to append if the log turns out to end before `position`. */
   readonly records: RecordsByOwner;
@@ -50,8 +54,8 @@ export const endMarkerFiles = (directory: string): readonly string[] =>
   ['end.0', 'end.1'].map((name) => path.join(directory, name));
 
 /**
- * Returns one replica's records for the marker. They omit `decided-through`: without the lost
- * values, that record could mark a surviving older vote as decided.
+ * Returns one replica's records for the marker, without `decided-through`. If a slot's decided
+ * value were lost with the tail, that record could mark an older, surviving vote as decided.
  */
 export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
   ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),
@@ -63,7 +67,7 @@ export function buildOwnersWriteGroup(byOwner: RecordsByOwner) {
   return buildWriteGroup([...byOwner.values()].flat(), owners);
 }
 
-/** Returns whole blocks. */
+/** Encodes the marker, padded to a whole number of blocks. */
 export function encodeEndMarker(marker: EndMarker, fileId: FileId): Uint8Array {
   const group = buildOwnersWriteGroup(marker.records);
   const memory = byteViewOf(new Uint8Array(roundUp(headerBytes + group.bytes, blockBytes)));
@@ -103,7 +107,7 @@ function readEndMarker(file: string): StoredEndMarker | undefined {
   try {
     return decodeEndMarker(byteViewOf(fs.readFileSync(fd)), statFileId(fd));
   } catch (error) {
-    // A bad sector in one copy must not make the other copy useless.
+    // Treat a copy with a bad sector as missing, so that the other copy can still be used.
     if ((error as NodeJS.ErrnoException).code === 'EIO') return undefined;
     throw error;
   } finally {

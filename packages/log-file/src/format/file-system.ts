@@ -30,7 +30,10 @@ export function isDescriptorShortage(error: unknown): boolean {
 
 export type Durability = 'durable' | 'none';
 
-/** Uses O_DSYNC rather than fsync, so that a failure to sync is reported by the affected write. */
+/**
+ * Returns the real file system. It uses O_DSYNC rather than fsync, so that a failure to sync is
+ * reported by the affected write.
+ */
 export function createFileSystem(durability: Durability): FileSystem {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
   const syncFlag = durability === 'durable' ? O_DSYNC : 0;
@@ -55,7 +58,10 @@ export function createFileSystem(durability: Durability): FileSystem {
   };
 }
 
-/** Writes the rest after a short write. If an error caused the short write, the retry throws. */
+/**
+ * Writes all of `bytes`, continuing after a short write. If an error caused the short write, the
+ * next write throws that error.
+ */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let offset = 0; offset < bytes.length; ) {
     const written = fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
@@ -91,7 +97,10 @@ interface PreallocateTask {
 
 /** File operations other than appending. A spare is a preallocated future segment (log file). */
 export type FileTask = FileOperation & {
-  /** An earlier attempt lacked a descriptor, possibly for the directory sync after its rename. */
+  /**
+   * True if an earlier attempt ran out of file descriptors. That attempt may have renamed the file
+   * already, and failed only to sync the directory.
+   */
   readonly isRetry?: boolean;
 };
 
@@ -172,7 +181,7 @@ function* preallocate(
   }
 }
 
-/** Fails before writing, so as not to fill the disk with a file that cannot be completed. */
+/** Throws ENOSPC unless `bytes` are free, to avoid filling the disk with an incomplete file. */
 function checkFreeSpace(directory: string, bytes: number): void {
   const { bavail, bsize, blocks } = fs.statfsSync(directory);
   // Some file systems do not report their size.

@@ -1,4 +1,7 @@
-/** Each log file's header records its own device, inode and birth time, to reveal file copies. */
+/**
+ * Each log file's header records the file's device, inode and birth time. If these do not match the
+ * actual file, the log was copied.
+ */
 import { crc32 } from 'node:zlib';
 // Import subpaths: the index of @rsl/storage would load @rsl/core into the log's writer thread.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';

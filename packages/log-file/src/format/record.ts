@@ -75,7 +75,9 @@ export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
 
-/** False for the kinds that the store writes for its own use, from `owner` to `lost-tail`. */
+/**
+ * True for the kinds of `LogRecord`. False for the log's internal kinds, `owner` to `lost-tail`.
+ */
 export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
 
 export interface WriteGroupFields {
@@ -105,7 +107,7 @@ export interface WriteGroup {
   readonly ownerIds: number | readonly number[];
   /** True if compaction is moving these records out of an older segment. */
   readonly relocated: boolean;
-  /** One per record; empty for kinds without a value. */
+  /** The serialized value of each record; empty for kinds without a value. */
   readonly values: readonly Uint8Array[];
   readonly bytes: number;
 }
@@ -121,7 +123,9 @@ export function buildWriteGroup(
   return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-/** `valueBytesOf` also accepts the other shared-log records, and returns no bytes for them. */
+/**
+ * Returns a record's value. The cast is safe: `valueBytesOf` returns no bytes for internal kinds.
+ */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
@@ -229,7 +233,10 @@ function setBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + 8, ballot.round, true);
 }
 
-/** Parses the header at `at`, unless it is invalid or was not written at file offset `offset`. */
+/**
+ * Parses the header at buffer offset `at`. Returns undefined if it is invalid or was not written
+ * for file offset `offset`.
+ */
 export function readWriteGroupHeader(
   { bytes, view }: ByteView,
   at: number,
@@ -330,11 +337,17 @@ export const voteBoundsOf = ({ view }: ByteView, { at, slot }: StoredRecord): Vo
   ballot: ballotAt(view, at),
 });
 
-/** Returns the record that stores `bounds`, if there are any. */
+/**
+ * Returns a `lost-tail` record for `bounds`, or no record if `bounds` is undefined. The record
+ * holds upper bounds on the slots and ballots of votes lost from the end of the log.
+ */
 export const lostTailRecords = (bounds: VoteBounds | undefined): LostTailRecord[] =>
   bounds === undefined ? [] : [{ kind: 'lost-tail', ...bounds }];
 
-/** Returns undefined for a malformed or shared-log record. Paxos values are views, not copies. */
+/**
+ * Decodes a record. Returns undefined if it is malformed or of an internal kind. Paxos values are
+ * views of `bytes`, not copies.
+ */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,

@@ -24,8 +24,10 @@ const segmentMagic = 0x73_4c_53_52;
 
 export interface SegmentHeader {
   readonly sequence: number; // The segment's number.
-  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
-  /** Seeds the checksums, so that a client cannot craft a value that passes for a write group. */
+  readonly store: StoreId; // The log's random ID at the time this segment was created.
+  /**
+   * Seeds the checksums, so that a client cannot craft a value that looks like a valid write group.
+   */
   readonly salt: number;
   /** The size limit for a disk write that contains several write groups. */
   readonly writeBytesMax: number;
@@ -33,8 +35,8 @@ export interface SegmentHeader {
   readonly firstGroupNumber: number; // Write groups are numbered consecutively across segments.
   readonly previousEnd: number;
   /**
-   * True if write groups were lost before this segment. Its first write group then restores their
-   * metadata, and need not have the next number.
+   * True if write groups were lost just before this segment. This segment's first write group then
+   * restores the lost metadata, and there may be a gap in the write group numbers.
    */
   readonly followsLostTail?: boolean;
   /** Set if the log before this segment was corrupt, and was truncated through this slot. */

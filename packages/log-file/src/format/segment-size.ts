@@ -3,19 +3,25 @@
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** Only whole segments can be freed, and some are held in reserve, so each must be a small part. */
+/**
+ * The target number of segments in a full log. Segments must be small relative to the capacity,
+ * because only whole segments can be freed and some are held in reserve.
+ */
 const segmentsPerCapacity = 16;
 
 /** The size to which segments shrink when space is short. */
 export const smallestSegmentBytes = (segmentBytes: number): number => Math.min(segmentBytes, MiB);
 
-/** The segment size for a log that can use `capacityBytes`: from `bytesMin` to `bytesMax`. */
+/**
+ * Returns the segment size for a log that can use `capacityBytes`, clamped between `bytesMin` and
+ * `bytesMax`.
+ */
 export function segmentBytesFor(
   capacityBytes: number,
   bytesMax: number,
   bytesMin = smallestSegmentBytes(bytesMax),
 ): number {
-  // A power of two, so that the size does not follow every small change of the capacity.
+  // Round to a power of two, so that small changes in capacity rarely change the size.
   const bytes = 2 ** Math.round(Math.log2(capacityBytes / segmentsPerCapacity));
   return Math.max(bytesMin, Math.min(bytesMax, bytes));
 }

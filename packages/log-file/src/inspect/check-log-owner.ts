@@ -3,8 +3,8 @@ import { readIdentity } from '../format/directory.ts';
 
 /**
  * Throws RSL_WRONG_STORE if the log in `directory` belongs to another group or replica. Also throws
- * if its identity file is missing or corrupt, or if a recovery has replaced the log. The log may be
- * in use.
+ * if the log's identity file is missing or corrupt, or if the log was abandoned during disaster
+ * recovery. Safe to call while the log is in use.
  */
 export function checkLogOwner(
   directory: string,

@@ -11,9 +11,11 @@ const logIn = (directory: string): InspectableLog => ({
 
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
- * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
- * damage other than a lost tail, because an unreadable record might supersede an earlier vote.
- * Rejects with `RSL_WRONG_STORE` if the log was migrated away, or is an unfinished copy.
+ * Rejects with the errors of `inspectLog`, and also with:
+ * - `RSL_LOG_CORRUPT` if the log is damaged, because an unreadable record might supersede an
+ *   earlier vote. Records missing from the end of the log are tolerated.
+ * - `RSL_WRONG_STORE` if the log was migrated to another store, or is the target of an unfinished
+ *   migration.
  */
 export async function openDecidedLog(
   directory: string,
@@ -23,9 +25,10 @@ export async function openDecidedLog(
 }
 
 /**
- * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
- * the group will never have a majority again. Any decision that is missing from this log is lost.
- * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
+ * Like `openDecidedLog`, but treats the last votes in the log as decided. This is for disaster
+ * recovery, and is safe only if the group will never have a majority again. Any decision that is
+ * missing from this log is lost. Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked
+ * this log as abandoned.
  */
 export async function openSurvivorLog(
   directory: string,

@@ -46,7 +46,8 @@ export async function inspectLog(
   const damage = new DamageList();
   return translateErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
-    // Read the marker before the segments, because a running replica advances both.
+    // Read the end marker, which records how far the log is durable, before the segments. Otherwise
+    // a running replica could advance it past the scanned data, which would look like data loss.
     const marker = newestEndMarker(readEndMarkers(directory));
     const listing = listLog(directory);
     const identity = inspectIdentity(directory, listing, damage);
@@ -80,7 +81,7 @@ export async function inspectLog(
   });
 }
 
-/** Compares the end of the log with the position in its end marker. */
+/** Returns damage if the end marker is missing, or if the log ends before the marker's position. */
 function findTailDamage(
   directory: string,
   durablePosition: number | undefined,

@@ -32,7 +32,7 @@ import {
 import { StoreSummary, type LostSlots } from '@rsl/storage/inspect';
 import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from '@rsl/storage/inspect';
 
-/** By owner ID, the slots whose values an earlier scan found to be lost (corrupt), if any. */
+/** The slots whose values an earlier scan found to be corrupt ("lost"), keyed by owner ID. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
@@ -61,14 +61,14 @@ export class RecordCollector {
     this.#lostSlots = lostSlots;
   }
 
-  /** Inferred from the records if the identity file is unreadable. */
+  /** True if the log is shared. Inferred from the records if the identity file is unreadable. */
   get isShared(): boolean {
     if (this.#identity === undefined)
       return [...this.#summaries.keys()].some((ownerId) => ownerId !== soleOwnerId);
     return isSharedIdentity(this.#identity);
   }
 
-  /** Applies the store ID (the ID of the log's current incarnation) from a segment's header. */
+  /** Applies the store ID (the log's random identity) from a segment's header. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.applyStoreId(store);
@@ -82,7 +82,10 @@ export class RecordCollector {
       this.#summaries.get(soleOwnerId)?.applyStoreId(this.#identity.store);
   }
 
-  /** `corruptOffsets` locates the records in `memory` whose values fail their checksum. */
+  /**
+   * Decodes a write group and updates the summaries. `corruptOffsets` holds the offsets in `memory`
+   * of the records whose values fail their checksum.
+   */
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
@@ -139,7 +142,10 @@ export class RecordCollector {
     else if (count > 0) summary.position = number;
   }
 
-  /** Returns undefined if the record is malformed or its owner is unknown. */
+  /**
+   * Applies a record to its owner's summary and returns it decoded. Returns undefined if the record
+   * is malformed or its owner is unknown.
+   */
   #applyRecord(
     segment: Segment,
     stored: StoredRecord,

@@ -37,8 +37,9 @@ export interface SegmentScanResult {
 }
 
 /**
- * If a slot's value is corrupt, the log may hold an earlier, intact copy. So if the first pass
- * finds corrupt (`lost`) values, a second pass tracks all the records of those slots.
+ * Scans the log and adds any problems to `damage`. If the first pass finds corrupt ("lost") values,
+ * a second pass tracks all records of those slots, because the log may hold an earlier, intact
+ * copy.
  */
 export async function scanSegments(
   options: SegmentScanOptions,
@@ -84,7 +85,10 @@ class ScanPass {
     return { lost, result: { segments, stores, tail: this.#tail, isShared, position } };
   }
 
-  /** Lists the files again if a running replica deleted the newest before its header was read. */
+  /**
+   * Reads all segment headers. Starts over if a running replica deleted the newest listed file
+   * before its header was read.
+   */
   #readHeaders(): readonly SegmentFile[] {
     const damageCount = this.#damage.count;
     for (let attempts = 1; ; attempts++) {
@@ -96,7 +100,10 @@ class ScanPass {
     }
   }
 
-  /** Each append records the oldest segment still needed. Reports damage if that one is gone. */
+  /**
+   * Reports damage if a needed segment is gone. Each append records the oldest segment still
+   * needed.
+   */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
     const newest = files.at(-1);
@@ -185,7 +192,8 @@ class ScanPass {
   #createVisitor(segment: Segment, isOldest: boolean): WriteGroupVisitor {
     const { visit } = this.#options;
     return (memory, at, header, lost) => {
-      // A segment's first write group (append), and no other, must carry over earlier metadata.
+      // A segment's first write group must be a carry-over, which repeats the log's metadata.
+      // No other write group may be a carry-over.
       if (header.isCarryOver !== (header.offset === blockBytes)) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }

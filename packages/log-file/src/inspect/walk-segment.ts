@@ -21,7 +21,10 @@ export interface WalkResult {
   readonly torn: boolean;
 }
 
-/** `nextHeader` is the following segment's header, if that segment exists and is readable. */
+/**
+ * Calls `visit` for each valid write group, and adds any problems to `damage`. `nextHeader` is the
+ * following segment's header, if that segment exists and is readable.
+ */
 export async function walkSegment(
   segment: Segment,
   nextHeader: SegmentHeader | undefined,

@@ -66,7 +66,10 @@ export class LogReader {
     return located;
   }
 
-  /** Prefers a decided value to a vote. Returns undefined if a slot table must be loaded first. */
+  /**
+   * Locates the slot's value, preferring a decided value to a vote. Returns 'nothing' if there is
+   * no value, or undefined if a segment's slot table (its index) must be loaded first.
+   */
   #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
     let vote: LocatedValue | undefined;
     for (let i = segments.length - 1; i >= 0; i--) {
@@ -112,7 +115,10 @@ export class LogReader {
   }
 }
 
-/** Scans a finished segment. The table of the segment being written is always in memory. */
+/**
+ * Rebuilds a finished segment's slot table by scanning the file. The table of the segment being
+ * written is always in memory.
+ */
 async function loadSlotTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);

@@ -40,7 +40,10 @@ export class LogState extends SegmentCatalog {
   /** The segments whose slot table is in memory, least recently used first. */
   readonly #cachedSegments: Segment[] = [];
 
-  /** Also detects a change of store ID, by comparing the IDs in this and the previous segment. */
+  /**
+   * Adds a segment. If its store ID differs from the previous segment's, discards the promise and
+   * the undecided votes.
+   */
   override add(segment: Segment): void {
     const previous = this.segments.at(-1);
     if (previous !== undefined && previous.header.store !== segment.header.store)
@@ -70,7 +73,10 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /** Returns false for an old vote that was not known to be decided when the store ID changed. */
+  /**
+   * Returns true unless the value is a vote from an earlier store ID that was still undecided when
+   * the ID changed.
+   */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return ballot === undefined || slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);
   }
@@ -107,7 +113,8 @@ export class LogState extends SegmentCatalog {
   }
 
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
-    // If the store ID has changed since the marker was written, its promise and votes are void.
+    // If the store ID has changed since the marker was written, drop the marker's promise and its
+    // record of lost votes. They belong to the previous acceptor.
     const restored = (marker.records.get(0) ?? []).filter(
       ({ kind }) => marker.store === this.store || (kind !== 'promise' && kind !== 'lost-tail'),
     );
@@ -154,7 +161,10 @@ export class LogState extends SegmentCatalog {
     return isValid;
   }
 
-  /** A lost (corrupt) value still has an intact record header, so its slot and ballot are used. */
+  /**
+   * Records a vote or decided value. Its slot and ballot are recorded even if the value is corrupt
+   * (`isLost`), because they come from the intact record header.
+   */
   #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);

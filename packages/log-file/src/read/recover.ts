@@ -1,13 +1,17 @@
 /**
- * Rebuilds a log's state from its segment files, and distinguishes corruption from a torn write.
+ * Rebuilds a log's state from its segment files, and distinguishes corruption from a torn write. A
+ * segment is a sequence of write groups, each holding the records of one atomic append.
  *
- * A segment is a sequence of write groups, each holding the records of one atomic append. Every
- * segment but the last must be valid up to the end offset stored in the next segment's header. In
- * the last segment, the log ends at the first invalid write group. If a later write group shows
- * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise the invalid one
- * is a torn, unacknowledged write, and is erased so that it cannot be mistaken for a later append.
- * The result is compared with the end marker, which reveals the loss of synced data.
+ * Every segment but the last must be valid up to the end offset stored in the next segment's
+ * header. In the last segment, the log ends at the first invalid write group:
+ * - If a later write group shows that the invalid data was synced, the log is corrupt and recovery
+ *   fails.
+ * - Otherwise the data is a torn, unacknowledged write. It is erased, so that it cannot be mistaken
+ *   for a later append.
+ *
  * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
+ * Finally, the log is compared with the *end marker*, a separate record of how far the log was
+ * durable. A log that ends before that point has lost synced data (a *lost tail*).
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -30,7 +34,7 @@ export interface SegmentRecoveryResult {
   readonly isSyncMarkerNeeded: boolean;
   /** The segments that appear to be copied files and that have the log's current store ID. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
-  /** True if the segments end before the end marker, so that the caller must repair the log. */
+  /** True if the log has lost its tail. The caller must then repair the log. */
   readonly isTailLost: boolean;
 }
 
@@ -104,8 +108,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const status = compareFileIds(header.fileId, fileId);
-  // Detecting a copy gives the log a new store ID (its random identity as an acceptor). A segment
-  // with an earlier store ID therefore needs no further action, even if it is a copy.
+  // Report only copied segments with the current store ID (the log's identity as an acceptor). A
+  // copy is handled by changing that ID, which has already happened for the other segments.
   if (status !== 'no' && header.store === identity.store) copiedSegments.set(segment, status);
   return segment;
 }
@@ -141,7 +145,10 @@ export function findSegmentMismatch(
   return undefined;
 }
 
-/** Stores each file's current ID (inode etc.) in its header, so a move is not taken for a copy. */
+/**
+ * Stores each file's current ID (device, inode and birth time) in its header, so that moved files
+ * are not mistaken for copies.
+ */
 export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
@@ -190,7 +197,8 @@ async function readSegment(
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
     const apply: WriteGroupVisitor = (memory, at, writeGroup, lost) => {
-      // A segment starts with its only carry-over, a write group that repeats earlier metadata.
+      // A segment's first write group must be a carry-over, which repeats the log's metadata. No
+      // other write group may be a carry-over.
       if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
         throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
@@ -205,8 +213,9 @@ async function readSegment(
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // The last write group records the oldest segment that must still exist. If the marker allows
-      // more to be missing, the log has lost the write group that recorded their truncation.
+      // The last write group records the oldest segment that must still exist. If that segment is
+      // missing, fail unless the end marker shows that it was truncated. In that case, the log has
+      // lost the write group that recorded the truncation.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
@@ -220,7 +229,10 @@ async function readSegment(
   }
 }
 
-/** A segment is synced before the next is created, so it must end where the next header says. */
+/**
+ * Throws unless the segment ends where the next segment's header says. A torn write is impossible
+ * here, because a segment is synced before the next is created.
+ */
 function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
   const isConsecutive = scan.nextGroupNumber === next.firstGroupNumber;

@@ -11,7 +11,7 @@ import { findReplacements } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
-/** Pins the segments during the replay, because a concurrent write could otherwise delete them. */
+/** Calls `visit` for each record, and keeps the segments from being deleted meanwhile. */
 export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise<void> =>
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
@@ -22,8 +22,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
     const visitor: WriteGroupVisitor = (memory, offset, header, corruptOffsets) => {
-      // A carry-over, which starts a segment, only repeats the metadata of earlier segments,
-      // unless they have lost their tail.
+      // Skip a later segment's carry-over (its first write group), which only repeats earlier
+      // metadata. It is needed only if the records just before the segment were lost.
       if (i > 0 && header.isCarryOver && !segment.header.followsLostTail) return;
       forEachRecord(memory, offset, header, (stored) => {
         replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);

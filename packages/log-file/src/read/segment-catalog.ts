@@ -48,17 +48,21 @@ export abstract class SegmentCatalog {
   }
 
   /**
-   * Empty write groups, and the metadata repeated at the start of a segment, do not advance the
-   * position. Otherwise a log restored from a backup could appear up to date just by being opened.
+   * Updates `position`. Empty write groups, and the metadata repeated at the start of a segment, do
+   * not advance it. Otherwise a log restored from a backup could appear up to date just by being
+   * opened.
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);
   }
 
-  /** Describes the log's durable end, and what must be restored if the log loses its tail. */
+  /**
+   * Builds the end marker, which records how far the log is durable. It also holds the metadata to
+   * restore after a *lost tail*: the loss of durable records from the end of the log.
+   */
   abstract buildEndMarker(): EndMarker;
 
-  /** Returns the carry-over for the segment that follows a lost tail. */
+  /** Returns the metadata records with which to start a new segment after a lost tail. */
   abstract recordsAfterLostTail(marker: EndMarker): RecordsByOwner;
 
   /** Returns the sequence number of the oldest segment whose slot values are still needed. */
@@ -70,7 +74,10 @@ export abstract class SegmentCatalog {
   /** Builds a write group of at most one disk block that records the pending truncations. */
   abstract buildTruncationGroup(): WriteGroup | undefined;
 
-  /** True if a truncation is not on disk yet. `firstSlot` is the last durable write's value. */
+  /**
+   * True if a truncation is not on disk yet. `firstSlot` is the truncation point that the last
+   * durable write recorded.
+   */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
 
   /**

@@ -153,7 +153,7 @@ export class SegmentReader {
     return this.#from <= offset && offset + bytes <= this.#to;
   }
 
-  /** Throws if the file is shorter than the segment's size. */
+  /** Reads at least `bytes` from `offset` into `#memory`. Throws if the file ends too early. */
   async #load(offset: number, bytes: number): Promise<void> {
     const length = Math.min(Math.max(bytes, chunkBytes), this.#segment.size - offset);
     if (this.#memory.bytes.length < length) this.#memory = byteViewOf(new Uint8Array(length));
@@ -171,13 +171,13 @@ export class SegmentReader {
 
 export interface WriteGroupDamage {
   readonly problem: string;
-  /** Relative to the start of the write group, like the offsets in `lost`. */
+  /** Relative to the start of the write group, like the offsets in `corruptRecords`. */
   readonly offset: number;
   /** The offsets of the records with corrupt slot values. Undefined if anything else is corrupt. */
   readonly corruptRecords: ReadonlySet<number> | undefined;
 }
 
-/** Returns undefined if the write group is intact. */
+/** Verifies the checksums of a write group's records. Returns undefined if all are intact. */
 export function findDamage(
   memory: ByteView,
   at: number,

@@ -16,7 +16,7 @@ export class Segment {
   /** Maps slots to file offsets. Undefined if evicted to save memory; rebuilt on demand. */
   table: SlotTable | undefined = new SlotTable();
   /** The number of reads in progress. While there are any, the file is not deleted or recycled. */
-  readers = 0;
+  readerCount = 0;
 
   constructor(file: string, header: SegmentHeader) {
     this.file = file;
@@ -42,10 +42,10 @@ export async function withPinnedSegments<T>(
   segments: readonly Segment[],
   work: () => Promise<T>,
 ): Promise<T> {
-  for (const segment of segments) segment.readers += 1;
+  for (const segment of segments) segment.readerCount += 1;
   try {
     return await work();
   } finally {
-    for (const segment of segments) segment.readers -= 1;
+    for (const segment of segments) segment.readerCount -= 1;
   }
 }

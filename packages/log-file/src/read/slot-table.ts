@@ -1,6 +1,7 @@
 /**
  * Maps each slot in one log file to the location of its decided value, or else its newest vote.
- * Slots added in ascending order go into typed arrays. Others go into a map that is searched first.
+ * Slots added in ascending order go into typed arrays. Slots added out of order go into a map,
+ * which is searched first.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ValueLocation } from '@rsl/storage';

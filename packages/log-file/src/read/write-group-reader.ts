@@ -36,7 +36,7 @@ export class WriteGroupReader {
     this.#fd = fs.openSync(segment.file, 'r');
   }
 
-  /** A write group must start at `offset`. Throws on any damage other than corrupt slot values. */
+  /** Reads the write group at `offset`. Throws on any damage other than corrupt slot values. */
   loadWriteGroup(offset: number): LoadedWriteGroup {
     this.#load(offset, groupHeaderBytes);
     const { checksumSeed, file } = this.segment;

@@ -15,7 +15,10 @@ export class AppendLocations {
   #words = new Uint32Array(2 * capacityMin);
   #count = 0;
 
-  /** Called per record. Records of one append have the same location, which is stored once. */
+  /**
+   * Adds a record's location, unless it equals the previous one. Records of one append share a
+   * location.
+   */
   push(segment: number, offset: number): void {
     const end = 2 * this.#count;
     if (this.#words[end - 2] === segment && this.#words[end - 1] === offset) return;

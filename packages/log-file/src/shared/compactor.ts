@@ -1,9 +1,11 @@
 /**
  * Compacts a log shared by many Paxos groups, so that an idle or slow group cannot block the reuse
- * of old segments (log files). When the full segments hold more dead (obsolete) bytes than the log
- * has live bytes, the oldest segment's live records are copied to the end of the log, and the
- * segment is reclaimed. Compaction at most doubles the bytes written, and bounds the log to about
- * twice its live size. A crash leaves the original record, its copy or both, and each is safe.
+ * of old segments (log files). A record is *live* if it is still needed, and *dead* otherwise.
+ *
+ * Compaction starts when the dead bytes in full segments exceed the live bytes in the whole log. It
+ * copies the oldest segment's live records to the end of the log, and the segment is then
+ * reclaimed. This at most doubles the bytes written, and bounds the log to about twice its live
+ * size. A crash leaves the original record, its copy or both, and all three cases are safe.
  */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, type Logger, type RslError } from '@rsl/core';
@@ -49,7 +51,10 @@ interface RecordCopy {
   readonly from: SourceLocation | undefined;
 }
 
-/** Includes the ballot, since the offset is not unique: an empty value shares it with the next. */
+/**
+ * Identifies the original record. The ballot is needed because an empty value has the same offset
+ * as the next value.
+ */
 interface SourceLocation {
   readonly segment: number;
   readonly offset: number;
@@ -60,10 +65,16 @@ export class Compactor {
   readonly #context: CompactorContext;
   #copies: RecordCopy[] = [];
   #copyBytes = 0;
-  /** True if a pending write has prevented the copying of a record in the compacted segment. */
+  /**
+   * True if a record in the segment being compacted was skipped because its replica had a write
+   * pending.
+   */
   #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
-  /** Set on each use of the log. An idle log is not compacted, or it could recopy data forever. */
+  /**
+   * Set on each use of the log. An idle log is not compacted, to avoid copying the same data
+   * forever.
+   */
   #hasActivity = false;
   #isStopped = false;
 
@@ -110,7 +121,7 @@ export class Compactor {
   async #compactSegment(segment: Segment): Promise<void> {
     const { state, appender, logger } = this.#context;
     this.#hasSkippedRecord = false;
-    segment.readers += 1;
+    segment.readerCount += 1;
     try {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
@@ -125,7 +136,7 @@ export class Compactor {
       this.#isStopped = true;
       logger.warn({ err: error, file: segment.file }, 'failed to compact a segment');
     } finally {
-      segment.readers -= 1;
+      segment.readerCount -= 1;
       this.#copies = [];
       this.#copyBytes = 0;
     }
@@ -195,8 +206,9 @@ export class Compactor {
   }
 
   /**
-   * Appends the collected copies that are still valid. A copy must not follow a newer record of its
-   * slot, or a change of store ID (which makes the owner a new acceptor and discards its votes).
+   * Appends the collected copies that are still valid. A copy must not be written after a newer
+   * record for its slot. Nor may it be written after a change of store ID, which makes the replica
+   * a new acceptor and discards its votes.
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;

@@ -44,7 +44,10 @@ export class GroupLog implements LogStore {
   readonly #storage: SharedStorage;
   readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
-  /** Set until the callback of a rejected append runs. Appends fail with this error meanwhile. */
+  /**
+   * The error of a rejected append. Until that append's callback runs, later appends fail with it
+   * too.
+   */
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
   #isTruncationPending = false;
@@ -82,15 +85,17 @@ export class GroupLog implements LogStore {
     this.#storage.append(writeGroup, (error) => {
       const completed = pendingAppends.shift();
       requires(() => completed === records, "file-13 a replica's appends complete in call order");
-      // The replica repeats a rejected append, which must then carry the truncation again.
+      // If the append failed, so did its truncation. Include the truncation again when the replica
+      // retries.
       if (hasTruncation && error !== undefined) this.#isTruncationPending = true;
       done(error);
     });
   }
 
   /**
-   * Stores a pending truncation atomically with `records`. They may include a `decided-through`
-   * record that covers slots without values. Such a record is valid only with the truncation.
+   * Builds one atomic append from `records` and any pending truncation. They must be stored
+   * together, because `records` may mark truncated slots as decided (`decided-through`). Without
+   * the truncation, the log could have decided slots with no value.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;

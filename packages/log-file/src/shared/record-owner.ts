@@ -34,13 +34,19 @@ export class RecordOwner {
   /** The slots with a "lost" value, meaning a corrupt one that fails its checksum. */
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
-  /** True if metadata was restored after a lost tail, and so is not in the replica's appends. */
+  /**
+   * True if the end of the log was lost and recovery restored the metadata. The replica's own
+   * appends may then lack that metadata.
+   */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
   /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
   oldVotesValidThrough: Slot = 0;
-  /** The segment file of the first append: Infinity before any append, 0 if it is unknown. */
+  /**
+   * The number of the segment file with the replica's first append: Infinity before any append, 0
+   * if unknown.
+   */
   #firstSegment: number;
   /** The space that the values in `index` take in the log. */
   liveBytes = 0;
@@ -164,8 +170,9 @@ export class RecordOwner {
   }
 
   /**
-   * A vote relocated by compaction does not raise the promised ballot: either the original vote
-   * already did, or the original was cast under an earlier store ID and is no longer binding.
+   * Updates the highest slots and the promised ballot. A vote relocated by compaction does not
+   * raise the promise. Either the original vote already raised it, or that vote was cast under an
+   * earlier store ID and is no longer binding.
    */
   #trackSlotAndBallot(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);

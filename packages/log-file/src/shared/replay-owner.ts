@@ -11,7 +11,7 @@ import type { RecordOwner } from './record-owner.ts';
 import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
-/** The most synchronous reads before yielding, so that other replicas in the process can run. */
+/** Yield to the event loop after this many synchronous reads, so that other replicas can run. */
 const readsPerYieldMax = 16;
 
 export async function replayOwnerRecords(
@@ -87,7 +87,8 @@ function replayAppend(
   { memory, at, header, lost }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
-  // A new store ID makes the owner a new acceptor, without its old promises and undecided votes.
+  // Skip promises and undecided votes made under an earlier store ID (the owner's identity as an
+  // acceptor). They are no longer binding.
   const isFromOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
     if (stored.ownerId !== owner.id || !isLogRecordKind(stored.kind)) return true;

@@ -23,7 +23,7 @@ export interface SharedFileLog {
 interface StorageHandle {
   readonly opening: Promise<SharedStorage>;
   opened: SharedStorage | undefined;
-  users: number;
+  referenceCount: number;
 }
 
 /**
@@ -61,7 +61,11 @@ export function createSharedFileLog(
   function acquire(context: OpenContext): StorageHandle {
     if (current === undefined) {
       const open = () => SharedStorage.open(directory, options, context, overrides);
-      const handle: StorageHandle = { opening: lastClose.then(open), opened: undefined, users: 0 };
+      const handle: StorageHandle = {
+        opening: lastClose.then(open),
+        opened: undefined,
+        referenceCount: 0,
+      };
       handle.opening.then(
         (storage) => {
           handle.opened = storage;
@@ -71,7 +75,7 @@ export function createSharedFileLog(
       );
       current = handle;
     }
-    current.users += 1;
+    current.referenceCount += 1;
     return current;
   }
 
@@ -80,8 +84,8 @@ export function createSharedFileLog(
   }
 
   async function release(handle: StorageHandle): Promise<void> {
-    handle.users -= 1;
-    if (handle.users > 0 || handle.opened === undefined) return;
+    handle.referenceCount -= 1;
+    if (handle.referenceCount > 0 || handle.opened === undefined) return;
     detach(handle);
     const closing = handle.opened.close();
     lastClose = closing.catch(() => undefined);

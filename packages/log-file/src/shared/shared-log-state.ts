@@ -1,6 +1,9 @@
 /**
  * The in-memory state of a log shared by several replicas, called owners. The log is a series of
  * segment files. Each write group (the records of one atomic append) is applied once it is durable.
+ *
+ * The *end marker* is a separate record of how far the log is durable. If the log ends before that
+ * point, the missing records are a *lost tail*.
  */
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -54,7 +57,10 @@ export class SharedLogState extends SegmentCatalog {
     return Math.max(0, ...this.owners.keys()) + 1;
   }
 
-  /** The segment must exist. That is guaranteed for any segment that holds a value still needed. */
+  /**
+   * Returns the segment numbered `sequence`, which must exist. A segment is never deleted while it
+   * holds a needed value.
+   */
   segmentAt(sequence: number): Segment {
     const [oldest] = this.segments;
     return this.segments[sequence - (oldest as Segment).sequence] as Segment;
@@ -91,7 +97,8 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // The marker permits no missing segment, as compaction may have moved its values to the tail.
+    // `oldestNeededSegment: 0` makes recovery fail if a segment is missing after a lost tail.
+    // Compaction may have moved that segment's values into the tail that was lost.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
@@ -101,7 +108,8 @@ export class SharedLogState extends SegmentCatalog {
       const owner = this.owners.get(id);
       const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
-      // A replica that appended nothing to the lost tail has lost no votes, and need not abstain.
+      // A replica that appended nothing to the lost tail has lost no votes. Omit the marker's
+      // `lost-tail` record for it, which would make it abstain.
       const isIntact =
         first?.kind === 'owner' &&
         first.owner.position === owner?.position &&

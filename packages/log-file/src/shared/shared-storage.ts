@@ -35,7 +35,9 @@ export class SharedStorage {
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
     const { state, appender, context, pool } = components;
-    // Compact before the replicas refuse commands. That is futile if the reserve never fits.
+    // Replicas refuse commands once free space falls to the reserve, so compaction must start
+    // earlier. Ignore a reserve that exceeds `storeBytesMax`, because compaction could never free
+    // that much.
     const { logReserveBytes } = context.limits;
     const reserveBytes = logReserveBytes <= options.storeBytesMax ? logReserveBytes : 0;
     this.directory = components.directory;
@@ -65,7 +67,8 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // At this limit the appender would stop all groups, so it only causes backpressure here.
+        // Disable the appender's limit, because exceeding it would stop all groups. `checkCapacity`
+        // enforces `waitingBytesMax` instead, by rejecting appends.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
@@ -128,12 +131,13 @@ export class SharedStorage {
     if (bytes > appendBytesMax) {
       return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`);
     }
-    // Each replica bounds its own pending bytes, but does not see those of the others.
+    // Limit the total pending bytes here, because each replica limits only its own appends.
     if (appender.waitingBytes > waitingBytesMax)
       return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.bytesUsed >= segmentBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    // Only another attempt can show that an allocation no longer fails.
+    // Use the estimate, which ignores earlier allocation failures. Only a new attempt to allocate
+    // can show that space is available again.
     const freeBytes = pool.estimatedBytesFree;
     if (freeBytes - bytes >= segmentBytes) return undefined;
     this.#compactor.startIfDue();
@@ -149,13 +153,16 @@ export class SharedStorage {
   /** The space available for appends, shared by all groups. */
   get bytesFree(): number {
     const { diskMonitor, pool } = this.#components;
-    diskMonitor.pollIfDue(pool.isVolumeShort);
+    diskMonitor.pollIfDue(pool.isVolumeLowOnSpace);
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
     return Math.max(0, pool.bytesFree - this.#compactionBytes);
   }
 
-  /** Leaves room for the largest snapshot. Groups that save at the same time may have to retry. */
+  /**
+   * Records the space that `group` needs for its next snapshot. The log leaves room only for the
+   * largest request, so groups that save at the same time may have to retry.
+   */
   leaveFree({ group }: RecordOwner, volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume) return;
@@ -179,7 +186,10 @@ export class SharedStorage {
     }
   }
 
-  /** The space that compaction needs: the oldest segment, or the next if that may be larger. */
+  /**
+   * The space that compaction needs: the size of the oldest segment or of a new segment, whichever
+   * is larger.
+   */
   get #compactionBytes(): number {
     const oldestBytes = Math.min(this.state.segments[0]?.size ?? 0, this.options.segmentBytes);
     return Math.max(oldestBytes, this.#components.pool.segmentBytes);
@@ -209,10 +219,10 @@ export class SharedStorage {
   }
 
   /**
-   * If the files were copied, sets a durable `copied` flag on every owner, which stays set until
-   * that replica takes a new store ID (the random ID of one incarnation of a log). Then gives the
-   * shared log itself a new store ID, so that the next open does not detect the same copy again.
-   * With the `moved` option, clears the flags instead.
+   * If the files were copied, sets a durable `copied` flag on every owner. The flag stays set until
+   * that replica gets a new store ID (its identity as an acceptor). The shared log itself then gets
+   * a new store ID, so that the next open does not detect the same copy again. With the `moved`
+   * option, clears the flags instead.
    */
   async #recordCopyStatus(): Promise<void> {
     const { copied, options, appender, directory, context, state } = this.#components;

@@ -141,7 +141,7 @@ export class Appender {
   /** Retries work that may have failed for lack of disk space, or had to wait for a read. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
-    // A full log gets no appends, which would otherwise trigger this.
+    // Reclaim segments here too. Appends normally trigger reclaiming, but a full log gets none.
     this.#reclaimer.reclaimNext();
     this.#context.pool.adjust();
     this.#scheduleMarker();
@@ -191,8 +191,8 @@ export class Appender {
   }
 
   /**
-   * Waits for a microtask, so that appends made together share a write, and so that a leader's
-   * proposals reach its sockets before the writer thread competes for a core.
+   * Calls `#advance` in a microtask. The delay lets appends made together share a write. It also
+   * lets a leader send its proposals before the writer thread starts competing for a CPU core.
    */
   #scheduleAdvance(): void {
     if (this.#isAdvanceScheduled) return;
@@ -232,7 +232,10 @@ export class Appender {
     }
   }
 
-  /** Returns false if the write group must wait for the next write or the next segment. */
+  /**
+   * Makes room for a write group by growing the buffer or starting a new segment. Returns false if
+   * the write group must wait for the next write or the next segment.
+   */
   #ensureSpace(bytes: number, isMarker: boolean): boolean {
     const filling = this.#filling;
     if (this.#space.fits(filling, bytes, isMarker)) return true;
@@ -325,7 +328,7 @@ export class Appender {
     if (!this.#context.pool.hasSpare) {
       // No preallocated file is ready, and the disk may be full, so try to recycle an old segment.
       this.#reclaimer.reclaimNext();
-      if (this.#reclaimer.hasWork) return;
+      if (this.#reclaimer.isReclaimPending) return;
       const canFreeSegments = this.#space.hasNewlyObsoleteSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
         // Write a sync marker first: its header records that those segments are no longer needed.
@@ -352,7 +355,10 @@ export class Appender {
     this.#advance();
   }
 
-  /** Grows the buffer if necessary: a log shared by many groups can have a large carry-over. */
+  /**
+   * Adds the carry-over to the buffer, growing the buffer if necessary. A log shared by many groups
+   * can have a large carry-over.
+   */
   #addCarryOver(carryOver: WriteGroup): void {
     if (this.#filling.size < carryOver.bytes + blockBytes) {
       this.#filling.grow(carryOver.bytes + blockBytes);

@@ -1,8 +1,11 @@
 /**
- * Opens a corrupt log by discarding its *head*: everything up to the end of the last damage. That
- * is safe if a snapshot covers every slot that has no record after the damage, and if the promise
- * and the other metadata survive, either in a later segment (log file) or in the end marker (the
- * separate record of how far the log was durable). An interrupted repair is repeated.
+ * Repairs a corrupt log by discarding its *head*: everything up to the end of the last damaged
+ * part. This is safe under two conditions:
+ * - Every slot is either included in a snapshot or has a record after the damage.
+ * - The promise and the other metadata survive, either in a later segment (log file) or in the end
+ *   marker (a separate record of how far the log was durable).
+ *
+ * If the repair is interrupted, it runs again the next time the log is opened.
  */
 import { CorruptionError } from '@rsl/core';
 import type { OpenContext, Slot } from '@rsl/core/protocol';
@@ -22,7 +25,7 @@ import type { RepairContext } from './lost-tail.ts';
 interface Run {
   readonly segment: Segment;
   readonly first: WriteGroupHeader;
-  /** The slots after the snapshot that have a record. */
+  /** The slots that have a record in this run and are not included in the snapshot. */
   readonly slots: Slot[];
   decidedThrough: Slot;
 }
@@ -30,14 +33,15 @@ interface Run {
 export const isDamage = (error: unknown): boolean =>
   error instanceof CorruptionError || (error as NodeJS.ErrnoException).code === 'EIO';
 
-/** Returns false, and changes nothing, if the log cannot do without its head. */
+/** Discards the head. Returns false, and changes nothing, if that would be unsafe. */
 export async function discardDamagedHead(
   repair: RepairContext,
   { findSnapshotSlot }: OpenContext,
   cause: unknown,
 ): Promise<boolean> {
   const { directory, identity, marker, files, logger } = repair;
-  // A shared log has no records of owner 0. No single snapshot could cover its head.
+  // Only an unshared log has records under owner ID 0. A shared log is not repaired, because its
+  // head holds the slots of many groups, which no single snapshot includes.
   const records = marker.records.get(0) ?? [];
   const group = records.find((record) => record.kind === 'configuration')?.membership.group;
   if (group === undefined || marker.store !== identity.store) return false;
@@ -52,7 +56,7 @@ export async function discardDamagedHead(
   const slots = new Set(runs.flatMap((run) => run.slots));
   for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
     if (!slots.has(slot)) return false;
-  // The marker vouches only for the write groups that were durable when it was written.
+  // Give up if the end marker is older than a discarded write group, whose metadata it could lack.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
   if (!first.isCarryOver && segment.header.store !== marker.store) return false;
@@ -83,7 +87,8 @@ async function findIntactRuns(
       const header = readSegmentHeader(block);
       if (typeof header === 'string') break;
       const mismatch = findSegmentMismatch(header, sequence, size, identity);
-      // A file of another log is an operator's mistake, and must not be deleted.
+      // Give up if the file is from another log. An operator misplaced it, and it must not be
+      // deleted.
       if (mismatch !== undefined) return mismatch.isReadable ? runs : [];
       const end = next?.header.previousEnd;
       const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
@@ -99,7 +104,10 @@ async function findIntactRuns(
   return runs;
 }
 
-/** `end` is undefined for the newest segment, which may end in a torn write. */
+/**
+ * Returns the run at the end of `segment`, if any. `end` is the offset at which the data ends. It
+ * is undefined for the newest segment, which may end in a torn write.
+ */
 async function findLastRun(
   segment: Segment,
   end: number | undefined,
@@ -137,7 +145,10 @@ const collect =
     });
   };
 
-/** If the run starts inside its segment, one write group with the metadata replaces the rest. */
+/**
+ * Makes the run the start of the log. If the run starts in the middle of its segment, the data
+ * before it is overwritten with `carryOver`, a write group that holds the log's metadata.
+ */
 function startLogAt(
   { files, marker }: RepairContext,
   { first, segment }: Run,

@@ -1,9 +1,12 @@
 /**
- * Opens a log with one unreadable write group (atomic append) that no snapshot covers. A substitute
- * takes its place. The substitute restores the metadata from the end marker (the separate record of
- * how far the log was durable), and has a corrupt value for each slot whose newest record may have
- * been in the lost write group. The log then reports those slots in `LogInfo.damaged`, so that the
- * replica abstains in them and fetches them from its peers. An interrupted repair is repeated.
+ * Repairs a log that has one unreadable write group (atomic append) and no snapshot to make up for
+ * it. That write group, the *hole*, is overwritten with a substitute, which contains:
+ * - the metadata from the end marker (a separate record of how far the log was durable);
+ * - a deliberately corrupt value for each *doubtful* slot, meaning a slot whose newest record may
+ *   have been in the hole.
+ *
+ * The log then reports those slots in `LogInfo.damaged`, so that the replica abstains in them and
+ * fetches them from its peers. An interrupted repair runs again the next time the log is opened.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Slot } from '@rsl/core/protocol';
@@ -19,7 +22,7 @@ import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts
 import { Segment } from '../read/segment.ts';
 import type { RepairContext } from './lost-tail.ts';
 
-/** Bounds the memory of the search. A substitute rarely has room for this many slots. */
+/** Limits the memory for doubtful slots. The hole rarely has room for this many records anyway. */
 const doubtfulSlotsMax = 100_000;
 /** The checksum of an empty value is 0, so every reader finds this value corrupt. */
 const corruptValue = { bytes: new Uint8Array(0), checksum: 1 };
@@ -31,10 +34,13 @@ interface Hole {
   readonly end: number;
 }
 
-/** Returns false, and changes nothing, if the log has any other damage, or there is no room. */
+/**
+ * Writes the substitute. Returns false, and changes nothing, if the log has any other damage or the
+ * substitute does not fit.
+ */
 export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
   const { identity, marker, files, logger } = repair;
-  // A shared log has no records of owner 0.
+  // This check also excludes shared logs, which have no records under owner ID 0.
   const isMember = marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
   if (!isMember || marker.store !== identity.store) return false;
   const segments = openSegments(repair);
@@ -44,7 +50,7 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
   if (survey.hole === undefined) return false;
   const { segment, previous, end } = survey.hole;
   const number = previous.number + 1;
-  // The marker vouches only for the write groups that were durable when it was written.
+  // Give up if the end marker is older than the hole, because it could lack the hole's metadata.
   if (marker.position < number) return false;
   const records = survey.buildSubstitute();
   if (records === undefined) return false;
@@ -72,7 +78,10 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
   return true;
 }
 
-/** Returns none unless all needed segments are there, with valid headers and the same store ID. */
+/**
+ * Returns the log's segments (files). Returns an empty array if a needed segment is missing, or if
+ * any segment has an invalid header or a different store ID (the log's random identity).
+ */
 function openSegments({ directory, identity, marker }: RepairContext): Segment[] {
   const segments: Segment[] = [];
   for (const sequence of listDirectory(directory).segments) {
@@ -92,7 +101,10 @@ function openSegments({ directory, identity, marker }: RepairContext): Segment[]
   return segments;
 }
 
-/** Returns false unless the segment is intact, or has the log's only unreadable write group. */
+/**
+ * Passes the segment's write groups to `survey`. Returns true if the segment is intact, or if its
+ * only damage is the first hole found in the log.
+ */
 async function surveySegment(
   survey: Survey,
   segment: Segment,
@@ -127,7 +139,7 @@ async function surveySegment(
 class Survey {
   hole: Hole | undefined;
   readonly #marker: EndMarker;
-  /** The metadata that a replay of the readable write groups gives. */
+  /** The metadata found in the readable write groups. */
   readonly #metadata = new MetadataRecords();
   /** The slots through `#checkedThrough` whose newest record may have been in the hole. */
   readonly #doubtful = new Set<Slot>();
@@ -140,7 +152,10 @@ class Survey {
     this.#marker = marker;
   }
 
-  /** A slot that was truncated, or marked as decided before the hole, cannot change any more. */
+  /**
+   * Records the hole. Slots that were truncated, or were marked as decided before the hole, are not
+   * doubtful, because they cannot have changed.
+   */
   startHole(hole: Hole): void {
     this.hole = hole;
     const firstSlot = Math.max(this.#marker.firstSlot, hole.previous.firstSlot);
@@ -157,20 +172,24 @@ class Survey {
         this.#decidedThrough = Math.max(this.#decidedThrough, record.slot);
       if (this.hole === undefined || !isSlotRecord(stored)) return true;
       // A record after the hole supersedes any earlier one in its slot.
-      this.#doubtThrough(stored.slot);
+      this.#markDoubtfulThrough(stored.slot);
       this.#doubtful.delete(stored.slot);
       return true;
     });
   }
 
-  /** Returns undefined if too many slots are in doubt. */
+  /**
+   * Returns the substitute's records, or undefined if too many slots are doubtful or the end marker
+   * has no bounds on the votes.
+   */
   buildSubstitute(): FileRecord[] | undefined {
     const saved = this.#marker.records.get(0) ?? [];
     const votes = saved.find((record) => record.kind === 'lost-tail');
     if (votes === undefined) return undefined;
-    this.#doubtThrough(Math.max(votes.through, this.#decidedThrough));
+    this.#markDoubtfulThrough(Math.max(votes.through, this.#decidedThrough));
     if (this.#hasOverflowed) return undefined;
-    // Any metadata that is newer than the marker's follows the hole, and so overrides it.
+    // Restoring the end marker's metadata is safe: any newer metadata comes after the hole, and
+    // overrides it during replay.
     const surviving = this.#metadata.records();
     const records = saved.filter(
       (record) => record !== votes && !surviving.some((one) => isDeepStrictEqual(one, record)),
@@ -178,14 +197,15 @@ class Survey {
     const vote = { ballot: votes.ballot, value: corruptValue };
     for (const slot of this.#doubtful) {
       if (slot <= votes.through) records.push({ kind: 'vote', slot, vote });
-      // Otherwise, a surviving vote for another value could pass for the decided one.
+      // Mark the decision as corrupt too, or a surviving vote for another value could be mistaken
+      // for it.
       if (slot <= this.#decidedThrough)
         records.push({ kind: 'decided', slot, value: corruptValue });
     }
     return records;
   }
 
-  #doubtThrough(slot: Slot): void {
+  #markDoubtfulThrough(slot: Slot): void {
     this.#hasOverflowed ||= this.#doubtful.size + slot - this.#checkedThrough > doubtfulSlotsMax;
     while (!this.#hasOverflowed && this.#checkedThrough < slot) {
       this.#checkedThrough += 1;

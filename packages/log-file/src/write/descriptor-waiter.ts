@@ -1,6 +1,6 @@
 /**
- * Repeats file operations that failed because the process or the system had no free file
- * descriptor. Such a failure says nothing about the disk, so the log waits instead of stopping.
+ * Retries file operations that failed because the process or the system had no free file
+ * descriptor. Such a failure does not indicate a bad disk, so the log waits instead of stopping.
  */
 import type { Clock, Logger } from '@rsl/core';
 import { type FileTask, isDescriptorShortage } from '../format/file-system.ts';
@@ -24,7 +24,10 @@ export class DescriptorWaiter {
     this.#logger = logger;
   }
 
-  /** Returns false if `error` is final. Otherwise calls `retry` later. */
+  /**
+   * Schedules `retry` and returns true if `error` is a lack of descriptors and `stop` was not
+   * called.
+   */
   retryLater(error: unknown, retry: () => void): boolean {
     if (this.#isStopped || !isDescriptorShortage(error)) return false;
     const nowMs = this.#clock.nowMs();
@@ -38,7 +41,7 @@ export class DescriptorWaiter {
     return true;
   }
 
-  /** Repeats `work` for as long as it rejects for lack of a descriptor. */
+  /** Runs `work`, and retries it for as long as it rejects for lack of a descriptor. */
   run<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const attempt = (): void => {
@@ -48,7 +51,10 @@ export class DescriptorWaiter {
     });
   }
 
-  /** Returns a writer that repeats the tasks of `writer`. Only on Deno do writes open a file. */
+  /**
+   * Wraps `writer` so that its file tasks are retried. Calls to `write` are not retried; they open
+   * no file, except on Deno.
+   */
   wrap(writer: Writer): Writer {
     const run = (task: FileTask, done: IoCallback): void =>
       writer.run(task, (error) => {

@@ -3,7 +3,9 @@ import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
 export const diskPollIntervalMs = 1_000;
-/** The interval while space is short, when snapshots and deletions change it quickly. */
+/**
+ * The interval when free space is low. Snapshots and deletions can change the free space quickly.
+ */
 const urgentPollIntervalMs = 100;
 
 export interface ActiveFile {
@@ -55,7 +57,10 @@ export class DiskMonitor {
     this.freeInodes = Math.max(0, this.freeInodes - Math.sign(bytes));
   }
 
-  /** Measures at once, on this thread. A file that is being preallocated counts as used. */
+  /**
+   * Measures the free space synchronously. Unlike a poll, treats a file that is being preallocated
+   * as used space.
+   */
   measureNow(): void {
     try {
       const stats = fs.statfsSync(this.#options.directory);
@@ -87,12 +92,14 @@ export class DiskMonitor {
     const updateCountBefore = this.#updateCount;
     try {
       const tempFiles = this.#options.tempFiles();
-      // Temp files count as free space. Measure them before statfs, or growth would count twice.
+      // The size of temp files is added to the free space. Measure them before statfs, or bytes
+      // written between the two calls would be counted as free twice.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const stats = await fs.promises.statfs(this.#options.directory);
       const freeBytes = freeBytesOf(stats);
       this.freeInodes = freeInodesOf(stats);
-      // A failed preallocation deletes its temp file, and statfs may already count that as free.
+      // Do not add the size if a failed preallocation has deleted its temp file meanwhile, because
+      // statfs may already count that space as free.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
       if (this.#updateCount === updateCountBefore) {

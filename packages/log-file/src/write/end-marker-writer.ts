@@ -1,6 +1,7 @@
 /**
- * Keeps the end marker (the record of how far the log is durable) up to date. Appends never wait
- * for it. The marker is built from the log's durable state, so it cannot be ahead of the log.
+ * Keeps the end marker (the record of how far the log is durable) up to date, by writing its two
+ * copies alternately. Appends never wait for these writes. The marker is built from the log's
+ * durable state, so it cannot be ahead of the log.
  */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
@@ -15,7 +16,10 @@ import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
 
 const delayMsMin = 100;
-/** A log that hundreds of groups share has a large marker, which is written less often. */
+/**
+ * Limits the write rate, so that the large marker of a log with hundreds of groups is written less
+ * often.
+ */
 const bytesPerMsMax = 2_000;
 /** Each copy is allocated in advance, so that it can be updated on a full disk. */
 const preallocatedBytes = 32 * 1024;
@@ -47,7 +51,7 @@ export function createEndMarkers(directory: string, store: StoreId, files: FileS
   }
 }
 
-/** Two markers of a log with the same version have the same contents. */
+/** Returns a marker's version. Within one log, equal versions imply equal contents. */
 const versionOf = (marker: Omit<EndMarker, 'records'>): string =>
   `${marker.store} ${marker.position} ${marker.firstSlot} ${marker.oldestNeededSegment}`;
 
@@ -82,7 +86,9 @@ export class EndMarkerWriter {
     });
   }
 
-  /** Waits for a write in progress. If `shouldFlush`, then brings both copies up to date. */
+  /**
+   * Waits for any write in progress. Then, if `shouldFlush` is set, brings both copies up to date.
+   */
   async close({ shouldFlush }: { readonly shouldFlush: boolean }): Promise<void> {
     this.#isStopped = true;
     this.#cancelTimer();
@@ -91,7 +97,10 @@ export class EndMarkerWriter {
     for (const _ of this.#versions) if (!this.#isCurrent()) await this.#writeNextCopy();
   }
 
-  /** Both copies must be current, or the loss of one would leave an idle log with an old marker. */
+  /**
+   * True if both copies are up to date. One is not enough: if that copy were lost, an idle log
+   * would be left with an old marker.
+   */
   #isCurrent(): boolean {
     const version = versionOf(this.#context.state.buildEndMarker());
     return this.#versions.every((other) => other === version);
@@ -102,7 +111,10 @@ export class EndMarkerWriter {
     this.#stopTimer = undefined;
   }
 
-  /** After a failure the same copy is written next, because the other is the only valid one. */
+  /**
+   * Writes one copy. If that fails, the next call writes the same copy again, so that the only
+   * valid copy is never overwritten.
+   */
   async #writeNextCopy(): Promise<void> {
     const { directory, state, logger, onFailed } = this.#context;
     const copy = this.#nextCopy;

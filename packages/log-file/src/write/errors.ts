@@ -21,7 +21,7 @@ export const fileOperationError = (directory: string, cause: Error): RslError =>
 export const fileMissingError = (file: string, cause: Error): RslError =>
   logStoppedError(`${file} was deleted or moved while in use (${cause.message})`, cause);
 
-/** Does not stop the log: no part of the append was written, and later appends may succeed. */
+/** This error does not stop the log: nothing was written, and later appends may succeed. */
 export function diskFullError(directory: string, cause: Error): RslError {
   const problem = `${directory}: no space for the next segment file (${cause.message})`;
   return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });

@@ -33,7 +33,10 @@ import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.t
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
 
 export interface TestOverrides {
-  /** Requires `sync: 'inline'`, because the writer thread cannot use this object. */
+  /**
+   * Replaces the file system. Requires `sync: 'inline'`, because the writer thread cannot use this
+   * object.
+   */
   readonly files?: FileSystem | undefined;
   /** Defaults to the writer that the `sync` option selects. */
   readonly writer?: Writer | undefined;
@@ -67,15 +70,15 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
   /**
-   * Retries operations that failed for lack of a file descriptor. When closing the log, stop this
-   * before waiting for pending writes, or they could be retried forever.
+   * Retries operations that failed for lack of a file descriptor. When closing the log, stop the
+   * retries before waiting for pending writes, or the writes could be retried forever.
    */
   readonly descriptors: DescriptorWaiter;
   readonly appender: Appender;
   readonly endMarker: EndMarkerWriter;
 }
 
-/** Creates and locks the directory, then calls `open`. Releases the lock if that fails. */
+/** Creates and locks the directory, then calls `open`. Releases the lock if `open` fails. */
 export async function lockAndOpen<T>(
   directory: string,
   options: ResolvedOptions,
@@ -119,7 +122,10 @@ export async function openLogComponents<S extends SegmentCatalog>(
   return { ...createComponents(setup, state, recovered, spares, markers), created, copied };
 }
 
-/** The caller must first wait for all pending appends, and must release the lock afterwards. */
+/**
+ * Closes the components. The caller must first wait for all pending appends, and must release the
+ * directory lock afterwards.
+ */
 export async function closeLogComponents<S extends SegmentCatalog>(
   components: LogComponents<S>,
 ): Promise<void> {
@@ -132,7 +138,11 @@ export async function closeLogComponents<S extends SegmentCatalog>(
   if (options.sync === 'none' && !hasFailed) await syncAndClearUnsyncedFlag(directory);
 }
 
-/** Reads the segments. If they end before the end marker, repairs the log and reads them again. */
+/**
+ * Rebuilds the in-memory state from the segments. `marker` records how far the log was durable. If
+ * the segments end before that point, or have repairable damage, repairs the log and reads it
+ * again.
+ */
 async function recoverState<S extends SegmentCatalog>(
   { directory, options, files, context, createState }: LogSetup<S>,
   identity: StoreIdentity,
@@ -165,9 +175,10 @@ async function recoverState<S extends SegmentCatalog>(
 
 function recoverSpares({ directory, options, files }: LockedDirectory): readonly Spare[] {
   const { spares } = listDirectory(directory);
-  // The previous process may have crashed between a rename and the directory sync.
+  // Sync the directory, in case the previous process crashed before it synced a rename.
   files.syncDirectory(directory);
-  // Spares are preallocated files for future segments, so their size must suit the options.
+  // Spares are preallocated files for future segments. Delete any whose size is not valid for the
+  // current `segmentBytes`.
   const usable: Spare[] = [];
   for (const file of spares) {
     const bytes = fs.statSync(file).size;
@@ -177,7 +188,10 @@ function recoverSpares({ directory, options, files }: LockedDirectory): readonly
   return usable;
 }
 
-/** The `moved` option declares that the files were moved on purpose, so they are not a copy. */
+/**
+ * Returns whether the log's files appear to be a copy. The `moved` option declares that the files
+ * were moved on purpose, in which case they are recorded as the originals.
+ */
 function resolveCopyStatus(
   { copiedSegments }: SegmentRecoveryResult,
   { moved }: ResolvedOptions,

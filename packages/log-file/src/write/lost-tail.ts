@@ -29,8 +29,9 @@ export interface RepairContext {
 }
 
 /**
- * Makes the newest segments (log files) readable after they were truncated or zeroed: deletes those
- * with nothing left, and extends the last to its full size. This destroys no data.
+ * Makes the newest segments (log files) readable after they were truncated or zeroed. Deletes
+ * trailing segments that are blank, and extends the last remaining segment to its full size. This
+ * destroys no data.
  */
 export function restoreSegmentFiles({ directory, identity, files, logger }: RepairContext): void {
   for (const sequence of listDirectory(directory).segments.toReversed()) {
@@ -60,9 +61,11 @@ const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
   (firstBlock.every((byte) => byte === 0) && isEmptySegment(file));
 
 /**
- * Atomically adds a small segment that holds the marker's records. Its write group (atomic append)
- * is numbered so that the log's position becomes exactly the marker's. A higher position could hide
- * from peers that appends after the marker were lost too.
+ * Atomically adds a small segment that holds the records saved in the end marker.
+ *
+ * The log's position counts its write groups (atomic appends). The new write group is numbered so
+ * that the position equals the marker's. Peers detect lost appends by comparing positions, so a
+ * higher position could hide that appends after the marker were also lost.
  */
 export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
   const { directory, identity, marker, files, logger } = context;
@@ -77,7 +80,8 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A copy must remain recognizable as one, even if none of the copied segments is left.
+    // If the log is a copy, record the original's file ID. The copy is then still detected, even if
+    // none of the copied segments is left.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -86,7 +90,7 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'rename', from: temp, to: segmentFile(directory, header.sequence) });
 }
 
-/** The header's block is left empty in `bytes`. */
+/** Encodes the repair segment. The first block of `bytes` is left empty for the header. */
 function encodeRepairSegment(
   { identity, marker, random, writeBytesMax }: RepairContext,
   state: SegmentCatalog,

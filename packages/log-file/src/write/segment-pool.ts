@@ -1,8 +1,11 @@
 /**
  * Manages *spares*: preallocated or recycled files that are ready to become log segments. Because
- * space is allocated up front, a full disk is detected before any part of an append is written, and
- * other programs cannot take the log's reserve. Snapshots may share the volume, so the pool leaves
- * the space that they ask for (the *headroom*) unallocated, and deletes spares to restore it.
+ * space is allocated up front, a full disk is detected before any part of an append is written.
+ * Other programs also cannot take the *reserve*, which is the space that the log keeps for
+ * elections.
+ *
+ * Snapshots may be stored on the same volume. The space requested for them is the *headroom*. The
+ * pool leaves the headroom unallocated, and deletes spares if necessary to restore it.
  */
 import type { Logger } from '@rsl/core';
 import { isDiskFullCode, tempFile, spareFile } from '../format/directory.ts';
@@ -14,16 +17,23 @@ import { segmentBytesFor, smallestSegmentBytes } from '../format/segment-size.ts
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * One spare is enough to make progress, but more are useful: truncation releases many segments at
- * once, and each recycled file saves zero-filling a new one. Spares are limited to leave most of
- * `storeBytesMax` free, because an append larger than a segment needs a new, larger file.
+ * Returns the maximum number of spares to keep. One is enough to make progress, but truncation
+ * releases many segments at once, and each recycled file avoids zero-filling a new one. The limit
+ * leaves most of `storeBytesMax` free, because an append larger than a segment needs a new, larger
+ * file.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
 
-/** Without space for this many more segments, the pool frees whatever it does not need, at once. */
-const ampleSegments = 8;
-/** The last spare is not deleted unless the active segment can still record a truncation. */
+/**
+ * The volume is low on space if it cannot hold this many more segments. The pool then deletes
+ * unneeded files immediately.
+ */
+const lowSpaceSegments = 8;
+/**
+ * The space needed to record a truncation. The last spare is deleted only if the active segment has
+ * this much space left.
+ */
 const truncationBytes = 4 * blockBytes;
 
 export interface Spare {
@@ -33,7 +43,7 @@ export interface Spare {
 
 export interface SegmentPoolOptions {
   readonly directory: string;
-  /** The largest regular segment. Segments are smaller if space is short. */
+  /** The maximum size of a regular segment. Segments are smaller when disk space is low. */
   readonly segmentBytes: number;
   readonly storeBytesMax: number;
   /** The replica's `logReserveBytes`. */
@@ -83,7 +93,10 @@ export class SegmentPool {
     return this.#spares.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** Like `estimatedBytesFree`, but only the preallocated space after an allocation has failed. */
+  /**
+   * Equals `estimatedBytesFree`, unless the last preallocation failed. In that case, only space
+   * that is already allocated is included.
+   */
   get bytesFree(): number {
     if (!this.#hasAllocationFailed) return this.estimatedBytesFree;
     return Math.max(0, this.#options.segmentFreeBytes() + this.bytesUsed);
@@ -93,7 +106,8 @@ export class SegmentPool {
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const ownBytes = segmentFreeBytes() + this.bytesUsed;
-    // Elections may use the headroom, but commands may not: they need more than the reserve.
+    // Elections may use the headroom, but commands may not. Commands need more free space than the
+    // reserve, so cap the estimate that includes the headroom at less than the reserve.
     const electionBytes = Math.min(ownBytes + this.#allocatableBytes(0), 0.75 * reserveBytes);
     return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.#headroomBytes));
   }
@@ -105,8 +119,8 @@ export class SegmentPool {
   }
 
   /** True if the volume has little space beyond the headroom. */
-  get isVolumeShort(): boolean {
-    return this.#volumeBytes(this.#headroomBytes) < ampleSegments * this.segmentBytes;
+  get isVolumeLowOnSpace(): boolean {
+    return this.#volumeBytes(this.#headroomBytes) < lowSpaceSegments * this.segmentBytes;
   }
 
   /** The files being preallocated. */
@@ -120,14 +134,14 @@ export class SegmentPool {
 
   setHeadroom(bytes: number): void {
     const { disk } = this.#options;
-    // The headroom falls as a save takes that space, and jumps once an old snapshot is deleted.
-    // In both cases the last poll is out of date.
+    // The headroom shrinks while a snapshot is written, and jumps when an old snapshot is deleted.
+    // Both events change the free disk space, so measure it again if the change could matter.
     const riseBytes = bytes - this.#headroomBytes;
-    if (riseBytes < 0 ? this.isVolumeShort : riseBytes > disk.freeBytes / 8) disk.measureNow();
+    if (riseBytes < 0 ? this.isVolumeLowOnSpace : riseBytes > disk.freeBytes / 8) disk.measureNow();
     this.#headroomBytes = bytes;
   }
 
-  /** Starts to preallocate a spare if one is needed, or to delete one if the volume is short. */
+  /** Starts to preallocate a spare if one is needed, or to delete a spare if space is low. */
   adjust(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
     if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjust());
@@ -156,11 +170,11 @@ export class SegmentPool {
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
     const retry = (): void => this.acquire(bytesMin, done);
     if (this.#isPreallocating) return void (this.#waiter = retry);
-    // An append is waiting, and it may be for an election, so the headroom does not apply.
+    // Ignore the headroom, because an election may depend on the waiting append.
     const regularBytes = Math.min(this.segmentBytes, this.#allocatableBytes(0));
     this.#allocate(Math.max(bytesMin, regularBytes, this.#smallestBytes), (error, spare) => {
       if (spare !== undefined) this.#hasAllocationFailed = false;
-      // The spares are too small for this append, but their space may be enough for it.
+      // Every spare is too small for this append, but deleting spares may free enough space.
       const couldFit = bytesMin <= this.#allocatableBytes(0) + this.bytesUsed;
       if (isDiskFullCode(error?.code) && couldFit && this.#canDeleteSpare) this.#deleteSpare(retry);
       else done(error, spare);
@@ -176,7 +190,7 @@ export class SegmentPool {
   /** Durably removes a segment from the log, by recycling or deleting its file. */
   retire({ file, size: bytes }: Pick<Segment, 'file' | 'size'>, done: IoCallback): void {
     const { directory, disk } = this.#options;
-    const isUrgent = this.isVolumeShort;
+    const isUrgent = this.isVolumeLowOnSpace;
     const shouldRecycle = isUrgent
       ? this.#needsSpare(this.bytesUsed)
       : bytes >= this.segmentBytes && this.#spares.length < sparesMax(this.#options);
@@ -185,21 +199,29 @@ export class SegmentPool {
     this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
       else if (error === undefined && isUrgent) disk.recordAllocation(-bytes);
-      // Space was freed. Reset the flag now: no preallocation would reset it while a spare exists.
+      // Space was freed, so clear the failure. A successful preallocation would also clear it, but
+      // none is started while there are enough spares.
       this.#hasAllocationFailed = false;
       done(error);
     });
   }
 
-  /** True if spares of this total size are too few. Tiny segments would need too many files. */
+  /**
+   * True if another spare is needed, given the total size of the existing spares. They should add
+   * up to 1.5 times the reserve. If segments are smaller than the reserve, that would take too many
+   * files, so one spare is enough.
+   */
   #needsSpare(spareBytes: number): boolean {
     const { reserveBytes, segmentBytes } = this.#options;
     return spareBytes === 0 || (segmentBytes >= reserveBytes && spareBytes < 1.5 * reserveBytes);
   }
 
   /**
-   * The last inode is used only for a spare that is larger than the oldest one. `adjust` then
-   * deletes that one, so the log regains its reserve without needing more files.
+   * The size of the next spare to preallocate, or 0 for none.
+   *
+   * If snapshots share the volume, its last free inode is used only for a spare that is larger than
+   * the oldest spare. `adjust` then deletes the oldest spare, so the log regains its reserve
+   * without needing more files.
    */
   get #nextSpareBytes(): number {
     const { disk, reserveBytes, segmentBytes } = this.#options;
@@ -221,15 +243,16 @@ export class SegmentPool {
   #shouldDeleteSpare(): boolean {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
-    if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeShort) return false;
+    if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeLowOnSpace) return false;
     const otherBytes = this.bytesUsed - spare.bytes;
     if (!this.#needsSpare(otherBytes)) return true;
     if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
-    // Half of the reserve stays for elections. A much larger spare is replaced by smaller ones.
+    // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
+    // if the spare is so large that smaller spares can replace it.
     return segmentFreeBytes() + otherBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes;
   }
 
-  /** If the deletion fails, the file remains unused until the log is opened again. */
+  /** Deletes the oldest spare. If that fails, the file is unused until the log is reopened. */
   #deleteSpare(done: () => void): void {
     const { file, bytes } = this.#spares.shift() as Spare;
     const { disk, logger } = this.#options;

@@ -26,7 +26,7 @@ export class SegmentReclaimer {
     return this.#isBusy;
   }
 
-  get hasWork(): boolean {
+  get isReclaimPending(): boolean {
     return this.#isBusy || this.#findReclaimable() !== undefined;
   }
 
@@ -49,7 +49,7 @@ export class SegmentReclaimer {
 
   #findReclaimable(): Segment | undefined {
     const [oldest] = this.#catalog.segments;
-    if (oldest === undefined || oldest.readers > 0 || this.#isStopped) return undefined;
+    if (oldest === undefined || oldest.readerCount > 0 || this.#isStopped) return undefined;
     return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;
   }
 }

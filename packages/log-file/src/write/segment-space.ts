@@ -24,7 +24,8 @@ export class SegmentSpace {
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    // A segment is closed to writes once the log takes a new store ID, as it does after a rollback.
+    // Reject writes to a segment that was created before the log's random store ID changed, which
+    // happens after a rollback, for example.
     if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
@@ -35,7 +36,10 @@ export class SegmentSpace {
     return buffer.start + bytes + this.reservedBytes(isMarker) <= buffer.segment.size;
   }
 
-  /** The space that a write must leave free. Only a marker that frees segments may use it all. */
+  /**
+   * Returns the space that a write must leave free in the segment. Only a sync marker that frees
+   * older segments may use the last reserved block.
+   */
   reservedBytes(isMarker: boolean): number {
     if (this.#pool.hasSpare) return 0;
     if (!isMarker) return syncMarkerReserveBytes;
@@ -49,7 +53,10 @@ export class SegmentSpace {
     return oldest < oldestNeeded && this.#reclaimer.oldestNeededSegment < oldestNeeded;
   }
 
-  /** The bytes left in the segment after all pending appends. Negative if those do not all fit. */
+  /**
+   * Returns the bytes left in the segment after all pending appends, or a negative number if the
+   * appends do not fit.
+   */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
     if (this.#catalog.hasOldStoreId(segment)) return -queuedBytes;
     return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;

@@ -1,6 +1,7 @@
 /**
- * Changes a log's store ID (a new ID makes the replica a new acceptor) by atomically replacing the
- * identity file. Existing segment files keep the old ID, so the next append starts a new segment.
+ * Changes a log's random store ID by atomically replacing the identity file. With a new store ID,
+ * the replica is a new acceptor. Existing segment files keep the old ID, so the next append starts
+ * a new segment.
  */
 import type { RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';

@@ -12,7 +12,7 @@ export class SyncMarkerScheduler {
   readonly #delayMs: number;
   readonly #writeMarker: () => void;
   #stopTimer: (() => void) | undefined;
-  /** Undefined unless a marker is scheduled. */
+  /** When the next marker is due, or undefined if none is scheduled. */
   #dueAtMs: number | undefined;
 
   constructor(clock: Clock, delayMs: number, isNeeded: boolean, writeMarker: () => void) {
@@ -28,7 +28,10 @@ export class SyncMarkerScheduler {
     if (this.#stopTimer === undefined) this.#startTimer(this.#delayMs);
   }
 
-  /** Leaves the timer running, because a new timer after every write would be costly. */
+  /**
+   * Cancels the scheduled marker. The timer keeps running, because starting a new timer after every
+   * write would be costly.
+   */
   onWriteStarted(): void {
     this.#dueAtMs = undefined;
   }

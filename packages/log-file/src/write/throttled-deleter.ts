@@ -29,7 +29,10 @@ export class ThrottledDeleter {
     this.#nowMs = nowMs;
   }
 
-  /** `remove` must unlink durably, or the shrunken file could reappear after a crash. */
+  /**
+   * Calls `remove` to unlink `file`, and queues the file's space to be freed. `remove` must unlink
+   * durably, or the shrunken file could reappear after a crash.
+   */
   deleteFile(file: string, remove: () => void): void {
     const fd = this.#pending.length < pendingDeletesMax ? tryOpen(file) : undefined;
     if (fd === undefined) return remove();

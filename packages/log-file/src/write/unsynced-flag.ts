@@ -14,7 +14,10 @@ export const unsyncedFlagFile = (directory: string): string => path.join(directo
 
 const unknownBootId = 'unknown';
 
-/** Returns `unknownBootId` if the system has no boot ID. That value always counts as a reboot. */
+/**
+ * Returns the kernel's boot ID, or `unknownBootId` if the system has none. A flag that holds
+ * `unknownBootId` is always treated as evidence of a reboot.
+ */
 function readBootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -49,7 +52,8 @@ export async function syncAndClearUnsyncedFlag(directory: string): Promise<void>
     for (const { name } of files) await syncFile(path.join(directory, name));
     await syncFile(directory);
   } catch (error) {
-    // After a failed fsync the disk's contents are unknown, even if a retry succeeds.
+    // Mark the log as having lost writes. After a failed fsync, the disk's contents are unknown
+    // even if a retry succeeds.
     if (!isDescriptorShortage(error)) writeFlag(directory, unknownBootId);
     throw error;
   }

@@ -63,8 +63,9 @@ export class WriteBuffer {
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // After a torn write, recovery erases only `writeBytesMax` bytes, which must include every
-    // header. A single write group may be longer, because erasing its header invalidates it all.
+    // Limit the write to `writeBytesMax`. After a torn write, recovery erases only that many bytes,
+    // and it must erase every write group's header. A write with only one group may be longer,
+    // because erasing that group's header invalidates the whole write.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 
@@ -94,7 +95,8 @@ export class WriteBuffer {
     this.usedBytes += writeGroup.bytes;
     this.oldestNeededSegment = fields.oldestNeededSegment;
     this.firstSlot = fields.firstSlot;
-    // A carry-over repeats metadata in a new segment. It is data, as it will be the only copy.
+    // A carry-over repeats the log's metadata at the start of a new segment. It needs a sync marker
+    // like other data, because it becomes the only copy once older segments are deleted.
     this.needsSyncMarker ||= writeGroup.records.length > 0 || fields.isCarryOver;
   }
 

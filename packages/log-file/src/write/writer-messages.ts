@@ -17,7 +17,7 @@ export const controlIndex = {
 } as const;
 export const controlBytes = 6 * Int32Array.BYTES_PER_ELEMENT;
 
-/** The file behind the descriptor that writes name. */
+/** Identifies the file being written, for a writer thread that must open the file itself. */
 export interface WriteTarget {
   readonly file: string;
   readonly inode: number;

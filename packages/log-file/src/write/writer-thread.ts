@@ -16,19 +16,26 @@ const buffers: Uint8Array[] = [];
 const tasks: FileTask[] = [];
 let activeTaskSteps: Generator<void> | undefined;
 let writesDone = 0;
-/** Set only if this thread cannot use the log's descriptor, and must open the file itself. */
+/**
+ * The file being written. Set only if this thread cannot use the log's descriptor, and must open
+ * the file itself.
+ */
 let target: WriteTarget | undefined;
 let targetFd: number | undefined;
 
 /** After this long without a request, the thread preallocates the next log file at full speed. */
 const idleThresholdMs = 2;
 let isIdle = false;
-/** Under load, the thread preallocates two bytes per byte appended. This counts the backlog. */
+/**
+ * The bytes that are due to be preallocated. Under load, the thread preallocates two bytes for each
+ * byte appended.
+ */
 let preallocationDueBytes = 0;
 
 for (;;) {
   const wakeCount = Atomics.load(control, controlIndex.wake);
-  // Read the count before the messages, so that a counted write's `set-buffer` has been received.
+  // Read the write count before receiving messages. Any `set-buffer` message that the write depends
+  // on is then handled before the write.
   const writeCount = Atomics.load(control, controlIndex.writes);
   if (!receiveRequests()) break;
   const writtenBytes = writeIfRequested(writeCount);
@@ -54,7 +61,7 @@ deleter.freeNow(Infinity);
 setTarget(undefined);
 port.close();
 
-/** Returns false if the thread should exit. */
+/** Handles all queued messages. Returns false if the thread should exit. */
 function receiveRequests(): boolean {
   for (;;) {
     const request = receiveMessageOnPort(port)?.message as WriterRequest | undefined;
@@ -114,7 +121,10 @@ function* stepsOf(task: FileTask): Generator<void> {
   else deleter.deleteFile(task.file, () => runTask(files, task));
 }
 
-/** Runs `work`. Unless it returns false (unfinished), sends the response and returns true. */
+/**
+ * Runs `work`, which returns whether it has finished. If it finishes or throws, sends the response
+ * and returns true.
+ */
 function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boolean {
   let failure: WriterFailure | undefined;
   try {

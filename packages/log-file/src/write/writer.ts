@@ -15,7 +15,7 @@ export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 export interface Writer {
   /** Registers the memory behind one of the log's two write buffers. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
-  /** Names the file of the following writes. No write may be in progress. */
+  /** Sets the file that subsequent writes go to. No write may be in progress. */
   setTarget(target: WriteTarget): void;
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
@@ -49,7 +49,7 @@ export class InlineWriter implements Writer {
   run(task: FileTask, done: IoCallback): void {
     if (task.kind !== 'preallocate')
       return tryIo(() => runTask(this.#files, task), deferCallback(done));
-    // One step per event loop iteration: zero-filling 64 MiB at once would block for too long.
+    // Zero-fill one chunk per event loop iteration. A whole file would block for too long.
     this.#finishPreallocation();
     this.#preallocation = { steps: taskSteps(this.#files, task), finished: done };
     this.#defer(() => this.#stepPreallocation());
@@ -103,8 +103,10 @@ function tryIo(work: () => void, done: IoCallback): void {
 const threadFile = workerModuleOf('./writer-thread.js', import.meta.url);
 
 /**
- * The writer thread sleeps in `Atomics.wait` on the `wake` counter, which each request increments.
- * It sleeps only if the counter has not changed since it checked for work, so no wake-up is lost.
+ * Performs writes on a dedicated thread. The thread sleeps in `Atomics.wait` on the `wake` counter,
+ * which each request increments. It sleeps only if the counter has not changed since it checked for
+ * work, so no wake-up is lost.
+ *
  * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
  * trip) and, unlike `waitAsync`, keeps the process alive while a request is outstanding.
  */
@@ -139,7 +141,10 @@ export class ThreadWriter implements Writer {
     this.#send({ kind: 'set-buffer', buffer, memory });
   }
 
-  /** In Deno, a descriptor is valid only on the thread that opened it. */
+  /**
+   * On Deno, tells the writer thread to open the file itself, because a descriptor there is valid
+   * only on the thread that opened it.
+   */
   setTarget(target: WriteTarget): void {
     if ('deno' in process.versions) this.#send({ kind: 'set-target', target });
   }

@@ -4,7 +4,7 @@ import {
   envelopeBytes,
   envelopeTypes,
   type NumberType,
-  pingBytes,
+  numberBodyBytes,
   smallMessageBytesMax,
   writeEnvelope,
   writeU32,
@@ -58,7 +58,7 @@ export class ChunkQueue {
   /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
-  /** Set for a guest's data, which must not occupy a large slab. */
+  /** Set while the peer is not known to any group, to limit the memory that such a peer can use. */
   usesSmallSlabs = false;
 
   constructor(slabs: SlabPool, firstBytes: number = slabBytes) {
@@ -103,9 +103,9 @@ export class ChunkQueue {
   }
 
   pushNumber(type: NumberType, number: number): void {
-    const bytes = envelopeBytes + pingBytes;
+    const bytes = envelopeBytes + numberBodyBytes;
     const slab = this.#reserve(bytes);
-    writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], 0, pingBytes);
+    writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], 0, numberBodyBytes);
     writeU32(slab, this.#dataEnd + envelopeBytes, number);
     this.#dataEnd += bytes;
     this.#bytes += bytes;

@@ -1,6 +1,10 @@
 /**
  * A framed connection over one socket: a handshake in each direction, then frames. It coalesces
  * writes, detects a dead peer, and closes on the first protocol violation.
+ *
+ * Two replica processes share a pair of connections, called lanes. The *bulk lane* carries large
+ * messages, so that they do not delay the *votes lane*. A connection is *admitted* while a local
+ * group lists the other end as a peer.
  */
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
@@ -68,7 +72,7 @@ export class Connection<Hello = Handshake> {
   readonly #writeLimits: WriteLimits;
   readonly #helloReader: HelloReader<Hello>;
   #splitter: FrameSplitter | undefined;
-  /** Only a bulk lane has one. */
+  /** Limits the bytes in flight. Set only on a bulk lane. */
   #pacer: Pacer | undefined;
   #hasHandshake = false;
   #hasSentHandshake = false;
@@ -144,7 +148,10 @@ export class Connection<Hello = Handshake> {
     });
   }
 
-  /** Makes this the bulk lane that belongs to `votes`. Call before `startFrames`. */
+  /**
+   * Makes this a bulk lane, whose flow control messages are sent on `votes`. Call before
+   * `startFrames`.
+   */
   paceWith(votes: Connection<Hello>): void {
     const scheduler = votes.#scheduler;
     this.#pacer = new Pacer({
@@ -155,7 +162,7 @@ export class Connection<Hello = Handshake> {
     });
   }
 
-  /** Handles a message about this bulk lane, which has arrived on the votes lane. */
+  /** Handles a flow control message for this bulk lane. The message arrived on the votes lane. */
   onOffset(type: OffsetType, offset: number): void {
     if (this.#closed) return;
     if (type === 'mark') this.#pacer?.onMark(offset);
@@ -169,7 +176,7 @@ export class Connection<Hello = Handshake> {
     this.#scheduler.usesSmallSlabs = true;
   }
 
-  /** True while the connection serves a peer that some group lists. It is then never evicted. */
+  /** True while a local group lists the peer. An admitted connection is never evicted. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
@@ -204,8 +211,8 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Whether the kernel's buffer was full during the last write. A TLS write always completes in the
-   * next iteration of the event loop or later, so it must have outlasted two ticks to show that.
+   * Whether the last asynchronous write was delayed by a full kernel buffer. A TLS write completes
+   * asynchronously even if the buffer has room, so it is considered blocked only after two ticks.
    */
   get #wasWriteBlocked(): boolean {
     return this.security?.isEncrypted !== true || this.#writeTicks >= 2;
@@ -216,7 +223,10 @@ export class Connection<Hello = Handshake> {
     if (!this.#closed) this.#socket.write(bytes);
   }
 
-  /** Creates a channel's send queue. After rejecting a frame, it calls `onDrain` when not full. */
+  /**
+   * Creates a channel's send queue. If the queue rejects a frame, it calls `onDrain` once it has
+   * room again.
+   */
   createQueue(channel: number, onDrain: () => void): SendQueue {
     return this.#scheduler.createQueue(channel, onDrain);
   }
@@ -236,17 +246,20 @@ export class Connection<Hello = Handshake> {
     return this.#splitter?.capacityBytes ?? 0;
   }
 
-  /** Frees that memory unless it is in use. */
+  /** Frees the receive buffer, unless it holds part of a frame. */
   trimReceiveBuffer(): void {
     this.#splitter?.trim();
   }
 
-  /** The bytes that have arrived of an incomplete frame. */
+  /** The number of bytes received so far for an incomplete frame. */
   get partialFrameBytes(): number {
     return this.#splitter?.bufferedBytes ?? 0;
   }
 
-  /** Call before both ticks. A frame that is arriving on `other` can delay this connection. */
+  /**
+   * Treats a partly received frame on `other` as activity on this connection, because that frame
+   * can delay this connection's traffic. Call before `tick` on either connection.
+   */
   shareActivityOf(other: Connection<Hello>): void {
     if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
   }
@@ -289,7 +302,8 @@ export class Connection<Hello = Handshake> {
         this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
       return;
     }
-    // On a slow link, the peer's pings wait behind its frames, even in the kernel's buffer.
+    // Send an unsolicited pong while a frame is arriving. On a slow network, the peer's pings are
+    // stuck behind its frames, so the peer could otherwise conclude that we are dead.
     if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
       this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
     this.#isMidFrame = false;
@@ -339,7 +353,7 @@ export class Connection<Hello = Handshake> {
       this.#onReceiveError(error);
     }
     this.#isMidFrame = this.partialFrameBytes > 0;
-    // Checked afterwards, because these bytes may have contained the join that admits the peer.
+    // Check the limit last, because these bytes may have admitted the peer and lifted the limit.
     this.#allowedBytes -= bytes.length;
     if (this.#allowedBytes < 0 && !this.#closed) this.evict('too-much-traffic');
   }

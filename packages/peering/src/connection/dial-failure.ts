@@ -7,10 +7,13 @@ export interface DialFailure {
   readonly description: string;
 }
 
-/** `connected` means that the other end accepted the connection and only its hello is missing. */
+/**
+ * How far a connection attempt has progressed. `connected` means that the other end has accepted
+ * the connection, but has not sent its handshake yet.
+ */
 export type DialPhase = 'resolving' | 'connecting' | 'tls' | 'connected';
 
-/** A failure that the network has already classified. Its message is the description. */
+/** A failure that the transport backend has already classified. `message` is the description. */
 export class DialError extends Error {
   readonly reason: ConnectFailureReason;
 

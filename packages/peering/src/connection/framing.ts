@@ -26,14 +26,17 @@ export const envelopeTypes = {
   refused: 6,
   opened: 7,
   leave: 8,
-  /** The sender does not list the receiver, which must send only small frames on the channel. */
+  /**
+   * Tells the receiver that it is a *guest*: it is not on the sender's list of peers, and must send
+   * only small frames on the channel.
+   */
   guest: 9,
-  /** The sender now lists the receiver. Cancels `guest`. */
+  /** Tells the receiver that it is now on the sender's list of peers. Cancels `guest`. */
   admitted: 10,
   mark: 11,
   reached: 12,
 } as const;
-/** Messages that carry a byte offset of the bulk lane. See `Pacer`. */
+/** Flow control messages. Each carries a byte offset in the bulk data connection; see `Pacer`. */
 export type OffsetType = 'mark' | 'reached';
 /** Messages whose body is one u32. They belong to no channel. */
 export type NumberType = 'ping' | 'pong' | OffsetType;
@@ -42,7 +45,7 @@ export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberTy
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
-/** The size of a `refused` up to the group name that it may end with. */
+/** The size of a `refused` message, excluding the optional group name at its end. */
 export const refusedFixedBytes = 6;
 /** The longest group name, in UTF-8 bytes. */
 export const groupBytesMax = 128;
@@ -56,8 +59,8 @@ const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.guest, ['guest', 0, 0]],
   [envelopeTypes.admitted, ['admitted', 0, 0]],
 ]);
-/** The body of a ping or pong is a u32 sequence number, and that of a mark is a u32 offset. */
-export const pingBytes = 4;
+/** The body size of a `NumberType` message: a u32 sequence number or offset. */
+export const numberBodyBytes = 4;
 
 /** Writes an envelope byte by byte, which is four times faster than using Buffer's methods. */
 export function writeEnvelope(
@@ -99,7 +102,7 @@ export interface SplitterEvents {
   frame(bytes: Uint8Array, channel: number): void;
   ping(number: number): void;
   pong(number: number): void;
-  /** Omitted for client connections, which are not paced. */
+  /** Handles a flow control message. Omitted for client connections, which have none. */
   offset?(type: OffsetType, offset: number): void;
   /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
@@ -211,7 +214,10 @@ export class FrameSplitter {
     return this.#events.acceptsLargeFrame?.(readChannel(bytes, offset), length) === false;
   }
 
-  /** `totalBytes` is the size of the whole message, or 0 while its header is incomplete. */
+  /**
+   * Adds `bytes` to the assembly buffer. `totalBytes` is the size of the whole message, or 0 while
+   * its header is incomplete.
+   */
   #append(bytes: Uint8Array, totalBytes: number): void {
     const needed = this.#assembledBytes + bytes.length;
     if (needed > this.#assembly.length) {
@@ -245,7 +251,8 @@ export class FrameSplitter {
     }
     const isOffset = type === envelopeTypes.mark || type === envelopeTypes.reached;
     if (type === envelopeTypes.ping || type === envelopeTypes.pong || (isOffset && hasChannels)) {
-      if (length !== pingBytes) throw new WireViolation('length', `invalid body length ${length}`);
+      if (length !== numberBodyBytes)
+        throw new WireViolation('length', `invalid body length ${length}`);
       if (channel !== 0) throw new WireViolation('channel', `type ${type} on channel ${channel}`);
       return length;
     }

@@ -88,7 +88,10 @@ const kinds: readonly HandshakeKind[] = ['hello', 'welcome', 'refusal'];
 const lanes: readonly Lane[] = ['votes', 'bulk'];
 const processPattern = /^[0-9a-f]{16}$/;
 
-/** Anyone can ask a process for its ID. Hashing stops them from using that ID in a hello. */
+/**
+ * Derives a process's ID from its secret. Anyone can learn the ID by connecting to the process. A
+ * hello must carry the secret, so the ID alone is not enough to impersonate the process.
+ */
 export function processIdOf(secret: string): string {
   return createHash('sha256').update(secret, 'hex').digest('hex').slice(0, 16);
 }

@@ -29,7 +29,8 @@ export class LivenessMonitor {
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     const probe = this.#probe;
-    // Anyone can cause a probe, so it must not close a busy connection whose pong is merely late.
+    // Any activity extends a probe's deadline. Anyone can trigger a probe by connecting, so a probe
+    // must not close a busy connection whose pong is merely late.
     if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }

@@ -1,10 +1,12 @@
 /**
- * Limits the bytes in flight on a bulk lane, even within a frame. The kernel would otherwise fill
- * the network's queues, which can hold seconds of data, and heartbeats would wait in them.
+ * Flow control for the *bulk lane*, the connection that carries large messages between two
+ * processes. It limits the bytes in flight to a window, even within a frame. The kernel would
+ * otherwise fill the network's queues, which can hold seconds of data, and delay heartbeats.
  *
- * Several times per window, the sender announces a byte offset of the lane in a `mark`. The
- * receiver answers with `reached` once it has read that far. Both messages travel on the votes
- * lane. The window grows with the rate, so a fast link carries few marks.
+ * Several times per window, the sender announces a byte offset of the bulk lane in a `mark`
+ * message. The receiver answers with `reached` once it has read that far. Both messages travel on
+ * the processes' other connection, the *votes lane*. The window grows with the throughput, so a
+ * fast network needs few marks.
  */
 import type { Chunk } from './chunk-queue.ts';
 import type { OffsetType } from './framing.ts';
@@ -12,18 +14,27 @@ import type { OffsetType } from './framing.ts';
 const KiB = 1024;
 const windowBytesMin = 16 * KiB;
 const initialWindowBytes = 32 * KiB;
-/** Offsets wrap around at 2^32, so they can be compared only within a smaller range. */
+/** Offsets wrap around at 2^32, so the window must be much smaller for them to be comparable. */
 const windowBytesMax = 256 * KiB * KiB;
 /** How long bytes may queue in the network. */
 const queueMs = 50;
-/** Fewer bytes can arrive at once on a slow link too, in one large segment or TLS record. */
-const bunchBytesMin = 128 * KiB;
-/** After this long at the smallest window, the delay is taken to be that of a longer route. */
+/**
+ * The smallest window at which simultaneous answers indicate a busy process. With a smaller window,
+ * even a slow network can deliver the bytes of several marks in one TCP segment or TLS record.
+ */
+const bunchedWindowBytesMin = 128 * KiB;
+/** After this long at the minimum window, assume that a longer route is causing the delay. */
 const routeChangeMs = 10_000;
 const marksPerWindow = 4;
-/** Each answer releases the bytes between two marks at once, and that burst must not queue long. */
-const stepBytesMax = 2 * KiB * KiB;
-/** Older marks are dropped, which is harmless: an answer also covers all earlier marks. */
+/**
+ * The maximum distance between marks. Each answer releases that many bytes in one burst, which must
+ * be small enough not to queue for long.
+ */
+const markSpacingBytesMax = 2 * KiB * KiB;
+/**
+ * How many of the peer's unanswered marks are kept. Dropping older marks is harmless, because an
+ * answer also acknowledges all earlier marks.
+ */
 const peerMarksMax = 64;
 
 interface Mark {
@@ -51,9 +62,9 @@ export class Pacer {
   readonly #marks: Mark[] = [];
   /** The part of a write that did not fit in the window. */
   #held: { readonly parts: Uint8Array[]; readonly done: () => void } | undefined;
-  /** The round trip of bytes that do not queue. */
+  /** The estimated round-trip time without any queueing delay. */
   #baseRoundTripMs = Infinity;
-  #smallestSinceMs = Infinity;
+  #minWindowSinceMs = Infinity;
   /** The start of the current period of `queueMs`, and `#reachedOffset` at that time. */
   #periodAtMs = -Infinity;
   #periodOffset = 0;
@@ -79,12 +90,14 @@ export class Pacer {
     this.#sendMarks();
   }
 
-  /** Writes what is held, whatever the window, because the connection is closing. */
+  /** Writes all held data regardless of the window. Called when the connection is closing. */
   releaseAll(): void {
     this.#release(Infinity);
   }
 
-  /** Counts bytes that were read from the bulk lane. */
+  /**
+   * Counts bytes that were read from the bulk lane, and answers the latest mark that they reach.
+   */
   onReceived(bytes: number): void {
     this.#receivedOffset += bytes;
     const marks = this.#peerMarks;
@@ -99,15 +112,19 @@ export class Pacer {
     this.onReceived(0);
   }
 
-  /** Returns false, and does nothing, if no mark with this offset is unanswered. */
+  /** Handles the peer's answer to a mark. Returns false if no pending mark has this offset. */
   onReached(offset: number): boolean {
     const index = this.#marks.findIndex((mark) => mark.offset >>> 0 === offset);
     const mark = this.#marks[index];
     if (mark === undefined) return false;
     this.#marks.splice(0, index + 1);
     const nowMs = this.#ports.nowMs();
-    const isWithOthers = index > 0 || nowMs - this.#reachedAtMs < 1;
-    this.#resizeWindow(mark, isWithOthers && this.#windowBytes >= bunchBytesMin, nowMs);
+    const isAnsweredTogether = index > 0 || nowMs - this.#reachedAtMs < 1;
+    this.#resizeWindow(
+      mark,
+      isAnsweredTogether && this.#windowBytes >= bunchedWindowBytesMin,
+      nowMs,
+    );
     this.#reachedOffset = mark.offset;
     this.#reachedAtMs = nowMs;
     this.#release(this.#roomBytes);
@@ -118,19 +135,24 @@ export class Pacer {
     return Math.max(0, this.#reachedOffset + this.#windowBytes - this.#sentOffset);
   }
 
-  /** `isBunched` means that several marks were reached at once. */
+  /**
+   * Adjusts the window according to the round-trip time of `mark`. `isBunched` means that several
+   * marks were answered at once.
+   */
   #resizeWindow(mark: Mark, isBunched: boolean, nowMs: number): void {
     const ms = Math.max(1, nowMs - mark.atMs);
-    this.#updateBase(ms, nowMs);
+    this.#updateBaseRoundTrip(ms, nowMs);
     const spareMs = this.#baseRoundTripMs + queueMs - ms;
-    // A link may pass a short burst at full speed, so one round trip at most doubles the window.
-    // A long link grows by half, as it would otherwise take minutes to fill.
+    // At most double the window per round trip, because a slow network may pass a short burst at
+    // full speed. Capping the divisor lets the window grow by up to half even if latency is high.
+    // It would otherwise take minutes to reach full throughput.
     const factor = Math.min(2, 1 + spareMs / (spareMs > 0 ? Math.min(ms, 2 * queueMs) : ms));
     if (nowMs - this.#periodAtMs >= queueMs) {
       this.#periodAtMs = nowMs;
       this.#periodOffset = mark.offset;
     }
-    // A slow link reaches one mark after another. A bunch is late because a process was busy.
+    // Do not shrink the window for bunched answers. They are late because a process was busy: on a
+    // slow network, answers arrive one at a time.
     const allowedBytes = mark.inFlightBytes * (isBunched ? Math.max(1.25, factor) : factor);
     const bytes =
       factor < 1 && !isBunched
@@ -139,14 +161,16 @@ export class Pacer {
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
   }
 
-  #updateBase(ms: number, nowMs: number): void {
+  #updateBaseRoundTrip(ms: number, nowMs: number): void {
     this.#baseRoundTripMs = Math.min(this.#baseRoundTripMs, ms);
     const isSmallest = this.#windowBytes === windowBytesMin;
-    this.#smallestSinceMs = isSmallest ? Math.min(this.#smallestSinceMs, nowMs) : Infinity;
-    if (nowMs - this.#smallestSinceMs < routeChangeMs) return;
-    // Only just enough to grow again: lanes that share a link would outbid each other's queues.
+    this.#minWindowSinceMs = isSmallest ? Math.min(this.#minWindowSinceMs, nowMs) : Infinity;
+    if (nowMs - this.#minWindowSinceMs < routeChangeMs) return;
+    // Raise the estimate only enough for the window to grow again. Otherwise, connections that
+    // share a network path would mistake each other's queueing for latency, and keep lengthening
+    // the queue.
     this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, ms - 0.8 * queueMs);
-    this.#smallestSinceMs = Infinity;
+    this.#minWindowSinceMs = Infinity;
   }
 
   #release(bytesMax: number): void {
@@ -164,17 +188,19 @@ export class Pacer {
       if (held.parts.length === 0) this.#held = undefined;
       this.#ports.write(chunks, held.parts.length === 0 ? held.done : undefined);
     }
-    // Even without a write: a full window must contain a mark, and the window may have shrunk.
+    // Send marks even if nothing was written. The window may have shrunk and become full, and a
+    // full window reopens only when a mark is answered.
     if (bytesMax < Infinity) this.#sendMarks();
   }
 
   #sendMarks(): void {
-    // After the window has shrunk, many steps may be unmarked. They must not get a mark each.
+    // After the window shrinks, the unmarked bytes may far exceed it. Space the marks by the larger
+    // of the two sizes, to avoid a flood of marks.
     const unmarkedBytes = this.#sentOffset - this.#markedOffset;
     const shareBytes = Math.floor(Math.max(this.#windowBytes, unmarkedBytes) / marksPerWindow);
-    const stepBytes = Math.min(shareBytes, stepBytesMax);
-    while (this.#sentOffset - this.#markedOffset >= stepBytes) {
-      const offset = (this.#markedOffset += stepBytes);
+    const spacingBytes = Math.min(shareBytes, markSpacingBytesMax);
+    while (this.#sentOffset - this.#markedOffset >= spacingBytes) {
+      const offset = (this.#markedOffset += spacingBytes);
       this.#marks.push({
         offset,
         atMs: this.#ports.nowMs(),

@@ -19,7 +19,10 @@ export class PauseTolerantClock {
     this.#lastTickMs = clock.nowMs();
   }
 
-  /** A time for measuring round trips. It advances between ticks, but not while a tick is late. */
+  /**
+   * Returns a time for measuring round trips. Unlike `nowMs`, it advances between ticks, but it
+   * stops while a tick is overdue.
+   */
   readUnstalledMs(): number {
     return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);
   }

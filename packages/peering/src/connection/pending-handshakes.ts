@@ -7,8 +7,9 @@ import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
 /**
- * Closes a connection that sends no hello within `handshakeTimeoutMs`. With `pendingMax` of them
- * waiting, a new one evicts an old one, so that stalled handshakes cannot keep a peer out.
+ * Closes a connection that sends no hello within `handshakeTimeoutMs`. If `pendingMax` connections
+ * are already waiting, a new connection evicts one of them, so that stalled handshakes cannot keep
+ * a peer out.
  */
 export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   readonly #context: HandshakeContext;
@@ -35,9 +36,9 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
     return connection;
   }
 
-  /** Closes a pending connection, if there are more than `spared`. Otherwise returns false. */
-  evict(spared: number): boolean {
-    if (this.#deadlines.size <= spared) return false;
+  /** Closes one pending connection if there are more than `keepCount`. Returns whether it did. */
+  evict(keepCount: number): boolean {
+    if (this.#deadlines.size <= keepCount) return false;
     chooseEvicted(this.#deadlines.keys())?.evict('too-many-handshakes');
     return true;
   }

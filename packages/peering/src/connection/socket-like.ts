@@ -5,15 +5,20 @@
 import type { DialPhase } from './dial-failure.ts';
 import type { RefusalReason } from './handshake.ts';
 
-/** What a network with TLS knows about one connection. */
+/** The security properties of one connection, on a transport that is configured for TLS. */
 export interface SocketSecurity {
   /** An encrypted socket completes every write asynchronously, even if the kernel has room. */
   readonly isEncrypted: boolean;
   /** Identifies the certificate of the other end. Undefined on a plaintext connection. */
   readonly fingerprint: string | undefined;
-  /** A new connection would use another certificate of ours, or TLS instead of plaintext. */
+  /**
+   * True if a new connection would use a different local certificate, or TLS instead of plaintext.
+   */
   readonly isOutdated: boolean;
-  /** Says why the other end may not act as replica `id` (or any) of `group`, if it may not. */
+  /**
+   * Checks that the other end may act as replica `id` of `group`, or as any of its replicas if `id`
+   * is omitted. Returns the reason for refusing, or undefined if it is allowed.
+   */
   checkMember(
     group: string,
     id?: number,
@@ -23,7 +28,7 @@ export interface SocketSecurity {
 export interface SocketLike {
   /** Set before any bytes are delivered, if the network is configured for TLS. */
   readonly security?: SocketSecurity | undefined;
-  /** How far an outbound socket has come, if opening it takes several steps. */
+  /** The progress of an outbound socket, if opening it takes several steps. */
   readonly dialPhase?: DialPhase;
   /** The host, without the port. May be undefined after the socket closes. */
   readonly remoteAddress?: string | undefined;

@@ -11,8 +11,11 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 
 /** The `HandshakeHandler` of a transport between replicas. */
 export interface PeerHandler extends HandshakeHandler<Handshake> {
-  /** Closes an unadmitted connection, if there are more than `spared`. Otherwise returns false. */
-  evict(spared: number): boolean;
+  /**
+   * Closes one connection whose peer is not known to any local group, if there are more than
+   * `keepCount` such connections. Returns whether it did.
+   */
+  evict(keepCount: number): boolean;
 }
 
 /** Accepts connections and passes each to a `HandshakeHandler`. */

@@ -1,4 +1,8 @@
-/** Gives each channel (one group's traffic) a send queue, and merges the queues into writes. */
+/**
+ * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. A
+ * channel has lower limits while either end is a *guest*, which means that it is not on the other
+ * end's list of peers.
+ */
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
@@ -32,10 +36,10 @@ export class SendQueue {
   #waitingBytes = 0;
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
-  /** The size of the largest rejected frame, which must fit before `onDrain` is called, or 0. */
+  /** The size of the largest rejected frame, or 0. `onDrain` is not called until it fits. */
   #neededBytes = 0;
   #hasGuestLimits = false;
-  /** A frame was rejected as too large for a guest, so `onDrain` is due when the limits end. */
+  /** True if a frame exceeded the guest limits. `onDrain` is called once they are lifted. */
   #isAwaitingAdmission = false;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
@@ -223,7 +227,10 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
-  /** Only the latest offset is sent, so a flood of marks uses no memory. */
+  /**
+   * Answers the peer's flow control `mark`; see `Pacer`. Only the latest offset is kept, so a flood
+   * of marks uses no memory.
+   */
   sendReached(offset: number): void {
     this.#reached = offset;
     this.scheduleFlush();

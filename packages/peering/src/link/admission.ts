@@ -1,6 +1,7 @@
 /**
- * Validates `hello` and `welcome`, which set up a link (two connections, or lanes, between two
- * processes), and `join`, which attaches a replica group to a link. Counts and logs refusals.
+ * Validates the two handshakes between peers, and counts and logs refusals. A `hello` and its
+ * reply, `welcome`, open one of the two connections (lanes) that form a link between two processes.
+ * A `join` then asks to use the link for one replica group.
  */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
@@ -36,6 +37,7 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0,
+    // A hello proves our process ID by carrying the secret from which the ID is hashed.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -89,7 +91,7 @@ export function refuseConnection(
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
 
-/** Says what answered, given its reason for a refusal. This version may not know the reason. */
+/** Explains a peer's refusal in words. `reason` may be unknown to this version of the library. */
 export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'client-port')
     return "an RSL client-only port answered; use the replica's peer address";
@@ -107,11 +109,14 @@ export function describeRefusal(reason: string, responder?: Responder): string {
   return `refused this replica: ${known?.[1].description ?? reason}`;
 }
 
-/** A process without any group is starting or stopping, which is no cause for a warning. */
-const levelOf = (reason: string, responder: Responder | undefined): 'info' | 'warn' =>
+/**
+ * Returns the log level for a refusal. Without a `responder`, 'no-such-group' means that the
+ * process has no groups at all. It is only starting or stopping, so no warning is needed.
+ */
+const logLevelOf = (reason: string, responder: Responder | undefined): 'info' | 'warn' =>
   reason === 'no-such-group' && responder === undefined ? 'info' : 'warn';
 
-/** Counts and logs a join that we refused. `responder` is what this process serves. */
+/** Counts and logs a join that we refused. `responder` describes a replica in this process. */
 export function reportJoinRefused(
   { group, id, store, targetId }: JoinRequest,
   remote: string,
@@ -120,7 +125,7 @@ export function reportJoinRefused(
   responder?: Responder,
 ): void {
   context.counters.increment(`refused.${reason}`);
-  const level = levelOf(reason, responder);
+  const level = logLevelOf(reason, responder);
   const key = `${group} ${id} ${reason} ${level}`;
   // Return early so that a flood of bad joins does not build an error for each.
   if (context.strangerLog.shouldSuppress(key)) return;
@@ -154,7 +159,10 @@ export function checkCertificate(
   return problem;
 }
 
-/** Counts and logs a peer's refusal of, or invalid reply to, our hello or (if given) `join`. */
+/**
+ * Counts and logs a refusal or an invalid reply from a peer. `join` is set if the peer was
+ * answering our join rather than our hello.
+ */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,
@@ -162,14 +170,15 @@ export function reportRefusedByPeer(
   join?: { readonly group: string; readonly peer: number },
   responder?: Responder,
 ): void {
-  // The peer chooses the code of an unknown reason, so the code must not name a counter or a key.
+  // An unknown reason contains a number that the peer chose. Replace it with a fixed name, so that
+  // a peer cannot create many different counters and log keys.
   const name = reason.startsWith('reason ') ? 'unknown' : reason;
   context.counters.increment(`refusedBy.${name}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
   const description = describeRefusal(reason, responder);
   const error = new PeerRefusedError(`refused by ${source}: ${reason} (${description})`);
   const fields = { code: error.code, ...join, remote, reason };
-  const level = levelOf(reason, responder);
+  const level = logLevelOf(reason, responder);
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
   else context.log.writeLimited(level, `${source} ${name} ${level}`, fields, error.message);
 }

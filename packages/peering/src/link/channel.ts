@@ -1,7 +1,10 @@
 /**
  * A channel carries one group's frames over a link: a pair of connections ("lanes") to a process.
  * The handshake `join`, `joined`, `opened` opens a channel, and the message `leave` closes it.
- * A side that does not list the other sends `guest`, and `admitted` once it does.
+ *
+ * A peer is *admitted* if it is in the group's peer list (see `setPeers`). Any other peer is a
+ * *guest*, which may send only small frames and is soon disconnected. The messages `guest` and
+ * `admitted` tell the peer its status.
  */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
@@ -17,7 +20,7 @@ export interface ChannelLink {
   /** The lane for large transfers. Valid only once the link is up. */
   readonly bulkLane: Connection;
   readonly isUp: boolean;
-  /** True while the link carries a channel to a peer that the channel's group lists. */
+  /** True while the link carries at least one channel to an admitted peer. */
   readonly isAdmitted: boolean;
   /** Requests a channel to replica `targetId`. Returns undefined if the link has closed. */
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined;
@@ -55,7 +58,7 @@ export class Channel {
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
   #upSinceMs: number | undefined;
-  /** When our peer, a guest, must be disconnected. Undefined while we list the peer. */
+  /** When to disconnect the peer if it is a guest. Undefined while the peer is admitted. */
   #guestDeadlineMs: number | undefined;
   #isGuestOfPeer = false;
 
@@ -88,7 +91,7 @@ export class Channel {
     return this.#phase;
   }
 
-  /** True if we list the peer. */
+  /** True if the peer is in the group's peer list. */
   get isAdmitted(): boolean {
     return this.#guestDeadlineMs === undefined;
   }
@@ -97,7 +100,7 @@ export class Channel {
     return this.#guestDeadlineMs;
   }
 
-  /** Makes the peer a guest until `deadlineMs`, or admits it if that is undefined. */
+  /** Makes the peer a guest until `deadlineMs`. Passing undefined admits the peer instead. */
   setGuestDeadline(deadlineMs: number | undefined): void {
     this.#guestDeadlineMs = deadlineMs;
     const type = this.isAdmitted ? 'admitted' : 'guest';
@@ -106,7 +109,7 @@ export class Channel {
     this.#updateLimits();
   }
 
-  /** True if the peer has said that it does not list us. */
+  /** True if the peer has told us that we are not in its peer list. */
   get isGuestOfPeer(): boolean {
     return this.#isGuestOfPeer;
   }
@@ -157,7 +160,7 @@ export class Channel {
   /** Queues `leave` on the votes lane and drops queued bulk data. The owner is not notified. */
   leave(): void {
     if (this.#phase === 'closed') return;
-    // On an open channel, `leave` goes in the channel's queue, so as not to overtake its frames.
+    // On an open channel, use the channel's queue, so that `leave` follows the queued frames.
     if (this.#phase === 'up') this.#votes.sendControl('leave');
     else this.link.votes.sendControl('leave', this.number, new Uint8Array(0));
     this.#bulk.discardPending();
@@ -172,7 +175,7 @@ export class Channel {
 }
 
 export interface ChannelOwner extends ProbeOwner {
-  /** True if the group lists the peer. */
+  /** True if the peer is in the group's peer list. */
   readonly isAdmitted: boolean;
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void;
   /** The peer refused our join. The channel is already closed. */

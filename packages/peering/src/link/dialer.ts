@@ -35,7 +35,10 @@ export interface DialerSubscriber {
 
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
-  /** The peer accepted our hello on `votes`, a link's first connection. Returns the link to use. */
+  /**
+   * Called when the peer accepts our hello on `votes`, the first of a link's two connections.
+   * Returns the link to use.
+   */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
   /** Returns the link to the process that answered on `connection`, if there is one. */
   linkTo(processId: string, connection: Connection): Link | undefined;
@@ -168,7 +171,7 @@ export class Dialer implements ConnectionOwner {
       this.#failAttempt(describeRefusal(reasonName));
       return;
     }
-    // We already have a link to that process, which dialed us or has a second address. Reuse it.
+    // Reuse the existing link. Either that process dialed us, or we dialed it at another address.
     this.close();
     this.#setLink(link);
   }

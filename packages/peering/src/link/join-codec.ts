@@ -23,7 +23,7 @@ export interface JoinRequest extends JoinIdentity {
 const storeIdPattern = /^[0-9a-f]{16}$/;
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-/** A store ID is the random ID of one incarnation of a replica's log. */
+/** Checks the format of a store ID, the random ID that identifies a replica's durable storage. */
 export function isStoreId(text: string): boolean {
   return storeIdPattern.test(text);
 }
@@ -46,7 +46,10 @@ export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Ar
   return bytes;
 }
 
-/** Throws WireViolation if `body` is malformed. FrameSplitter has already checked its length. */
+/**
+ * Decodes a `join` request. Throws WireViolation if `body` is malformed. FrameSplitter has already
+ * checked the length.
+ */
 export function decodeJoin(body: Uint8Array): JoinRequest {
   const identity = decodeJoined(body);
   try {
@@ -56,7 +59,7 @@ export function decodeJoin(body: Uint8Array): JoinRequest {
   }
 }
 
-/** Throws WireViolation if `body` is malformed. */
+/** Decodes a `joined` reply. Throws WireViolation if `body` is malformed. */
 export function decodeJoined(body: Uint8Array): JoinIdentity {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const instance = bytes.readDoubleLE(12);
@@ -69,9 +72,9 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
-/** What a process that refuses a join does serve. */
+/** Describes the process that refused a join, so that the requester can report what it reached. */
 export interface Responder {
-  /** The number of its groups, up to 65,535. */
+  /** The number of groups that the process serves, capped at 65,535. */
   readonly groupCount: number;
   /** The requested group if the process serves it, or else another of its groups. */
   readonly group: string;
@@ -79,7 +82,7 @@ export interface Responder {
   readonly id: ReplicaId;
 }
 
-/** Tells a stranger only that the process serves some other group. */
+/** Sent to unknown peers. It reveals only that the process serves some other group. */
 export const undisclosedResponder: Responder = { groupCount: 0, group: '', id: 0 };
 
 /** The `refused` reply is the reason code (u16), optionally followed by a `Responder`. */
@@ -92,7 +95,10 @@ export function encodeRefused(code: number, responder?: Responder): Uint8Array {
   return Buffer.concat([reason, numbers, Buffer.from(responder.group)]);
 }
 
-/** The result is used only in messages, so a malformed one is ignored. */
+/**
+ * Returns the `Responder` in a `refused` reply, or undefined if it is missing or truncated. It is
+ * used only in diagnostics, so malformed data is not an error.
+ */
 export function decodeResponder(body: Uint8Array): Responder | undefined {
   if (body.length < refusedFixedBytes) return undefined;
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);

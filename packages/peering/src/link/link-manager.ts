@@ -16,10 +16,13 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** A link (or a group's use of it) that lasts this long resets the reconnect backoff. */
+/** The reconnect backoff is reset if a link, or a group's channel on it, stayed up this long. */
 export const stableAfterMs = 1_000;
 
-/** A process ID is only a claim, so it must not affect a link with another certificate. */
+/**
+ * Returns the map key for a remote process. A peer could send a false process ID, so the key
+ * includes the certificate. A peer therefore cannot disturb a link that uses another certificate.
+ */
 const processKeyOf = (processId: string, { security }: Connection): string =>
   `${processId} ${security?.fingerprint}`;
 
@@ -37,7 +40,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     this.renewal = new LinkRenewal(linkDeps.context, this.#processes);
   }
 
-  /** Returns the shared dialer for an address. The subscriber must later `release` the dialer. */
+  /** Returns the shared dialer for an address. Call its `unsubscribe` when done with it. */
   acquireDialer(address: HostPort, subscriber: DialerSubscriber): Dialer {
     const key = formatAddress(address);
     const dialer = this.#dialers.get(key) ?? new Dialer(address, this);

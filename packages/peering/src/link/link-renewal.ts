@@ -1,7 +1,8 @@
 /**
- * Reopens the links whose security is outdated, such as those that were made with our previous
- * certificate. Otherwise they would all close at once when its CA is no longer trusted. It closes
- * one link at a time and waits for its groups to reconnect, so the other peers stay reachable.
+ * Reopens the links (pairs of connections to other processes) that use outdated TLS settings, such
+ * as our previous certificate. Otherwise they would all close at once when the old CA is no longer
+ * trusted. Only one link is closed at a time, and its groups must reconnect before the next link is
+ * closed, so the other peers stay reachable.
  */
 import type { TransportContext } from '../connection/context.ts';
 import type { Link } from './link.ts';
@@ -10,7 +11,7 @@ import type { RemoteProcess } from './remote-process.ts';
 interface Renewal {
   readonly processId: string;
   readonly remote: string;
-  /** The number of channels to the process that were up before its link was closed. */
+  /** The number of open channels to the process, one per group, before its link was closed. */
   readonly channelCount: number;
   readonly deadlineMs: number;
 }
@@ -18,7 +19,7 @@ interface Renewal {
 export class LinkRenewal {
   readonly #context: TransportContext;
   readonly #processes: ReadonlyMap<string, RemoteProcess>;
-  /** Only links that existed at the request, so that a peer cannot keep the renewal going. */
+  /** The links still to reopen. Only `start` adds links, so a peer cannot prolong the renewal. */
   readonly #remaining = new Set<Link>();
   #current: Renewal | undefined;
   #onDone: (() => void)[] = [];
@@ -28,7 +29,7 @@ export class LinkRenewal {
     this.#processes = processes;
   }
 
-  /** Resolves when the links have been reopened, or when one of them has failed to come back. */
+  /** Starts reopening the outdated links. Resolves when all have reconnected or one times out. */
   start(): Promise<void> {
     for (const { link } of this.#processes.values())
       if (link?.votes.security?.isOutdated === true) this.#remaining.add(link);
@@ -42,7 +43,8 @@ export class LinkRenewal {
     const current = this.#current;
     if (current !== undefined && this.#countChannels(current.processId) < current.channelCount) {
       if (time.nowMs < current.deadlineMs) return;
-      // The peers may refuse the new settings. The remaining links then keep this replica going.
+      // The peers may be refusing the new settings. Stop here, so that this replica stays connected
+      // through the remaining links.
       const message = 'a peer did not reconnect after TLS was reloaded; keeping the other links';
       log.writeLimited('warn', 'renewal', { remote: current.remote }, message);
       return this.stop();

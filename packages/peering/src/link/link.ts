@@ -1,12 +1,13 @@
 /**
  * A link is a pair of connections, called lanes, to one process: one for votes and one for bulk
  * data. Each group that uses the link gets a numbered channel. One side requests the channel with
- * `join`, the other answers `joined` or `refused`, and the first side confirms with `opened`.
- * The side that dialed assigns odd numbers and the other side even ones. Numbers are never reused,
- * so a late message for a closed channel can be recognized and dropped.
+ * `join`, the other answers `joined` or `refused`, and the first side confirms with `opened`. The
+ * side that dialed assigns odd numbers and the other side even ones. Numbers are never reused, so a
+ * late message for a closed channel can be recognized and dropped.
  *
- * A link is *admitted* while it has a channel to a peer that the channel's group lists. Otherwise
- * it closes after `handshakeTimeoutMs`, whatever it carries.
+ * A channel is *admitted* if its peer is in the group's peer list (see `setPeers`). Otherwise the
+ * peer is a *guest*. A link is admitted while it has an admitted channel. A link that is not
+ * admitted closes after `handshakeTimeoutMs`, even if it carries traffic.
  */
 import { FrameError } from '@rsl/core';
 import { guestFrameBytesMax, type LocalIdentity, type ReplicaId } from '@rsl/core/protocol';
@@ -42,9 +43,12 @@ import type { TransportContext } from '../connection/context.ts';
 /** Limits the replies that are queued for a peer that keeps sending joins but does not read. */
 export const controlBytesMax = 1024 * 1024;
 
-/** What each lane may carry before the link is first admitted, given the number of local groups. */
+/** Each lane's byte limit until the link is first admitted: 64 KiB plus 16 KiB per local group. */
 const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;
-/** The guests' joins that a link accepts per `handshakeTimeoutMs`. A guest needs one per group. */
+/**
+ * How many joins a link accepts from guests per `handshakeTimeoutMs`. A guest needs one join per
+ * group.
+ */
 const guestJoinsMax = (groupCount: number): number => 8 + 2 * groupCount;
 
 export interface LinkOwner {
@@ -54,12 +58,12 @@ export interface LinkOwner {
   onLinkClosed(link: Link, reason: string): void;
   /** Checks the peer's handshake reply on the bulk lane. Returns the reason to abort, if any. */
   checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined;
-  /** The owner must accept, refuse or defer the join. */
+  /** Called when the peer requests a channel. The owner must accept, refuse or defer the join. */
   onIncomingJoin(join: IncomingJoin): void;
 }
 
 export class Link implements ConnectionOwner, ChannelLink {
-  /** Both handshakes carry this number, which pairs the two lanes. The dialing side assigns it. */
+  /** The link number, assigned by the dialing side. Both lanes send it, so they can be paired. */
   readonly number: number;
   readonly isOutbound: boolean;
   readonly votes: Connection;
@@ -69,7 +73,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   #closed = false;
   readonly #channels = new Map<number, Channel>();
   readonly #pendingJoins = new Map<number, IncomingJoin>();
-  /** The peer's pending and accepted joins. Only one of its replicas per group may use the link. */
+  /** The peer's pending and accepted joins. Only one remote replica per group may use the link. */
   readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
   #nextChannelNumber: number;
   #highestInboundChannel = 0;
@@ -140,7 +144,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     return this.#bulk === undefined;
   }
 
-  /** Counts the open channels to peers that their groups list. */
+  /** The number of channels that are open and admitted. */
   get upChannelCount(): number {
     const channels = [...this.#channels.values()];
     return channels.filter(({ isAdmitted, phase }) => isAdmitted && phase === 'up').length;
@@ -220,7 +224,8 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   allowGuestJoin(): boolean {
     const { time, settings, groupCount } = this.#owner.context;
-    // A closed channel's queue is freed only once it is written, so unread replies stop the count.
+    // Do not reset the count while our replies are still unsent. A closed channel's queue is freed
+    // only after it is written, so a guest that never reads could otherwise exhaust our memory.
     const isPeriodOver = time.nowMs - this.#guestJoinsSinceMs >= settings.handshakeTimeoutMs;
     if (this.#guestJoins === 0 || (isPeriodOver && this.votes.controlBytes === 0)) {
       this.#guestJoins = 0;
@@ -260,7 +265,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       return;
     }
     if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
-    // The peer may have become a guest while this frame was arriving.
+    // Check the size again, because the peer may have become a guest while the frame was arriving.
     if (frame.length > guestFrameBytesMax && !channel.isAdmitted) return;
     // A frame on the bulk lane can overtake `opened`, so the frame also counts as confirmation.
     if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
@@ -335,7 +340,8 @@ export class Link implements ConnectionOwner, ChannelLink {
         `a frame of ${length} bytes from a peer that is not listed`,
       );
     }
-    // The peer may have sent the frame before it learned that it is a guest or the channel closed.
+    // Skip the frame but keep the link. The peer may have sent the frame before it learned that it
+    // had become a guest, or that the channel had closed.
     if (channel === undefined) this.#checkChannelExisted(number);
     this.#owner.context.counters.increment('framesSkipped');
     return false;

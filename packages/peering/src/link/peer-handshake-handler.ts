@@ -1,6 +1,7 @@
 /**
  * Validates each inbound connection's hello (first message), then passes the connection to the
- * `LinkManager`. At `connectionsMax`, a new connection evicts one that serves no listed peer.
+ * `LinkManager`. When `connectionsMax` is reached, a new connection evicts an existing one.
+ * Connections to a replica in some group's peer list are *admitted*, and are never evicted.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
@@ -15,7 +16,7 @@ const isEvictable = ({ isAdmitted }: Connection): boolean => !isAdmitted;
 export class PeerHandshakeHandler implements PeerHandler {
   readonly limits: Limits;
   readonly #linkManager: LinkManager;
-  /** Oldest first. A refused connection stays until its socket has closed. */
+  /** The inbound connections, oldest first. A refused connection stays until its socket closes. */
   readonly #connections = new Set<Connection>();
 
   readonly #onHello: (connection: Connection) => void;

@@ -76,14 +76,15 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       if (existing.isUp) existing.probe(this);
       return existing;
     }
-    // Closing the old link would welcome the held hello, so unset it while `abort` runs.
+    // Unset the held hello while `abort` runs. Otherwise `onLinkClosed` would accept that hello.
     const held = this.#heldHello;
     this.#heldHello = undefined;
     existing?.abort('replaced by a new link');
     this.#heldHello = held;
     const link = this.#createLink('outbound', votes, welcome.link);
     votes.startFrames(welcome.frameBytesMax, link.channelEvents);
-    // The peer may send frames before it welcomes our bulk lane, so do not read them until then.
+    // Pause reading until the bulk lane's welcome arrives. The peer's first frames may overtake
+    // that welcome, and the link rejects frames until both lanes are up.
     votes.pause();
     link.bulk = dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link);
     return link;
@@ -104,7 +105,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     this.#heldHello = this.#link = undefined;
   }
 
-  // ConnectionOwner, for the connection of the held hello.
+  // The ConnectionOwner callbacks, which receive the events of the held hello's connection.
 
   onHandshake(): void {}
 
@@ -114,7 +115,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     if (connection === this.#heldHello?.connection) this.#dropHeldHello();
   }
 
-  // ProbeOwner and LinkOwner.
+  // The ProbeOwner and LinkOwner callbacks.
 
   onAlive(): void {
     const held = this.#heldHello;

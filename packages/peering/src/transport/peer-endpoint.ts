@@ -16,7 +16,10 @@ import type { LinkManager, Tickable } from '../link/link-manager.ts';
 import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
-/** More peers than any group has. Only a stream of guests with different IDs reaches it. */
+/**
+ * At this size, `#peersAwaitingDrain` drops the IDs of peers that no longer exist. No group is this
+ * large, so the limit is reached only if many non-members connect with different IDs.
+ */
 const peersAwaitingDrainMax = 1_024;
 
 export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
@@ -30,7 +33,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   /** Peers for which `send` returned false. `drain` fires when one connects or has queue space. */
   readonly #peersAwaitingDrain = new Set<ReplicaId>();
   readonly #tickingPeers = new Set<Peer>();
-  /** Why each peer without a usable address cannot be dialed. */
+  /** For each peer that has no usable address, a description of the problem. */
   readonly #addressErrors = new Map<ReplicaId, string>();
   #closed = false;
 
@@ -69,7 +72,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       peer.clearAddress();
       const problem = addressText === undefined ? 'is missing' : 'is not a valid host:port';
       this.#addressErrors.set(id, `its ${name} address ${problem}`);
-      // A peer without any address is listed only so that it is admitted.
+      // Do not warn if the peer has no addresses at all. It is listed only so that it can dial us.
       if (Object.keys(addresses).length === 0) continue;
       this.context.log.writeLimited(
         'warn',

@@ -43,7 +43,7 @@ export class PeerTransport implements Transport {
     const { clock, random, logger, limits } = processContext;
     let linkCount = 0;
     this.#limits = limits;
-    // Not from `random`, which may be seeded and therefore predictable.
+    // Do not use `random` for the secret, because `random` may be seeded and therefore predictable.
     const processSecret = randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
@@ -60,7 +60,7 @@ export class PeerTransport implements Transport {
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
-  /** Rejects with RSL_LISTEN_FAILED if the address cannot be bound. */
+  /** Creates a listening transport. Rejects with RSL_LISTEN_FAILED if binding the address fails. */
   static async open(
     options: PeerTransportOptions,
     context: ProcessContext,
@@ -99,7 +99,7 @@ export class PeerTransport implements Transport {
     return { ...this.#context.counters.read(), ...this.#links.linkDeps.backend.counters?.() };
   }
 
-  /** Reopens the links whose security is outdated, one at a time. */
+  /** Reopens the links that use outdated TLS settings, one at a time. */
   renewLinks(): Promise<void> {
     return this.#links.renewal.start();
   }
@@ -118,10 +118,11 @@ export class PeerTransport implements Transport {
     await closeUnusedResolver();
   }
 
-  /** A join is a peer's request to use a link for one group. Routes it to the group's endpoint. */
+  /** Routes a join (a peer's request to use a link for one group) to that group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
-    // This comes first, so that a false claim learns nothing and cannot disturb the real replica.
+    // Check the certificate first, so that an impostor learns nothing about our groups and cannot
+    // disturb the real replica.
     const problem = checkCertificate(link.votes, group, peer.id, this.#context);
     if (problem !== undefined) return link.refuse(join, problem.reason);
     const endpoint = this.#endpoints.get(group);
@@ -138,13 +139,17 @@ export class PeerTransport implements Transport {
       id: local.id,
     };
     reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
-    // A group's name lets anyone try to join it, so a stranger learns no name that it did not send.
+    // Anyone who knows a group's name can try to join it. Reveal the name of another group only if
+    // the link is admitted, which means that a replica in one of our peer lists already uses it.
     const disclosed =
       endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
     link.refuse(join, reason, link.isAdmitted ? responder : responder && disclosed);
   }
 
-  /** With TLS, a member of another group sees our certificate and sends no join to refuse. */
+  /**
+   * Warns if a peer's certificate belongs to none of our groups. Such a peer rejects our
+   * certificate and never sends a join, so `#routeJoin` has no chance to log the mismatch.
+   */
   #warnOfOtherGroup({ remote, security }: Connection): void {
     let detail: string | undefined;
     for (const group of this.#endpoints.keys()) {

@@ -38,8 +38,8 @@ export interface PeerOwner {
 
 /**
  * A *link* is the pair of connections between two processes, and many groups can share it. A
- * *channel* is one group's share of a link, and a *join* is the request to open a channel. These
- * rules ensure that there is at most one channel per peer:
+ * *channel* is one group's share of a link, and a *join* is the request to open a channel. To
+ * *hold* a join is to postpone the answer. These rules ensure at most one channel per peer:
  *
  * 1. Each side sends a join if it has a link to the peer but no channel, and retries with backoff
  *    if refused. A refusal leaves the link open, because other groups share it.
@@ -52,10 +52,12 @@ export interface PeerOwner {
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We
  *    refuse the join if that link responds, and accept if the link closes or the probe times out.
- * 5. If the process that sent such a join is the one at the peer's listed address, it replaces the
- *    existing channel. A process that claimed the ID while the peer was down cannot keep it out.
+ * 5. As an exception to rule 4, a join from the process at the peer's listed address replaces the
+ *    existing channel. An impostor that connected while the real peer was down therefore cannot
+ *    lock the real peer out.
  *
- * A peer that the group does not list is a *guest*. Its channel closes after `handshakeTimeoutMs`.
+ * A peer is *admitted* if it is in the group's peer list (see `setPeers`). Any other peer is a
+ * *guest*, and its channel closes after `handshakeTimeoutMs`.
  */
 export class Peer implements ChannelOwner, DialerSubscriber {
   readonly id: ReplicaId;
@@ -94,7 +96,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#isAdmitted;
   }
 
-  /** Called when the group lists the peer. */
+  /** Called when the peer is added to the group's peer list. */
   admit(): void {
     if (this.#isAdmitted) return;
     this.#isAdmitted = true;
@@ -143,7 +145,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#identity !== undefined;
   }
 
-  /** Why the peer is down. A dialer's error is more recent, because a join needs a link. */
+  /**
+   * Why the peer is down. A dial error takes precedence: no join is sent while dialing fails, so
+   * any join error is older.
+   */
   get lastError(): string | undefined {
     return this.#dialer?.lastError ?? this.#lastError;
   }
@@ -237,12 +242,13 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
-    if (this.#claimants?.delete(link) === true) this.#yieldTo(link);
+    if (this.#claimants?.delete(link) === true) this.#switchToLink(link);
     if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
     const { context, local } = this.#owner;
-    // Check before joining: a pending join would make us hold back that of the real replica.
+    // Check the certificate before joining. While a join to an impostor was pending, rule 2 could
+    // make us hold the real replica's join.
     const problem = checkCertificate(link.votes, local.group, this.id, context);
     if (problem !== undefined)
       return this.#scheduleRetry(`TLS verification failed: ${problem.detail}`);
@@ -328,7 +334,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer.requestLink(this);
   }
 
-  /** Finds out, through `onLinkReady`, whether the listed address leads to `claimant`. */
+  /**
+   * Requests a link to the peer's listed address. `onLinkReady` applies rule 5 if that link turns
+   * out to be `claimant`.
+   */
   #checkListedAddress(claimant: ChannelLink): void {
     if (this.#dialer === undefined) return;
     (this.#claimants ??= new WeakSet()).add(claimant);
@@ -336,8 +345,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer.requestLink(this);
   }
 
-  /** Closes a channel on any other link, and accepts the join that is held for `link`, if any. */
-  #yieldTo(link: ChannelLink): void {
+  /** Closes the channel unless it is on `link`, and then accepts any held join from `link`. */
+  #switchToLink(link: ChannelLink): void {
     const channel = this.#channel;
     if (channel === undefined || channel.link === link) return;
     const held = this.#heldJoin?.join;

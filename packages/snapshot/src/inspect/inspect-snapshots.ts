@@ -94,7 +94,7 @@ class Inspector {
     this.#onProgress = onProgress;
   }
 
-  /** Skips files that were deleted after the directory was listed. */
+  /** Opens each file and calls `run` on it. Skips files that were deleted since the listing. */
   async inspectAll<T>(
     names: readonly string[],
     run: (file: string, handle: OpenFile) => Promise<T>,
@@ -125,7 +125,7 @@ class Inspector {
     return snapshot;
   };
 
-  /** A quarantined snapshot was already set aside as bad, so its damage is not reported again. */
+  /** Inspects a snapshot that was already set aside as bad, without reporting its damage again. */
   readonly inspectQuarantined = (file: string, handle: OpenFile): Promise<InspectedSnapshot> =>
     this.#inspect(file, handle, new DamageList());
 
@@ -172,7 +172,7 @@ class Inspector {
     }
   }
 
-  /** An I/O error counts as corruption. Permission and resource errors are rethrown. */
+  /** Records an I/O error as damage. Rethrows permission and resource errors. */
   #onReadError(file: string, error: unknown): void {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') return;

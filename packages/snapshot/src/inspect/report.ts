@@ -13,7 +13,7 @@ export interface Damage {
 export interface InspectedSnapshot {
   readonly file: string;
   readonly fileBytes: number;
-  /** Undefined if the header is unreadable. */
+  /** The group's name. Undefined if the header is unreadable. */
   readonly group: string | undefined;
   readonly chunkBytes: number | undefined;
   /** Undefined if the header or footer is corrupt. */
@@ -38,7 +38,7 @@ export interface SnapshotsReport {
   readonly directory: string;
   /** The process that has locked the directory, if any. It may change files during the scan. */
   readonly usedBy: string | undefined;
-  /** Newest first. */
+  /** The committed snapshots, newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
   readonly copies: readonly InspectedCopy[];
   /** Unfinished saves: in progress, or cut short by a crash. Opening the store deletes them. */

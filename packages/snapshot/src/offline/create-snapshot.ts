@@ -12,7 +12,7 @@ import {
 /** The bytes that a byte-level state machine's `load` receives, whole or in chunks. */
 export type StateBytes = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
-/** The state of a machine from `defineMachine`. */
+/** A machine from `defineMachine`, and a function that edits its state. */
 export interface EditedState<S> {
   readonly machine: Machine<S>;
   /** Changes the state in place. It may be asynchronous, for example to read a database. */
@@ -21,9 +21,9 @@ export interface EditedState<S> {
 
 /** The content of a new snapshot: `data`, or `machine` and `edit`. */
 export type NewContent<S = unknown> = (EditedState<S> | { readonly data: StateBytes }) & {
-  /** The application version of the state. Defaults to that of `machine`, or to 1 for `data`. */
+  /** The application version of the state. Defaults to the machine's version, or 1 with `data`. */
   readonly version?: number;
-  /** The replicated time at which the group starts, in Unix milliseconds. Defaults to 0. */
+  /** The initial value of the state machine's clock, in Unix milliseconds. Defaults to 0. */
   readonly timeMs?: number;
 };
 
@@ -31,7 +31,7 @@ export type NewContent<S = unknown> = (EditedState<S> | { readonly data: StateBy
 export type ContentChange<S = unknown> =
   | EditedState<S>
   | {
-      /** Receives what the state machine saved, and its application version. */
+      /** Returns the new state's bytes, given the saved bytes and their application version. */
       readonly transform: (
         chunks: AsyncIterable<Uint8Array>,
         version: number,
@@ -54,14 +54,15 @@ const commonNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
 
 /**
  * Writes your own data to the snapshot directory of a new replica with an empty log. Replicas that
- * have the same snapshot can then bootstrap a group, which starts with that state. Create it once,
- * and pass it to `restoreBackup` for each further member.
+ * have the same snapshot can then bootstrap a group, which starts with that state. Create the
+ * snapshot once, and pass it to `restoreBackup` for each further member.
  *
- * `edit` receives the machine's initial state. For a version above 1, the machine first executes a
- * slot without commands, which runs its migrations.
+ * `edit` receives the machine's initial state. If the version is above 1, the machine first
+ * executes an empty slot in order to run its migrations.
  *
- * Rejects with RSL_INVALID_OPTION if `to` is not empty, with RSL_UNSUPPORTED_VALUE if the state
- * cannot be saved, or with the error of `edit`, `data` or the disk. No snapshot is left then.
+ * Rejects with RSL_INVALID_OPTION if `to` is not empty, or with RSL_UNSUPPORTED_VALUE if the state
+ * cannot be saved. Errors from `edit`, `data` and the disk are passed on. A failed call leaves no
+ * snapshot behind.
  */
 export async function createSnapshot<S>(
   options: CreateSnapshotOptions<S>,
@@ -87,9 +88,9 @@ export async function createSnapshot<S>(
 }
 
 /**
- * Like `restoreBackup`, but changes the state on the way. The backup is not modified, and the
- * result can only start a new group: a replica of an existing group refuses it. `edit` receives the
- * state in the application version of the backup.
+ * Like `restoreBackup`, but applies `transform` or `edit` to the state before writing it. The
+ * backup is not modified. The result can only start a new group: a replica of an existing group
+ * refuses it. `edit` receives the state in the application version of the backup.
  */
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
@@ -117,7 +118,10 @@ export async function rewriteSnapshot<S>(
   });
 }
 
-/** Checks that `options` has either the option `alternative`, or both `machine` and `edit`. */
+/**
+ * Returns `machine` and `edit`, or undefined if the option named by `alternative` is set instead.
+ * Throws unless `options` uses exactly one of these two forms.
+ */
 function editedStateOf<S>(options: object, alternative: string): EditedState<S> | undefined {
   const { edit, machine } = options as Partial<EditedState<S>>;
   const hasAlternative = Reflect.get(options, alternative) !== undefined;

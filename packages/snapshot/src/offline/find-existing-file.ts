@@ -2,7 +2,10 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** A data directory has one level of subdirectories. This also ends a cycle of symbolic links. */
+/**
+ * The search depth. A data directory has only one level of subdirectories. The limit also keeps the
+ * search from following a cycle of symbolic links forever.
+ */
 const depthMax = 2;
 
 /**

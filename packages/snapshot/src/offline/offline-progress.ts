@@ -2,14 +2,14 @@
 
 /** How far one step of `replay` or `restoreBackup` has come. */
 export interface OfflineProgress {
-  /** `executing` counts slots of the log. The other steps count bytes of a snapshot. */
+  /** The current step. `done` and `total` are in slots for `executing`, and otherwise in bytes. */
   readonly kind: 'verifying' | 'loading' | 'executing' | 'writing';
   readonly done: number;
   /** Undefined while a snapshot of unknown size is written. */
   readonly total: number | undefined;
 }
 
-/** Returns the callback for one step. */
+/** Returns a function that reports the progress of step `kind` to `onProgress`. */
 export const reporterOf =
   (
     { onProgress }: { readonly onProgress?: (progress: OfflineProgress) => void },

@@ -5,7 +5,7 @@ import { nodeFileSystem } from '../store/file-system.ts';
 import { isReadable, readMetadata } from '../store/read-metadata.ts';
 import { FileSnapshotReader } from '../store/snapshot-reader.ts';
 
-/** Rejects with RSL_INVALID_OPTION if the file is not a valid snapshot. */
+/** Opens `file` for reading. Rejects with RSL_INVALID_OPTION if it is not a valid snapshot. */
 export async function openSnapshotFile(
   file: string,
 ): Promise<{ readonly group: string; readonly reader: FileSnapshotReader }> {

@@ -38,13 +38,13 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots whose commands must not be executed, in addition to those that the log records. */
+  /** Slots whose commands must not be executed. Slots that the log marks as skipped are added. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
   /** Receives a warning for each snapshot that is skipped. */
   readonly logger?: Logger;
-  /** Called for each slot and each chunk, also by `writeInitialState`. It must not throw. */
+  /** Called for each slot and each chunk, including during `writeInitialState`. Must not throw. */
   readonly onProgress?: (progress: OfflineProgress) => void;
 }
 
@@ -59,8 +59,8 @@ export interface ReplayResult {
   /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Writes the replayed state as the snapshot from which a replica of a new group starts, as
-   * `restoreBackup` does, optionally under a later `slot`. The state machine must not have been
+   * Writes the replayed state as the initial snapshot of a new group, like `restoreBackup`. Set
+   * `target.slot` to give the snapshot a later slot number. The state machine must not have been
    * modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
@@ -142,7 +142,10 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   return files;
 }
 
-/** A snapshot restored from a backup has no membership. It must be the group's initial state. */
+/**
+ * Returns true if the snapshot belongs to the log's group. A snapshot that was restored from a
+ * backup has no membership, so it is compared with the initial state that the log records.
+ */
 const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
   meta.membership.number === emptyMembership.number
     ? sameInitialState(membership?.initialState, meta)
@@ -210,7 +213,7 @@ async function saveState(
   });
 }
 
-/** A snapshot of `slot` stores the membership that applies to `slot + 1`. */
+/** Returns the membership that applies to `slot + 1`, which a snapshot of `slot` must store. */
 function membershipAfter(slot: Slot, base: SnapshotMeta | undefined, log: DecidedLog): Membership {
   const membership = [log.membership, base?.membership].find(
     (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,

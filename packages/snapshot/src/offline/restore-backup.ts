@@ -44,7 +44,7 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
   return restoreWithBody(options, undefined);
 }
 
-/** `body` replaces the state machine's part of the backup. */
+/** Restores a backup. If set, `body` rewrites the state machine's data in the restored snapshot. */
 export async function restoreWithBody(
   options: RestoreBackupOptions,
   body: ImageChanges['body'],

@@ -18,14 +18,14 @@ export interface RestoreTarget {
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
   /**
-   * The slot after which the new group continues, up to 2^52. Defaults to the slot of the state,
-   * and cannot be lower. Choose one above any that the old group reached, so that slot numbers and
-   * session IDs that clients have seen are not used again.
+   * The slot after which the new group continues, up to 2^52. Defaults to the last slot that the
+   * restored state includes, and cannot be lower. Choose a slot beyond the old group's last slot,
+   * so that the new group does not reuse slot numbers and session IDs that clients have seen.
    */
   readonly slot?: Slot;
 }
 
-/** Leaves as many slots again before slot numbers lose precision. */
+/** Half of the safe integer range, which leaves the other 2^52 slot numbers for the new group. */
 const firstSlotMax = 2 ** 52;
 
 export function checkIntegerOption(name: string, value: number, min: number, max: number): void {
@@ -57,13 +57,17 @@ export interface SourceState {
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }
 
-/** The snapshot's membership holds only the old group's ID, so that the new group can record it. */
+/**
+ * Writes the source state to `target` as the initial snapshot of a new group. The snapshot's
+ * membership is empty except for the old group's ID, which the new group records as its source.
+ */
 export async function writeInitialState(
   target: RestoreTarget,
   { body, from = noGroup, image, onWritten, slot: sourceSlot }: SourceState,
 ): Promise<RestoredBackup> {
   const { group, slot = sourceSlot, to } = target;
-  // The state holds slot numbers, such as in session IDs, which the new group must not repeat.
+  // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,
+  // and the new group must not reuse them.
   checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, firstSlotMax));
   const descriptor = { slot, membership: { ...emptyMembership, group: from }, layout: imageLayout };
   const { meta, location } = await writeSnapshot({

@@ -3,8 +3,9 @@
  * starts after slot 1. The log still holds the replica's promise and votes, so the protocol runs
  * and votes, but it executes nothing and does not lead until a peer's snapshot is installed.
  *
- * The protocol starts as if a snapshot had covered exactly the truncated slots. The decided slots
- * in the log become its backlog: a 1b reports them as decided, and they execute after the install.
+ * The protocol starts as if a snapshot had covered exactly the truncated slots. It receives the
+ * log's decided slots as `backlog`, which means that they cannot execute yet. A 1b reports these
+ * slots as decided, and they execute after the install.
  */
 import { requires } from '@rsl/contracts';
 import type {

@@ -27,7 +27,7 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
-  /** Limits the unanswered requests on a slow link, where other values queue behind the chunks. */
+  /** Limits the unanswered requests on a slow network, where chunks would delay other messages. */
   readonly #linkWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
@@ -88,8 +88,9 @@ export class ChunkWindow {
   }
 
   /**
-   * Retries each request that is at least `timeoutMs` old, but only if a later one was answered.
-   * Replies arrive in order, so that proves a loss. Retrying a merely slow request would add load.
+   * Retries each request that is at least `timeoutMs` old, but only if a later request was
+   * answered. Replies arrive in order, so the earlier request or its reply must have been lost.
+   * Retrying a request that is merely slow would add load.
    */
   retryOverdue(timeoutMs: number, nowMs: number): ChunkRange[] {
     const isOverdue = ({ atMs, sequence }: PendingRequest): boolean =>
@@ -115,7 +116,9 @@ export class ChunkWindow {
     return { offset, bytes };
   }
 
-  /** Returns false for a chunk that is unrequested, a duplicate, empty or too large. */
+  /**
+   * Stores a chunk. Returns false instead if it is unrequested, a duplicate, empty or too large.
+   */
   accept(offset: number, bytes: Uint8Array, nowMs: number): boolean {
     const request = this.#pending.get(offset);
     if (request === undefined || bytes.length === 0 || bytes.length > request.bytes) return false;

@@ -55,7 +55,7 @@ export class DivergenceDetector {
     this.#compare(nowMs, out);
   }
 
-  /** The local digests describe a state that the installed snapshot has replaced. */
+  /** Discards the local digests, because the installed snapshot has replaced the hashed state. */
   onInstalled(nowMs: number, out: SnapshotOutbox): void {
     if (this.#localDigests.length === 0) return;
     this.#localDigests = [];
@@ -67,14 +67,19 @@ export class DivergenceDetector {
     if (message.isRequest) this.#send([from], { isRequest: false }, out);
     if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) return;
     this.#peerDigests.set(from, [...message.digests, ...this.#disputedDigestOf(from)]);
-    // A member that is still computing its digest may yet confirm this replica, however slow it is.
+    // Extend the deadline while a member is still hashing the disputed slot. Its digest may yet
+    // show that this replica is correct.
     if (this.#deadlineMs !== undefined && message.hashingSlot === this.#difference?.slot) {
       this.#deadlineMs = nowMs + this.#context.options.digestWaitMs;
     }
     this.#compare(nowMs, out);
   }
 
-  /** A peer forgets its digests at a restart, which does not show that this replica is right. */
+  /**
+   * Returns the peer's digest for the disputed slot while the verdict is `unknown`. The caller
+   * keeps this digest. Otherwise a peer that restarts and forgets its digests would end the
+   * dispute, without any proof that this replica is correct.
+   */
   #disputedDigestOf(peer: ReplicaId): StateDigest[] {
     const isDisputed = this.#difference?.verdict === 'unknown';
     const digest = isDisputed ? this.#digestAt(peer, this.#difference?.slot ?? 0) : undefined;
@@ -87,7 +92,10 @@ export class DivergenceDetector {
     this.#send([peer], { isRequest: true }, out);
   }
 
-  /** Compares again, since the members may have changed, and requests digests that may be lost. */
+  /**
+   * While states differ, periodically compares the digests again, in case the members have changed.
+   * If the verdict is `unknown`, also requests the peers' digests, in case a message was lost.
+   */
   onTick(nowMs: number, out: SnapshotOutbox): void {
     if (this.#difference === undefined) return;
     if (nowMs - this.#requestedAtMs < this.#context.options.queryIntervalMs) return;
@@ -123,8 +131,10 @@ export class DivergenceDetector {
   }
 
   /**
-   * Returns the latest difference that no later comparison with the same members has superseded.
-   * A quorum that agrees with this replica also settles the verdicts for all earlier slots.
+   * Returns the most recent difference between this replica's state and other members' states. An
+   * older mismatch with a member is ignored if that member was compared again at a later slot,
+   * unless it shows that this replica is wrong. If a quorum agrees with this replica at some slot,
+   * this replica is also considered correct at all earlier slots.
    */
   #findDifference(): StateDifference | undefined {
     const quorum = new Quorum(this.#context.membership());
@@ -147,7 +157,7 @@ export class DivergenceDetector {
     return latest;
   }
 
-  /** Splits members by whether their digest equals `local`, ignoring digests of other layouts. */
+  /** Splits members by whether their digest equals `local`. Ignores other format versions. */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];
@@ -166,7 +176,7 @@ export class DivergenceDetector {
   }
 }
 
-/** The verdict if no quorum agrees with this replica. */
+/** Returns 'this-replica' if the differing members include a quorum with equal digests. */
 function verdictOf(differing: readonly [ReplicaId, string][], quorum: Quorum): DivergenceVerdict {
   for (const [, digest] of differing) {
     const ids = differing.filter(([, other]) => other === digest).map(([id]) => id);

@@ -1,4 +1,4 @@
-/** The half of the snapshot plug-in (layer) that wraps the Paxos protocol to transfer snapshots. */
+/** Creates the protocol side of the snapshot plug-in, which wraps Paxos to transfer snapshots. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

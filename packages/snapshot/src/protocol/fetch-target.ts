@@ -18,7 +18,7 @@ export interface FetchTargetContext {
 export class FetchTarget {
   readonly #context: FetchTargetContext;
   goal: FetchGoal | undefined;
-  /** The partial download (copy), if any. `sinceMs` is when the wait for an offer of it began. */
+  /** The partial download, if any. `sinceMs` is when we began waiting for a peer to offer it. */
   #partial: { readonly key: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
 
   constructor(context: FetchTargetContext) {
@@ -55,8 +55,9 @@ export class FetchTarget {
   }
 
   /**
-   * Prefers the partially downloaded snapshot. Falls back to the best other offer after `giveUpMs`,
-   * or sooner if all peers have responded without it, since a leader that waits stalls the group.
+   * Returns the offer to download, preferring the partially downloaded snapshot. If no peer offers
+   * that snapshot, returns undefined for up to `giveUpMs`, and then the best other offer. The wait
+   * ends early once all peers have responded, because a waiting leader would stall the group.
    */
   chooseOffer(
     sources: SourceSelector,

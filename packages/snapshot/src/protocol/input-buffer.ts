@@ -15,7 +15,10 @@ const voteInputs = new Set<Input['kind']>([
   'storage',
 ]);
 
-/** A replica votes while it waits for a snapshot, so these inputs must never be buffered. */
+/**
+ * Returns true for inputs that affect voting. They must never be buffered, because a replica keeps
+ * voting while it waits for a snapshot.
+ */
 export const affectsVotes = (input: Input): boolean => voteInputs.has(input.kind);
 
 export class InputBuffer {

@@ -42,7 +42,10 @@ export class LogSizeIndex {
     this.#samples = this.#samples.filter((_, i) => i % 2 === 0);
   }
 
-  /** The first slot to retain so that the log up to `through` fits `bytesMax`; 0 if all fit. */
+  /**
+   * Returns the first slot to retain so that the slots up to `through` take at most `bytesMax`.
+   * Returns 0 if they all fit already.
+   */
   firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
     if (endBytes <= bytesMax) return 0;

@@ -1,6 +1,7 @@
 /**
- * Turns the protocol's effects into membership and leadership notifications. These follow slot
- * order, since a snapshot of slot n must store the membership of slot n + 1, not the latest one.
+ * Turns the protocol's effects into membership and leadership notifications. A membership is
+ * reported when execution reaches its slots, because a snapshot of slot n must store the membership
+ * of slot n + 1 rather than the latest membership.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
@@ -25,7 +26,8 @@ export class MembershipNotifier {
 
   #onExecute(effect: Effect & { kind: 'execute' }): SnapshotRequest | undefined {
     const { membership, slot, value } = effect;
-    // A replica that joined late also executes slots from before the first membership it knows.
+    // Report nothing if `membership` does not apply to this slot. A replica that joined late also
+    // executes slots that precede the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
     // A stop value is the last value of a configuration, so always notify for the slot after it.

@@ -9,7 +9,7 @@ const GiB = 1024 * MiB;
 /** The largest chunk on the wire, whatever size the peer requests. */
 export const wireChunkBytesMax = MiB;
 
-/** The chunk requests that a replica queues per peer. No download has a larger window. */
+/** The maximum number of chunk requests queued per peer, and the upper limit of `windowChunks`. */
 export const requestsPerPeerMax = 64;
 
 /** The largest chunk that a replica with these limits requests or sends. */
@@ -43,13 +43,16 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often a replica that needs a snapshot or a digest asks all its peers for theirs. */
+  /** How often a replica queries all its peers while it needs a snapshot or their state digests. */
   queryIntervalMs: 1_000,
-  /** How long to collect those replies before choosing the source: the peer to download from. */
+  /** How long to collect snapshot offers before choosing the source: the peer to download from. */
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /** A source that sends nothing for this long is replaced. Time in transit does not count. */
+  /**
+   * A source that sends nothing for this long is replaced. Time that data spends in transit on a
+   * slow network is not counted.
+   */
   stallMs: 5_000,
   /** If no peer serves the chosen snapshot for this long, another snapshot is chosen. */
   giveUpMs: 60_000,
@@ -65,7 +68,7 @@ export const defaultProtocolOptions = {
 
   // ---- serving peers
 
-  /** Concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
+  /** The limit on concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
   /** The limit on the total rate of sending chunks to all peers. 0 means unlimited. */
   bytesPerSecondMax: 0,
@@ -83,7 +86,7 @@ export const defaultProtocolOptions = {
 
   /**
    * If digests differ and no quorum agrees, a replica waits this long for missing digests before it
-   * rejects reads. The wait restarts whenever a member reports that it is still computing one.
+   * rejects reads. The wait restarts whenever a member reports that it is still hashing its state.
    */
   digestWaitMs: 30_000,
 } as const;

@@ -1,6 +1,6 @@
 /**
  * Decides when a fetch that the user has requested (`fetchNow`) is over. `SnapshotFetcher` does the
- * download, and would retry forever, whereas a caller needs an answer.
+ * download, but retries forever. This class makes sure that the caller gets a result.
  */
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import type { FetchOutcome, SnapshotResponse } from '../messages.ts';
@@ -34,7 +34,10 @@ export class RequestedFetch {
     return { kind: 'copied', meta: response.meta };
   }
 
-  /** `others` are the other members. Only those that are connected are expected to answer. */
+  /**
+   * Returns the outcome if the fetch has timed out or there is nothing to fetch. `others` are the
+   * other members. Only connected members are expected to answer.
+   */
   onTick(
     others: readonly ReplicaId[],
     connected: ReadonlySet<ReplicaId>,

@@ -21,7 +21,7 @@ export const digestsMax = 4;
 /** The limit on a membership's JSON size. A group of 31 members needs about a tenth of this. */
 const membershipBytesMax = 256 * 1024;
 
-/** Part of the wire format: never renumber. */
+/** The code of each kind of message. The codes are part of the wire format: never renumber them. */
 export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   query: 1,
   offer: 2,
@@ -40,7 +40,7 @@ const messageAccess: Readonly<Record<SnapshotMessage['kind'], MessageAccess>> = 
   offer: { from: sources, to: readers },
   chunk: { from: sources, to: readers },
   unavailable: { from: sources, to: readers },
-  // A digest counts toward the verdict that stops a replica.
+  // Only members may send digests, because differing digests can make a replica stop itself.
   digests: { from: ['member'], to: readers },
 };
 

@@ -22,7 +22,7 @@ export class SnapshotDownload {
   #source: ReplicaId | undefined;
   /** The sources used so far. All are notified at the end, and penalized if the copy is corrupt. */
   readonly usedSources = new Set<ReplicaId>();
-  /** Runs from the source's last chunk, or from when this replica began to wait for one. */
+  /** Measures the wait for the source's next chunk. Restarts whenever the source delivers one. */
   readonly #stallTimer: TransferTimer;
   /** When the download last made progress, from any source. */
   #lastProgressAtMs: number;
@@ -69,7 +69,7 @@ export class SnapshotDownload {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  /** Called once the store has opened the file, which holds `resumeOffset` bytes from earlier. */
+  /** Called once the store has opened the file. Earlier attempts wrote `resumeOffset` bytes. */
   onCopyStarted(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, resumeOffset, this.#options);
@@ -80,7 +80,7 @@ export class SnapshotDownload {
   onWritten(totalWrittenBytes: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window === undefined || this.#isCommitting) return;
     this.#window.onWritten(totalWrittenBytes);
-    // Time spent waiting for the store does not count against the sources.
+    // Count a write as progress, so that a slow local disk is not mistaken for a stalled source.
     this.#lastProgressAtMs = nowMs;
     this.#advance(nowMs, out);
   }

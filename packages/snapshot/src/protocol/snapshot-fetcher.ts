@@ -18,6 +18,9 @@ import type { SnapshotOutbox } from './snapshot-outbox.ts';
 import { SourceSelector } from './source-selector.ts';
 import { type FetchGoal, FetchTarget } from './fetch-target.ts';
 
+/** Serving a bad snapshot counts as this many failures when peers are ranked as sources. */
+const badSnapshotPenalty = 4;
+
 export interface SnapshotFetcherContext {
   readonly options: SnapshotProtocolOptions;
   readonly randomBelow: (limit: number) => number;
@@ -31,8 +34,8 @@ export interface SnapshotFetcherContext {
 
 type State =
   | { readonly kind: 'idle' }
-  /** Collects offers until `chooseMs`, then picks the best, or else waits for a suitable one. */
-  | { readonly kind: 'discovering'; readonly chooseMs: number }
+  /** Collects offers until `chooseAtMs`, then picks the best, or else waits for a suitable one. */
+  | { readonly kind: 'discovering'; readonly chooseAtMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
   /** Execution is paused until the `install` request is answered. */
   | { readonly kind: 'installing'; readonly meta: SnapshotMeta };
@@ -51,7 +54,10 @@ export class SnapshotFetcher {
   #requestId = 0;
   #missingBytes = 0;
   #lastQueryAtMs = -Infinity;
-  /** When the fetch last had a responsive source (a peer to copy from), or last warned of none. */
+  /**
+   * When the fetch last had a responsive source (a peer to copy from), or when it last sent the
+   * `no-source` warning.
+   */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
 
@@ -81,7 +87,7 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
   }
 
-  /** The bytes that a `state` fetch has yet to write, also while it waits to retry. */
+  /** The bytes that a `state` fetch has yet to write, even between attempts. Otherwise 0. */
   get missingBytes(): number {
     return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }
@@ -92,7 +98,7 @@ export class SnapshotFetcher {
     this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
   }
 
-  /** Starts a `store` fetch of a snapshot that covers `neededSlot`, or cancels it if undefined. */
+  /** Starts a `store` fetch of a snapshot at or after `neededSlot`. Undefined cancels the fetch. */
   fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
     if (neededSlot !== undefined) {
       if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
@@ -134,8 +140,8 @@ export class SnapshotFetcher {
   }
 
   #discover(waitMs: number, nowMs: number, out: SnapshotOutbox): void {
-    const chooseMs = nowMs + Math.max(waitMs, this.#options.offerWaitMs);
-    this.#state = { kind: 'discovering', chooseMs };
+    const chooseAtMs = nowMs + Math.max(waitMs, this.#options.offerWaitMs);
+    this.#state = { kind: 'discovering', chooseAtMs };
     this.#queryAll(nowMs, out);
   }
 
@@ -149,7 +155,7 @@ export class SnapshotFetcher {
   }
 
   #chooseIfDue(nowMs: number, out: SnapshotOutbox): void {
-    if (this.#state.kind !== 'discovering' || nowMs < this.#state.chooseMs) return;
+    if (this.#state.kind !== 'discovering' || nowMs < this.#state.chooseAtMs) return;
     const peers = [...this.#context.peers()];
     const allPeersResponded = peers.every((id) => this.#sources.hasResponded(id));
     const offer = this.#target.chooseOffer(this.#sources, nowMs, { allPeersResponded });
@@ -190,8 +196,9 @@ export class SnapshotFetcher {
   }
 
   /**
-   * Switches to another snapshot if no peer serves the current one. If part of it has been copied,
-   * waits `giveUpMs` first, in case a source returns. Otherwise there is nothing to lose.
+   * Switches to another snapshot if no peer serves the current one, and returns true if it did.
+   * Switching discards the partial copy, so if any bytes have been copied, it first waits
+   * `giveUpMs` for a source to return.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
@@ -226,7 +233,10 @@ export class SnapshotFetcher {
     state.copy.onSourceLost(from, nowMs, out);
   }
 
-  /** A long gap between offers suggests a partition, so restart the timeouts when it ends. */
+  /**
+   * Records that an offer has arrived. A long gap since the previous offer suggests that this
+   * replica was partitioned, so the timeouts restart to give the sources time to reconnect.
+   */
   #recordOfferTime(nowMs: number): void {
     const { queryIntervalMs, stallMs } = this.#options;
     const wasIsolated = nowMs - this.#lastOfferMs >= queryIntervalMs + stallMs;
@@ -301,7 +311,7 @@ export class SnapshotFetcher {
     out.toApplication({ kind: 'install', meta });
   }
 
-  /** Returns false if no install was pending. */
+  /** Ends the fetch after a successful install. Returns false if no install was pending. */
   onInstalled(slot: Slot): boolean {
     if (this.#state.kind !== 'installing') return false;
     const { meta } = this.#state;
@@ -318,7 +328,7 @@ export class SnapshotFetcher {
 
   /** Deprioritizes the peers that served a bad snapshot, and retries with backoff. */
   #penalize(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
-    for (const peer of sources) this.#sources.recordFailure(peer, 4);
+    for (const peer of sources) this.#sources.recordFailure(peer, badSnapshotPenalty);
     this.#failureCount += 1;
     const { queryIntervalMs, giveUpMs } = this.#options;
     const waitMs =

@@ -139,7 +139,8 @@ export class SnapshotLayer implements Protocol {
     if (!this.#fetcher.isInstalling) return this.#stepInner(input, nowMs);
     switch (input.kind) {
       case 'message':
-        // A read must not run on a partly loaded state. The protocol repeats its read request.
+        // Drop read replies, so that no read runs on a partly loaded state. The protocol will
+        // repeat its read request.
         if (input.message.kind === 'read-reply') return;
         return this.#stepInner(input, nowMs);
       case 'tick':
@@ -336,9 +337,9 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * When space is low, the log retains fewer slots. When it is critically low, the log also drops
-   * the slots pinned for peers that are downloading a snapshot. The replica then depends on its
-   * newest snapshot alone, so that snapshot is verified first.
+   * Returns the first slot to retain. When space is low, the log retains fewer slots. When space is
+   * critically low, the log also drops the slots kept for peers that are downloading a snapshot.
+   * The replica then depends on its newest snapshot alone, so that snapshot is verified first.
    */
   #chooseTruncationPoint(retention: RetentionState): Slot {
     const { executedThrough, firstSlot } = this.#inner.view;

@@ -1,6 +1,7 @@
 /**
  * Serves local snapshots to peers, limiting concurrent reads and bytes per second. Requests beyond
- * a peer's queue limit are dropped, and the peer retries them.
+ * a peer's queue limit are dropped, and the peer retries them. A download *pins* its snapshot: the
+ * snapshot stays readable, and the log after it is retained.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
@@ -83,7 +84,10 @@ export class SnapshotServer {
     else if (message.kind === 'done') this.#onDone(from, message.digest, nowMs, out);
   }
 
-  /** Offers snapshots. If the peer needs to load a newer one, asks this replica to save it. */
+  /**
+   * Replies with the available snapshots. If the peer must load a newer snapshot than any of them,
+   * also asks this replica to save one.
+   */
   #onQuery(
     from: ReplicaId,
     request: Query,
@@ -123,7 +127,10 @@ export class SnapshotServer {
     }
   }
 
-  /** Includes deleted snapshots that are still open, so that peers can finish downloading them. */
+  /**
+   * The snapshots to offer to peers. Includes deleted snapshots that are still open, so that peers
+   * can finish downloading them.
+   */
   get #offeredSnapshots(): readonly SnapshotMeta[] {
     const digests = new Set(this.#snapshots.map(({ digest }) => digest));
     const deleted = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));

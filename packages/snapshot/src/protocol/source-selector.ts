@@ -1,7 +1,7 @@
 /** Tracks which peers offer which snapshots, and picks the best source (peer to download from). */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 
-/** To spare the busy leader, it is ranked as if this many downloads from it had failed. */
+/** Ranks the leader as if this many downloads from it had failed, to keep load off the leader. */
 const leaderPenalty = 3;
 /** Bounds the number of tracked peers. No group has this many members. */
 const sourcesMax = 256;

@@ -1,12 +1,13 @@
 /**
- * Derives from the log's free space when a snapshot must be saved, and how much of the log can be
- * retained. *Room* is the free space beyond the reserve for elections. There are three levels:
- *   - `short`: the room has halved since space was last requested here.
+ * Uses the log's free space to decide when to save a snapshot and how much of the log to retain.
+ * The *reserve* (`logReserveBytes`) is log space that is kept free for elections, and *room* is the
+ * free space beyond the reserve. A `space-needed` request has one of three levels:
+ *   - `short`: the room has halved from its peak since the previous request.
  *   - `critical`: the room is less than half of the reserve.
  *   - `full`: there is no room, so commands are refused.
  *
- * Only the reported free space is used, so it does not matter what limits the log: a volume that
- * others fill too, a quota or a fixed size.
+ * Only the reported free space is used, so it does not matter whether the log is limited by a
+ * shared volume, a quota or a fixed size.
  */
 import type { LayerContext } from '@rsl/core/protocol';
 import type { SnapshotResponse } from '../messages.ts';
@@ -14,36 +15,39 @@ import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
 type Footprint = Extract<SnapshotResponse, { readonly kind: 'footprint' }>;
 
-/** What the next snapshot must cover. */
+/** The data that is not yet in a local snapshot. */
 export interface Unsaved {
-  /** The slots that were executed after the newest snapshot, and the size of their values. */
+  /** The number of slots executed since the newest snapshot. `bytes` is their total size. */
   readonly slots: number;
   readonly bytes: number;
-  /** What is left to download of a snapshot that this replica needs. Otherwise 0. */
+  /** The bytes left to download of a snapshot that this replica needs, or 0 if it needs none. */
   readonly downloadBytes: number;
-  /** False between the attempts of that download. */
+  /** True while that download is running. False while it waits to retry. */
   readonly isDownloading: boolean;
 }
 
-/** A log may pad each slot to a disk block. */
+/** The most overhead per slot, assuming that the log pads each slot to a full disk block. */
 const slotOverheadBytesMax = 4_096;
 /** How often a save is requested again while the log stays full. */
 const repeatIntervalMs = 1_000;
-/** The space that is left for the next snapshot is a multiple of this, and at least this much. */
+/**
+ * The *headroom* is the disk space that the log leaves free for the next snapshot. It is a multiple
+ * of this size, and never zero.
+ */
 const headroomStepBytes = 1024 * 1024;
 
 export class SpacePressure {
   readonly #context: Pick<LayerContext, 'limits' | 'logUsage'>;
-  /** The most room since the last request. */
+  /** The largest amount of room seen since the last `space-needed` request. */
   #peakRoomBytes = 0;
   #requestedAtMs = -Infinity;
   #wasCritical = false;
   #isFull = false;
   #footprint: Footprint | undefined;
   #headroomBytes = 0;
-  /** The part of the next snapshot's space that the log may use, so that data can be deleted. */
+  /** The part of the headroom that is lent to the log, so that commands can delete data. */
   #lentBytes = 0;
-  /** True from a write that did not fit the store until the next snapshot. */
+  /** True if a snapshot write failed for lack of space, and no snapshot has succeeded since. */
   #wasStoreFull = false;
   /** The digest of the snapshot that was last read and found intact. */
   verifiedDigest: string | undefined;
@@ -56,7 +60,10 @@ export class SpacePressure {
     return this.#roomBytes < this.#context.limits.logReserveBytes / 2;
   }
 
-  /** How many old slots take half as much space as there is room. The log holds `slotCount`. */
+  /**
+   * Estimates how many old slots the log may retain. They may use as many bytes as half of the
+   * current room. `slotCount` is the number of slots now in the log.
+   */
   retainableSlots(slotCount: number): number {
     if (this.isCritical) return 0;
     const { bytesUsed } = this.#context.logUsage();
@@ -64,14 +71,15 @@ export class SpacePressure {
     return bytesUsed <= budgetBytes ? Infinity : Math.floor((slotCount * budgetBytes) / bytesUsed);
   }
 
-  /** Asks the snapshot service to make room if that is needed, and then returns true. */
+  /** Asks the snapshot service to free space if necessary. Returns true if it sent a request. */
   onTick(unsaved: Unsaved, nowMs: number, out: SnapshotOutbox): boolean {
     this.#updateHeadroom(unsaved, out);
     const { isCritical } = this;
     const roomBytes = this.#roomBytes;
     const [wasCritical, wasFull] = [this.#wasCritical, this.#isFull];
     this.#wasCritical = isCritical;
-    // A replica that refuses commands resumes only with a quarter of the reserve as room.
+    // Once full, the log counts as full until its room reaches a quarter of the reserve. Only then
+    // does the replica accept commands again.
     this.#isFull = roomBytes < (wasFull ? this.#context.limits.logReserveBytes / 4 : 1);
     this.#peakRoomBytes = Math.max(this.#peakRoomBytes, roomBytes);
     const isDue = this.#isFull
@@ -81,9 +89,11 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    // Snapshots take room too. If that alone caused a save, each save would cause the next one.
+    // Save only if that would free enough of the log. A snapshot itself reduces the room, so
+    // otherwise each save could trigger the next.
     const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
-    // A download frees the whole log, and a save would compete with it for space.
+    // Do not save during a download: both would compete for space, and the downloaded snapshot will
+    // allow the whole log to be truncated anyway.
     const shouldSave = (this.#isFull || freesEnough) && !unsaved.isDownloading;
     out.toApplication({ kind: 'space-needed', level, shouldSave });
     return true;
@@ -94,16 +104,20 @@ export class SpacePressure {
   }
 
   /**
-   * If the log is full although everything is saved, the state itself fills the volume. Commands
-   * that delete data look like any others, so the room for them is opened only on request. A later
-   * snapshot still fits, because the log can give up half of its reserve.
+   * Called after `saveNow` succeeds. If the log is still full, the state itself fills the volume,
+   * so part of the headroom is lent to the log to let the user delete data. This is not automatic,
+   * because commands that delete data cannot be told apart from other commands. A later snapshot
+   * still fits, because `onStoreFull` makes the log give up half of its reserve.
    */
   onSavedOnRequest(): void {
     this.#wasStoreFull = false;
     if (this.#isFull) this.#lentBytes = this.#context.limits.logReserveBytes / 2;
   }
 
-  /** The estimate of the snapshot may be too low, so the log gives up half of its reserve. */
+  /**
+   * Called when a snapshot did not fit. Its size may have been underestimated, so the headroom
+   * grows by half of the log's reserve.
+   */
   onStoreFull(): void {
     this.#lentBytes = 0;
     this.#wasStoreFull = true;
@@ -114,8 +128,8 @@ export class SpacePressure {
   }
 
   /**
-   * Keeps the log from taking the space that the next snapshot needs, in case they share a volume.
-   * That snapshot is assumed to exceed the newest one by at most the size of the later commands.
+   * Tells the log how much space to leave for the next snapshot, in case they share a volume. The
+   * estimate is the size of the newest snapshot plus the size of the commands executed since then.
    */
   #updateHeadroom(unsaved: Unsaved, out: SnapshotOutbox): void {
     if (this.#footprint === undefined) return;

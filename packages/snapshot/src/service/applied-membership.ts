@@ -1,6 +1,6 @@
 /**
- * Tracks the membership that a snapshot must store, which is that of the next slot to be executed.
- * A membership notification can arrive early or late, so it names the slot from which it applies.
+ * Tracks the membership that a snapshot must store: the membership of the next slot to execute. A
+ * notification can arrive early or late, so it includes the first slot to which it applies.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
@@ -24,7 +24,7 @@ export class AppliedMembership {
     return this.#membership;
   }
 
-  /** The slot of the last stop that was executed since the start, or 0. */
+  /** The last slot that ended a configuration, or 0 if no such slot has executed since startup. */
   get stopSlot(): Slot {
     return this.#stopSlot;
   }

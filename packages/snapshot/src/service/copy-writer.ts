@@ -40,7 +40,10 @@ export class CopyWriter {
     });
   }
 
-  /** Returns undefined if the copy has already failed, so that a failure is reported only once. */
+  /**
+   * Appends to the copy. Returns undefined if the copy has already failed, so that a failure is
+   * reported only once.
+   */
   async write(bytes: Uint8Array): Promise<SnapshotResponse | undefined> {
     const copy = this.#copy;
     if (copy === undefined) return undefined;

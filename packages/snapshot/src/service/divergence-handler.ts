@@ -15,15 +15,18 @@ export interface DivergenceHandlerContext {
 export class DivergenceHandler {
   readonly #context: DivergenceHandlerContext;
   /** Set while digests differ and no quorum has confirmed that this replica's digest is correct. */
-  #unconfirmed: DivergedError | undefined;
+  #unconfirmedStateError: DivergedError | undefined;
 
   constructor(context: DivergenceHandlerContext) {
     this.#context = context;
   }
 
-  /** Set while the state may be wrong, according to the digests or to the library's checksums. */
+  /**
+   * An error while the state may be wrong, because its digest or the checksums of executed slots
+   * differ between members.
+   */
   get error(): RslError | undefined {
-    return this.#unconfirmed ?? this.#context.replica.divergence();
+    return this.#unconfirmedStateError ?? this.#context.replica.divergence();
   }
 
   onDifference({ others, slot, verdict }: StateDifference): void {
@@ -34,20 +37,20 @@ export class DivergenceHandler {
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
     if (onDiverged === 'warn') return;
     const isLocalStateCorrect = verdict === 'other-replica';
-    this.#unconfirmed = isLocalStateCorrect ? undefined : error;
+    this.#unconfirmedStateError = isLocalStateCorrect ? undefined : error;
     replica.setDivergedPeers(isLocalStateCorrect ? error : undefined);
     if (isLocalStateCorrect) replica.setDivergence(undefined);
     if (verdict === 'this-replica') replica.fail(error);
   }
 
   onVerdictOverdue(): void {
-    this.#context.replica.setDivergence(this.#unconfirmed);
+    this.#context.replica.setDivergence(this.#unconfirmedStateError);
   }
 
   onDifferenceEnded(): void {
     const { logger, replica } = this.#context;
     logger.info({}, 'state digests no longer differ');
-    this.#unconfirmed = undefined;
+    this.#unconfirmedStateError = undefined;
     replica.setDivergedPeers(undefined);
     replica.setDivergence(undefined);
   }

@@ -15,7 +15,7 @@ export class FetchCall {
     this.#store = store;
   }
 
-  /** Calls `begin` unless a fetch is running. */
+  /** Returns the result of the running fetch. If none is running, calls `begin` to start one. */
   join(begin: () => void): Promise<Result> {
     if (this.#result !== undefined) return this.#result;
     const result = new Promise<Result>((resolve, reject) => {

@@ -5,7 +5,7 @@ import { yieldToEventLoop } from './write-throttle.ts';
 const pieceBytes = 64 * 1024;
 const busyMsMax = 4;
 
-/** Splits the chunks, and yields to the event loop whenever the consumer has worked for a while. */
+/** Splits the chunks into small pieces, and yields to the event loop after `busyMsMax` of work. */
 export async function* paceChunks(
   chunks: AsyncIterable<Uint8Array>,
   clock: Clock,

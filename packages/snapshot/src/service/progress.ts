@@ -26,13 +26,13 @@ export type SnapshotProgress =
   | { readonly kind: 'quarantined'; readonly meta: SnapshotMeta; readonly error: Error }
   /**
    * At startup, no valid snapshot covers the slots that were truncated from the log. The replica
-   * takes no part in the group until it has fetched a snapshot at or after `neededSlot`.
+   * still votes, but cannot execute or lead until it fetches a snapshot at or after `neededSlot`.
    */
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
    * The state after executing `slot` differs between this replica and `others`: the state machine
-   * is not deterministic, or hardware is faulty. `verdict` names the replica whose state differs
-   * from a quorum's (see `onDiverged`). It is `unknown` if no quorum is known to agree on a state.
+   * is not deterministic, or hardware is faulty. `verdict` says which side disagrees with a quorum
+   * (see `onDiverged`). It is `unknown` if no quorum is known to agree on a state.
    */
   | {
       readonly kind: 'diverged';
@@ -48,7 +48,7 @@ export type SnapshotProgress =
 export interface SnapshotOperation {
   readonly kind: 'saving' | 'copying' | 'loading';
   readonly slot: Slot;
-  /** The bytes so far, and the size of the snapshot, which is unknown while saving. */
+  /** The bytes processed so far. `bytesTotal` is the snapshot's size, or undefined while saving. */
   readonly bytes: number;
   readonly bytesTotal: number | undefined;
 }
@@ -81,7 +81,10 @@ export class ProgressReporter {
     return [...this.#operations.values()];
   }
 
-  /** Must be called however an operation ends, since an abandoned one has no event. */
+  /**
+   * Removes an operation from `operations`. Call it whether the operation succeeds, fails or is
+   * abandoned, because `report` never removes an operation.
+   */
   end(kind: SnapshotOperation['kind']): void {
     this.#operations.delete(kind);
   }

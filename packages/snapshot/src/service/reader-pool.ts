@@ -18,7 +18,10 @@ export class ReaderPool {
     this.#readersMax = readersMax;
   }
 
-  /** Rejects with RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT, RSL_OVERLOADED or a storage error. */
+  /**
+   * Reads a range of a snapshot, opening the snapshot if necessary. Rejects with RSL_SNAPSHOT_GONE,
+   * RSL_SNAPSHOT_CORRUPT, RSL_OVERLOADED or a storage error.
+   */
   async read(request: SnapshotRequest & { kind: 'read' }): Promise<Uint8Array> {
     const { bytesMax, digest, offset } = request;
     requires(() => bytesMax <= readBytesMax, 'reader-1 the size of a read is bounded');

@@ -16,20 +16,23 @@ export interface RequestedSave {
   membership: Membership | undefined;
 }
 
-/** Each waiting state may hold a copy of the whole state in memory. */
+/** Limits the waiting saves, because each may hold a copy of the whole state in memory. */
 const waitingMax = 4;
 
 export class RequestedSaves {
   readonly #capacity: number;
-  /** In slot order. */
+  /** The saves that have not started yet, in slot order. */
   #waiting: RequestedSave[] = [];
 
-  /** Of more than `keep` waiting states, the oldest would be deleted as soon as all are saved. */
+  /**
+   * `keep` is the number of snapshots that the store retains. It also limits the queue, because any
+   * additional snapshots would be deleted as soon as the newer ones were saved.
+   */
   constructor(keep: number) {
     this.#capacity = Math.min(keep, waitingMax);
   }
 
-  /** If too many are waiting, discards the oldest one and returns its slot. */
+  /** Queues a save. If the queue overflows, discards the oldest save and returns its slot. */
   add(save: RequestedSave): Slot | undefined {
     this.#waiting.push(save);
     if (this.#waiting.length <= this.#capacity) return undefined;
@@ -38,7 +41,7 @@ export class RequestedSaves {
     return oldest.slot;
   }
 
-  /** Offers a membership to the states that lack one. */
+  /** Assigns `membership` to each waiting save that has none yet, if it applies to that save. */
   onMembership(membership: Membership): void {
     for (const save of this.#waiting) {
       if (appliesAfter(membership, save)) save.membership ??= membership;
@@ -46,8 +49,8 @@ export class RequestedSaves {
   }
 
   /**
-   * Removes the oldest state that can be saved. Older ones are discarded: memberships become known
-   * in slot order, so theirs never will.
+   * Removes and returns the oldest save whose membership is known. Discards any older saves:
+   * memberships are reported in slot order, so their memberships will never be reported.
    */
   take(): (RequestedSave & { readonly membership: Membership }) | undefined {
     const index = this.#waiting.findIndex(({ membership }) => membership !== undefined);
@@ -61,7 +64,7 @@ export class RequestedSaves {
   }
 }
 
-/** True if the configuration began at or before `slot`, and no stop has ended it since. */
+/** Returns true if the membership took effect at or before `slot`, and still applies after it. */
 export function appliesAfter(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
@@ -69,7 +72,7 @@ export function appliesAfter(
   return stopSlot < firstSlot && firstSlot <= slot;
 }
 
-/** An error in a state that is never saved has no consequence. */
+/** Frees a captured state that will not be saved. Errors are ignored, since nothing uses it. */
 export async function release({ image }: Pick<RequestedSave, 'image'>): Promise<void> {
   await image.return?.().catch(() => {});
 }

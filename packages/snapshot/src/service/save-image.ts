@@ -11,19 +11,25 @@ export const saveAbortedError = new Error('the save was aborted');
 
 /** A save calls `throttle`, which yields to the event loop, after at least this many bytes. */
 const throttleIntervalBytes = 256 * 1024;
-/** It also does so once the state machine has worked this long, as few bytes can take much work. */
+/**
+ * A save also calls `throttle` after this much serialization time, because even a few bytes can be
+ * slow to produce.
+ */
 const throttleIntervalMs = 4;
 
 export interface SaveImageHooks {
   readonly isAborted: () => boolean;
   readonly onWritten: (totalBytes: number) => void;
-  /** Monotonic time. Omit it if nothing else needs the event loop. */
+  /** Returns monotonic time. If omitted, only the byte count decides when to call `throttle`. */
   readonly nowMs?: () => number;
   /** Receives the bytes written since the previous call. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
 
-/** Deletes the incomplete snapshot if the save fails. Always closes `image`. */
+/**
+ * Writes `image` to `store` as a new snapshot. Deletes the incomplete snapshot if the save fails.
+ * Always closes `image`.
+ */
 export async function saveImage(
   store: SnapshotStore,
   descriptor: SnapshotDescriptor,

@@ -21,7 +21,10 @@ export const defaultSaveOptions = {
    * be the same on all members. 0 disables this trigger.
    */
   compareEverySlots: 10_000_000,
-  /** Like `compareEverySlots`, but at the first slot after each multiple of this leader time. */
+  /**
+   * Members also compare digests at the first slot after each multiple of this interval, measured
+   * in leader time (see `everyMs`). It must be the same on all members. 0 disables this trigger.
+   */
   compareEveryMs: 3_600_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
@@ -35,11 +38,14 @@ export const defaultSaveOptions = {
   saveBytesPerSecondMax: 32 * MiB,
   /** How many snapshots can be open at once for peers to copy. */
   readersMax: 4,
-  /** Raises the `snapshot-large` alarm while the newest snapshot is larger. 0 disables it. */
+  /**
+   * Raises the `snapshot-large` alarm while the newest snapshot exceeds this size. 0 disables the
+   * alarm.
+   */
   alarmBytes: 0,
   /**
-   * Raises the `snapshot-space` alarm while the store has no room for this many more snapshots of
-   * the size of the newest one. 0 disables it.
+   * Raises the `snapshot-space` alarm while the store's free space is less than this many times the
+   * size of the newest snapshot. 0 disables the alarm.
    */
   alarmFreeSnapshots: 2,
 } as const;

@@ -116,7 +116,11 @@ export class SavePolicy {
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
-  /** All members save this slot, so their byte counts restart together and need a new offset. */
+  /**
+   * Restarts and staggers the intervals after the state machine requests a snapshot. All members
+   * save that slot and reset their byte counts together, so their next saves would otherwise
+   * coincide.
+   */
   onRequestedSave(slot: Slot, leaderTimeMs: number): void {
     this.restartIntervals(slot, leaderTimeMs);
     this.#hasSaved = false;
@@ -127,12 +131,15 @@ export class SavePolicy {
     this.#isSnapshotMissing = true;
   }
 
-  /** Forces a save even if `followersOnly` applies, as the followers may all lack the state. */
+  /**
+   * Forces a save, even on a leader with `followersOnly`, because the leader may be the only
+   * replica that has the state that the peer needs.
+   */
   markNeededByPeer(): void {
     this.#isNeededByPeer = true;
   }
 
-  /** Forces a save, even with `followersOnly` and without intervals, as the log is filling up. */
+  /** Forces a save because the log is filling up. Ignores `followersOnly` and the intervals. */
   markSpaceNeeded(): void {
     this.#isSpaceNeeded = true;
   }

@@ -1,8 +1,8 @@
-/** Raises alarms while the newest snapshot is too large, or the next ones may not fit the store. */
+/** Raises alarms while the newest snapshot is too large, or space for more snapshots is low. */
 import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
 
-/** Other programs use the disk too, so its free space is also checked between snapshots. */
+/** How often to check the free space between saves, since other programs may also fill the disk. */
 const checkIntervalMs = 10_000;
 
 export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logger' | 'self'> {

@@ -31,7 +31,7 @@ export class SnapshotCatalog {
     this.#onChanged = onChanged;
   }
 
-  /** Excludes snapshots whose layout (format version) this software cannot load. */
+  /** The snapshots whose layout (format version) this version of the library can load. */
   get loadable(): readonly SnapshotMeta[] {
     return this.snapshots.filter(({ layout }) => layout === imageLayout);
   }
@@ -40,7 +40,10 @@ export class SnapshotCatalog {
     return this.snapshots.find((meta) => meta.digest === digest);
   }
 
-  /** Ignores a snapshot restored from a backup, which lacks the member list that peers need. */
+  /**
+   * Returns the snapshot of `slot`, if any. Ignores a snapshot restored from a backup, which lacks
+   * the member list that peers need.
+   */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
     const hasMembership = ({ membership }: SnapshotMeta): boolean =>
       membership.number > emptyMembership.number;
@@ -67,7 +70,7 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
-  /** Deletes the snapshots before `meta`, which the caller has verified. */
+  /** Deletes the snapshots that are older than `meta`. The caller must have verified `meta`. */
   async discardBefore(meta: SnapshotMeta): Promise<void> {
     await this.store.discard(meta.slot);
     await this.refresh();

@@ -108,8 +108,9 @@ export class SnapshotLoader {
 export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RSL_SNAPSHOT_CORRUPT';
 
 /**
- * True if a failed load must stop the replica. Either the state machine is partially loaded, or the
- * snapshot is intact but too new. An older snapshot would only lead to slots that are too new.
+ * Returns true if a failed load must stop the replica. Either the state machine is partially
+ * loaded, or the snapshot is intact but needs newer software. In the second case, loading an older
+ * snapshot would not help, because the slots after it would also need the newer software.
  */
 export const isFatal = (error: unknown): boolean =>
   errorCodeOf(error) === 'RSL_LOAD_FAILED' || errorCodeOf(error) === 'RSL_INCOMPATIBLE';
@@ -119,7 +120,10 @@ const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
     `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
   );
 
-/** Compares group IDs rather than names, because a newly created group may reuse an old name. */
+/**
+ * Returns `metas`, or throws RSL_WRONG_STORE if a snapshot does not belong to the log's group.
+ * Compares group IDs rather than names, because a newly created group may reuse an old name.
+ */
 function checkSameGroup(
   metas: readonly SnapshotMeta[],
   { initialState, group }: LogIdentity,

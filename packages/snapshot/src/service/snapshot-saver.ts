@@ -40,16 +40,19 @@ interface Save {
 }
 
 export const saveCallersMax = 1_024;
-/** A save that the log needs is retried after this long, or as long as the failed one took. */
+/**
+ * The minimum delay before retrying a failed save while the log is filling up. If the failed save
+ * took longer than this, its duration is used as the delay.
+ */
 const earlyRetryMsMin = 1_000;
 
 export interface SnapshotSaverContext {
-  /** Its `membership` is the one in effect for the next slot that the state machine executes. */
+  /** Tracks the membership in effect for the next slot that the state machine executes. */
   readonly appliedMembership: {
     readonly membership: Membership | undefined;
     readonly stopSlot: Slot;
   };
-  /** The latest membership in the log at startup. During the replay, no other one is known. */
+  /** The latest membership in the log at startup. It is the only one known during log replay. */
   readonly logMembership: Membership | undefined;
   readonly keep: number;
   readonly catalog: SnapshotCatalog;
@@ -65,7 +68,7 @@ export interface SnapshotSaverContext {
    * would replace the older snapshots and the log, from which a correct state can be rebuilt.
    */
   readonly divergence: () => Error | undefined;
-  /** Called as a save proceeds, and with 0 when it has failed. */
+  /** Called with the bytes that the running save has written so far, or with 0 if it has failed. */
   readonly onDraftBytes: (bytes: number) => void;
   /** Called when a save has failed for lack of space. */
   readonly onStoreFull: () => void;
@@ -81,12 +84,14 @@ export class SnapshotSaver {
   /** The number of pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  /** False while the running save was asked for by a caller or by the state machine. */
+  /**
+   * True if the running save is automatic: neither `saveNow` nor the state machine asked for it.
+   */
   #isScheduledSave = true;
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
-  /** When a failed save is retried if the log is filling up, or space has been freed. */
+  /** When to retry a failed save if the log is filling up, instead of waiting for `#retryAtMs`. */
   #earlyRetryAtMs = -Infinity;
   #failureLoggedAtMs = -Infinity;
   /** True while the log is about to be full. Saves are not throttled then. */
@@ -138,7 +143,10 @@ export class SnapshotSaver {
     this.saveIfDue();
   }
 
-  /** Rejects the `saveNow` calls that wait for a slot, which a full log cannot take. */
+  /**
+   * Rejects the `saveNow` calls that cannot start until another slot executes. A full log accepts
+   * no new slots, so these calls could wait forever.
+   */
   onLogFull(): void {
     if (this.#runningSave !== undefined || this.#isSuspended) return;
     for (const { reject } of this.#waiters.splice(0)) reject(logFullError());
@@ -159,7 +167,8 @@ export class SnapshotSaver {
     if (this.#runningSave !== undefined || this.#isSuspended || this.#isClosed) return;
     const requested = this.#requested.take();
     if (requested !== undefined) {
-      // These callers must not wait for a pause in the requests, which may never come.
+      // Let this save also answer the `saveNow` calls whose slots it includes. Otherwise a state
+      // machine that keeps requesting snapshots could make those calls wait forever.
       const waiters = this.#waiters.filter(({ slot }) => slot <= requested.slot);
       this.#waiters = this.#waiters.filter(({ slot }) => slot > requested.slot);
       return this.#start(this.#runSave(requested, waiters));
@@ -192,7 +201,10 @@ export class SnapshotSaver {
     if (this.#isScheduledSave) this.#isAborted = true;
   }
 
-  /** Aborts the running save and the requested ones, and starts no other until `resume`. */
+  /**
+   * Aborts the running save and drops the state machine's queued saves. No save starts until
+   * `resume` is called.
+   */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#isAborted = true;
@@ -211,8 +223,9 @@ export class SnapshotSaver {
   }
 
   /**
-   * After a replay, the engine reports the membership only with the next slot, which an idle group
-   * never decides. A save that cannot wait therefore gets the log's, if it applies to this slot.
+   * The membership to store with the current state, if known. After log replay, the engine reports
+   * the membership only when the next slot executes, which may never happen in an idle group. A
+   * save that cannot wait therefore uses `logMembership`, if it applies to the current slot.
    */
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, logMembership, policy, state } = this.#context;
@@ -229,7 +242,10 @@ export class SnapshotSaver {
     return policy.isDue && clock.nowMs() >= this.#retryAtMs;
   }
 
-  /** Captures the state before the first `await`, so that no later slot can affect the snapshot. */
+  /**
+   * Saves a snapshot and settles `waiters`. Captures the state before the first `await`, so that no
+   * later slot can affect the snapshot.
+   */
   async #runSave(save: Save, waiters: readonly Waiter[]): Promise<void> {
     const { clock, catalog } = this.#context;
     const { image, slot } = save;
@@ -285,7 +301,7 @@ export class SnapshotSaver {
     reporter.report({ kind: 'saved', meta, location, ms });
   }
 
-  /** A failed save is not fatal: the older snapshots and the log after them remain. */
+  /** Handles a failed save. It is not fatal, because the older snapshots and the log remain. */
   #onFailure(slot: number, error: Error, waiters: readonly Waiter[]): void {
     const { clock, logger, policy, saveRetryMs, reporter } = this.#context;
     policy.markSnapshotMissing();
@@ -295,10 +311,11 @@ export class SnapshotSaver {
     }
     this.#retryAtMs = clock.nowMs() + saveRetryMs;
     const fields = { err: error, slot, saveRetryMs };
-    // Retries can be frequent while the log is full, but are logged at the regular interval.
+    // Retries can be frequent while the log is full, so log them only once per `saveRetryMs`.
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
       this.#failureLoggedAtMs = clock.nowMs();
-      // Retrying cannot help until a command or a new release has removed the value.
+      // An unserializable value in the state is logged as an error: every retry will fail until a
+      // command or a new release removes that value.
       if (error instanceof UnsupportedValueError)
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');

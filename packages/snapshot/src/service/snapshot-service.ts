@@ -140,7 +140,7 @@ export class SnapshotService implements ApplicationLayer {
     void this.#enqueue(() => this.#handleQueued(request));
   }
 
-  /** Runs `task` after all earlier ones, unless the service is closing by then. */
+  /** Runs `task` after all previously queued tasks, unless the service is closing by then. */
   #enqueue(task: () => Promise<void>): Promise<void> {
     this.#queueLength += 1;
     invariant(
@@ -161,7 +161,7 @@ export class SnapshotService implements ApplicationLayer {
     return this.#closing;
   }
 
-  /** If no slot has been executed yet, the save waits until the first slot is executed. */
+  /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow().then((saved) => {
       if (this.#store.footprint !== undefined) this.#respond({ kind: 'saved-on-request' });
@@ -170,7 +170,8 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   fetchNow(): Promise<SavedSnapshot | undefined> {
-    // A new snapshot would replace the older ones, from which a correct state can be rebuilt.
+    // Refuse to fetch while the state may be wrong. A new snapshot would replace the older
+    // snapshots, which may be needed to rebuild a correct state.
     const error = this.#startedComponents.divergence.error;
     if (error !== undefined) return Promise.reject(error);
     return this.#fetchCall.join(() => this.#respond({ kind: 'fetch-requested' }));
@@ -339,7 +340,10 @@ export class SnapshotService implements ApplicationLayer {
     this.#policy.stagger(Math.max(0, ids.indexOf(this.#context.self)), Math.max(1, ids.length));
   }
 
-  /** A snapshot without a membership is a backup that was restored to start a new group. */
+  /**
+   * Updates the service after a snapshot is loaded. A snapshot without a membership is a backup
+   * that was restored to start a new group.
+   */
   #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
@@ -385,7 +389,8 @@ export class SnapshotService implements ApplicationLayer {
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
     const { divergence, readers } = this.#startedComponents;
-    // A peer that loaded a wrong state would join this replica in outvoting a correct member.
+    // Serve no snapshots while the state may be wrong. A peer that loaded a wrong state would agree
+    // with this replica's digests, and together they could outvote a correct member.
     const refusal = divergence.error?.code;
     if (refusal !== undefined)
       return this.#respond({ kind: 'read-failed', requestId, code: refusal });

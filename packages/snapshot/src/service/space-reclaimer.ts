@@ -1,7 +1,8 @@
 /**
- * Frees space in the snapshot store when the store or the log runs short, and reports how much the
- * next snapshot needs. Older snapshots are deleted only after the newest one has been read and
- * found intact. Nothing is deleted while the state may be wrong, as a repair may need all of it.
+ * Frees space in the snapshot store when the store or the log is low on space, and reports how much
+ * space the next snapshot needs. Older snapshots are deleted only after the newest one has been
+ * read and found intact. Nothing is deleted while this replica's state may have diverged, because a
+ * repair may need any of the files.
  */
 import type { Logger, SnapshotFootprint, SnapshotMeta } from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
@@ -16,7 +17,7 @@ const draftStepBytes = 1024 * 1024;
 const bufferedBytesMax = 2 * draftStepBytes;
 /** Older snapshots are deleted right after a save unless this many new ones would fit. */
 const freeSnapshotsMin = 2;
-/** The same, once the log is filling up. */
+/** Used instead of `freeSnapshotsMin` once the log is filling up. */
 const freeSnapshotsMinIfShort = 3;
 
 export interface SpaceReclaimerContext {
@@ -24,23 +25,24 @@ export interface SpaceReclaimerContext {
   readonly logger: Logger;
   readonly mayBeDiverged: () => boolean;
   readonly respond: (response: SnapshotResponse) => void;
-  /** Runs `task` between the requests that may load, add or quarantine a snapshot. */
+  /** Queues `task`, so that it never overlaps a request to load, add or quarantine a snapshot. */
   readonly enqueue: (task: () => Promise<void>) => Promise<void>;
   readonly onCorrupt: (meta: SnapshotMeta, error: Error) => Promise<void>;
   /** Called when older snapshots have been deleted. */
   readonly onFreed: () => void;
 }
 
+/** `free` deletes the older snapshots. `free-all` also deletes any partial download. */
 type Task = 'measure' | 'verify' | 'free-if-short' | 'free' | 'free-all';
 
 export class SpaceReclaimer {
   readonly #context: SpaceReclaimerContext;
-  /** Tasks run one at a time, and each kind waits at most once. */
+  /** The queued tasks, at most one of each kind. They run one at a time. */
   readonly #waiting = new Set<Task>();
   #running: Promise<void> | undefined;
   #footprint: SnapshotFootprint | undefined;
   #draftBytes = 0;
-  /** True from a change of the snapshots until the `measure` task has dealt with it. */
+  /** True if the list of snapshots has changed since the last successful `measure` task. */
   #isFootprintStale = false;
   #verifiedDigest: string | undefined;
   #hasWarned = false;
@@ -58,7 +60,10 @@ export class SpaceReclaimer {
     this.#schedule('measure');
   }
 
-  /** A save has written `bytes` of content, which may take less space if it is compressed. */
+  /**
+   * Reports the disk usage of the running save, which has written `bytes` before compression.
+   * Assumes the same compression ratio as in the newest snapshot.
+   */
   onDraftBytes(bytes: number): void {
     const contentBytes = this.#context.catalog.snapshots[0]?.bytes ?? 0;
     const storedBytes = this.#footprint?.newestBytes ?? 0;
@@ -78,7 +83,10 @@ export class SpaceReclaimer {
     this.#schedule(isCritical ? 'free' : 'free-if-short');
   }
 
-  /** A partial copy is given up only for a save. A copy that failed needs it to resume. */
+  /**
+   * Frees space after a save or a copy (download) has run out of it. The partial copy is deleted
+   * only if a save failed, because a failed download needs that file in order to resume.
+   */
   onStoreFull(failed: 'copy' | 'save'): void {
     this.#context.respond({ kind: 'store-full' });
     this.#schedule(failed === 'save' ? 'free-all' : 'free');
@@ -125,8 +133,9 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Makes room for the next snapshot before reporting its size. Otherwise the log would have to
-   * leave that room, and could refuse commands after every save.
+   * Measures the newest snapshot and reports its size, so that the log leaves that much space free
+   * for the next snapshot. If space is low, deletes older snapshots before reporting. Otherwise the
+   * log could appear full and refuse commands after every save.
    */
   async #measure(): Promise<void> {
     const { catalog } = this.#context;
@@ -170,7 +179,7 @@ export class SpaceReclaimer {
     });
   }
 
-  /** Returns false if the snapshot is corrupt. It is then quarantined, and a new one is saved. */
+  /** Returns true if the snapshot is intact. A corrupt snapshot is set aside and replaced. */
   async #verify(meta: SnapshotMeta): Promise<boolean> {
     const { catalog, enqueue, onCorrupt } = this.#context;
     try {

@@ -22,7 +22,10 @@ export interface StateHasherContext {
 
 export class StateHasher {
   readonly #context: StateHasherContext;
-  /** The leader time after the previous slot. It is the same on all members. */
+  /**
+   * The total time with a leader, as of the previous slot. This time is recorded in the log,
+   * so it is the same on all members.
+   */
   #leaderTimeMs = 0;
   #running: Promise<void> | undefined;
   #isSuspended = false;
@@ -49,7 +52,7 @@ export class StateHasher {
     });
   }
 
-  /** Stops hashing until `resume`. Resolves once the state machine's data is no longer read. */
+  /** Stops hashing until `resume`. Resolves once the hasher has stopped reading the state. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     await this.#running;
@@ -59,7 +62,10 @@ export class StateHasher {
     this.#isSuspended = false;
   }
 
-  /** Captures the state before the first `await`, so that no later slot can affect the digest. */
+  /**
+   * Computes and reports the digest. Captures the state before the first `await`, so that no later
+   * slot can affect the digest.
+   */
   async #hash(slot: Slot): Promise<void> {
     const { clock, logger, options, respond, state } = this.#context;
     const throttle = new WriteThrottle(options.saveBytesPerSecondMax);

@@ -34,7 +34,7 @@ export async function writeChunks(
   }
 }
 
-/** Returns the content unchanged if deflating does not shrink it. */
+/** Deflates `content`. Returns it unchanged if deflating does not shrink it. */
 async function compress(content: Uint8Array): Promise<Uint8Array> {
   const stored = await promisify(deflateRaw)(content, { level: deflateLevel });
   return stored.length < content.length ? stored : content;
@@ -61,7 +61,10 @@ export async function readChunk(
   return offsets.compression === 'deflate' ? decompress(stored, contentBytes) : undefined;
 }
 
-/** Skips zero-filling. Returns a plain Uint8Array, because a Buffer's `slice` does not copy. */
+/**
+ * Allocates without zero-filling. Returns a plain Uint8Array rather than a Buffer, whose `slice`
+ * method does not copy.
+ */
 const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 

@@ -52,8 +52,9 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
   }
 }
 
-// A newly created group may reuse an old group's name while having lower slot numbers. If both
-// groups shared a directory, the old group's snapshot would look newest and would be restored.
+// Throws if the snapshots have different group IDs. A new group may reuse an old group's name while
+// having lower slot numbers. If both groups shared a directory, the old group's snapshot would look
+// newest and would be restored.
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
   // A snapshot that was restored from a backup has no members, so it is compatible with any group.

@@ -5,9 +5,12 @@
 import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
 
-/** Bounds how long one write can delay the Paxos log, if the log is on the same disk. */
+/** The largest direct write. It limits how long a write can delay a Paxos log on the same disk. */
 export const directBytesMax = 256 * 1024;
-/** Smaller writes are not worth the two extra system calls for their unaligned ends. */
+/**
+ * Smaller writes go through the page cache. For them, direct I/O is not worth the two extra system
+ * calls that write the unaligned start and end.
+ */
 const directBytesMin = 64 * 1024;
 
 export type WritableHandle = Pick<FileHandle, 'close'> & {

@@ -80,7 +80,7 @@ export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   return jsonBytes <= headerJsonBytesMax ? paddedHeaderLength(jsonBytes) : undefined;
 }
 
-/** Undefined if the header is corrupt, incomplete or of an unknown version. */
+/** Decodes a header. Returns undefined if it is corrupt, incomplete or of an unknown version. */
 export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
   const parsed = parseHeaderJson(header);
   return parsed && validateHeader(parsed);
@@ -124,7 +124,7 @@ function compressionOf({ compression, version }: Record<string, unknown>): Compr
 const isInRange = (value: unknown, min: number, max: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max;
 
-/** `stored` is the chunk's data as written to disk, possibly deflated. */
+/** Encodes a chunk's length and checksum. `stored` is its data on disk, which may be deflated. */
 export function encodeChunkPrefix(chunkNumber: number, stored: Uint8Array): Uint8Array {
   const prefix = Buffer.alloc(chunkPrefixBytes);
   prefix.writeUInt32LE(stored.length, 0);
@@ -145,7 +145,7 @@ export function decodeChunk(
   return bytes.readUInt32LE(4) === chunkChecksum(chunkNumber, stored) ? stored : undefined;
 }
 
-/** Includes the chunk number, so that a chunk at the wrong offset fails the check. */
+/** Checksums the chunk's number and data, so that a chunk at the wrong offset fails the check. */
 function chunkChecksum(chunkNumber: number, stored: Uint8Array): number {
   const numberBytes = Buffer.alloc(4);
   numberBytes.writeUInt32LE(chunkNumber);
@@ -162,7 +162,7 @@ export function encodeFooter(header: Uint8Array, { bytes, digest }: SnapshotFoot
   return footer;
 }
 
-/** Undefined if the footer is corrupt or belongs to a different header. */
+/** Decodes a footer. Returns undefined if it is corrupt or belongs to a different header. */
 export function decodeFooter(header: Uint8Array, encoded: Uint8Array): SnapshotFooter | undefined {
   const footer = Buffer.from(encoded.buffer, encoded.byteOffset, encoded.byteLength);
   if (footer.length !== footerBytes || !footer.subarray(0, 8).equals(footerMagic)) return undefined;

@@ -88,8 +88,9 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   /**
-   * Rejects with RSL_STORAGE_LOCKED if another store has the directory open, RSL_WRONG_STORE if the
-   * snapshots are from another group or a newer version, or RSL_STORAGE_UNUSABLE for an I/O error.
+   * Opens and locks the directory. Rejects with RSL_STORAGE_LOCKED if another store has it open,
+   * RSL_WRONG_STORE if the snapshots are from another group or a newer version, or
+   * RSL_STORAGE_UNUSABLE for an I/O error.
    */
   static async open(
     directory: string,
@@ -206,7 +207,7 @@ export class FileSnapshotStore implements SnapshotStore {
     }).finally(() => (this.#pendingOpens -= 1));
   }
 
-  /** Checks the digest again, because the file may have changed since the store was opened. */
+  /** Creates a reader. Checks the digest again, in case the file changed after the store opened. */
   #createReader(
     name: string,
     file: OpenFile,
@@ -279,7 +280,8 @@ export class FileSnapshotStore implements SnapshotStore {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
     this.#lock = await files.lock(this.#directory);
-    // A crash may have left a snapshot's rename unsynced. Sync it before the log is truncated.
+    // A crash may have left a snapshot's rename unsynced. Make it durable now, before the replica
+    // relies on that snapshot to truncate the log.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));
@@ -302,7 +304,7 @@ export class FileSnapshotStore implements SnapshotStore {
     else await this.#moveToQuarantine(file);
   }
 
-  /** Returns undefined if the header or footer is corrupt, or the file has the wrong name. */
+  /** Reads a file's metadata. Returns undefined if it is corrupt or the file has the wrong name. */
   async #readInfo(name: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
     const info = await readMetadata(file);
     if (info.header !== undefined) this.#checkGroup(info.header);

@@ -29,7 +29,7 @@ export interface FileSystem {
   open(file: string, mode: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
   /** Replaces `to` if it exists. */
   rename(from: string, to: string): Promise<void>;
-  /** Succeeds if the file does not exist. */
+  /** Deletes the file. A missing file is not an error. */
   remove(file: string): Promise<void>;
   list(directory: string): Promise<readonly string[]>;
   /** Makes the creations, renames and deletions in the directory durable. */
@@ -44,7 +44,7 @@ export interface FileSystem {
   lock(directory: string): Promise<DirectoryLock>;
 }
 
-/** Returns fewer than `bytesMax` bytes only at the end of the file. */
+/** Reads `bytesMax` bytes at `position`. Returns fewer only at the end of the file. */
 export async function readBytesAt(
   file: OpenFile,
   position: number,

@@ -51,7 +51,7 @@ export async function readMetadata(file: OpenFile): Promise<SnapshotFileInfo | U
 export const isReadable = (info: SnapshotFileInfo | UnreadableSnapshot): info is SnapshotFileInfo =>
   'meta' in info;
 
-/** Returns undefined if the file does not start with a valid header. */
+/** Reads and decodes the header. Returns undefined if the header is invalid. */
 export async function readHeader(
   file: OpenFile,
 ): Promise<{ readonly bytes: Uint8Array; readonly header: SnapshotHeader } | undefined> {
@@ -60,7 +60,7 @@ export async function readHeader(
   return header && { bytes, header };
 }
 
-/** Returns no bytes if the header's prefix, which holds the header's length, is invalid. */
+/** Reads the raw header. Returns an empty array if the header's length prefix is invalid. */
 async function readHeaderBytes(file: OpenFile): Promise<Uint8Array> {
   const length = decodeHeaderLength(await readBytesAt(file, 0, headerPrefixBytes));
   return length === undefined ? new Uint8Array(0) : readBytesAt(file, 0, length);

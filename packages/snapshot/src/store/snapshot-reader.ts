@@ -19,7 +19,10 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /** The last chunk read. `#lastContent` is cleared if `read` hands that buffer to its caller. */
+  /**
+   * The number and content of the last chunk read. `#lastContent` is cleared if `read` hands that
+   * buffer to its caller.
+   */
   #lastNumber = -1;
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
@@ -99,7 +102,7 @@ export class FileSnapshotReader implements SnapshotReader {
     this.#lastContent = undefined;
     // If this read fails, the next one must not count as sequential.
     this.#lastNumber = NaN;
-    // After a seek or a failure, the read-ahead is for the wrong chunks.
+    // After a seek or a failure, discard the read-ahead, which holds the wrong chunks.
     if (!isSequential) await this.#dropReadAhead();
     const content = await (this.#readAheads.shift() ?? this.#fetchChunk(number));
     this.#lastContent = content;

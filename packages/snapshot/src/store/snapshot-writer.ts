@@ -21,8 +21,9 @@ const MiB = 1024 * 1024;
 const batchChunksMax = 4;
 const batchBytesMax = MiB;
 /**
- * The bytes written between fsyncs. Writing continues during an fsync, so at most twice this much
- * can delay the log's fsyncs on the same disk. A copy from a peer syncs less often, for speed.
+ * The number of bytes written between fsyncs. Unsynced snapshot data can delay the log's fsyncs on
+ * the same disk. Writing continues during an fsync, so up to twice this amount can be unsynced. A
+ * snapshot that is copied from a peer is synced less often, for speed.
  */
 const syncIntervalBytes = { save: 2 * MiB, copy: 8 * MiB };
 
@@ -60,12 +61,15 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #chunkCount = 0;
   /** The write of the previous batch. */
   #writing: Promise<void> = Promise.resolve();
-  /** The latest fsync. Fsyncs never overlap, as the kernel might report a failure to only one. */
+  /**
+   * The latest fsync. Fsyncs run one at a time, because the kernel might report a failure to only
+   * one of two concurrent fsyncs.
+   */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
   /** Bytes written since the latest fsync started. */
   #unsyncedBytes = 0;
-  /** An fsync is pending or has failed, so data that reads back correctly may not be on disk. */
+  /** True if an fsync is pending or has failed. Even readable data may then not be on disk. */
   #isDurabilityInDoubt = false;
 
   private constructor(options: SnapshotWriterOptions) {
@@ -75,7 +79,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     this.#batch = this.#newBatch();
   }
 
-  /** With `resume`, continues an existing partial file if its header matches. */
+  /** Opens a writer. With `resume`, continues an existing partial file if its header matches. */
   static async open(options: SnapshotWriterOptions, resume: boolean): Promise<FileSnapshotWriter> {
     const writer = new FileSnapshotWriter(options);
     try {
@@ -131,7 +135,10 @@ export class FileSnapshotWriter implements SnapshotWriter {
     return meta;
   }
 
-  /** Leaves no file behind on failure. The store would not list it, and so never free its space. */
+  /**
+   * Durably renames the temporary file to `target`. Deletes the file on failure, because the store
+   * would not know about a leftover file and would never free its space.
+   */
   async #moveIntoPlace(): Promise<void> {
     const { directory, file, files, isTargetNeeded, target } = this.#options;
     try {
@@ -192,9 +199,10 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   /**
-   * Keeps the valid full chunks at the start of the file, and truncates the rest. Rewrites the last
-   * two `syncIntervalBytes` of data, whose fsync may have failed just before a crash. Such data
-   * reads back correctly from the page cache, but no later fsync would write it to disk.
+   * Keeps the valid full chunks at the start of the file, and truncates the file after them.
+   * Rewrites the data of the last two sync intervals, whose fsync may have failed just before a
+   * crash. After a failed fsync, data still reads back correctly from the page cache, but no later
+   * fsync writes it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
@@ -244,7 +252,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Waits for the previous batch, starts writing this one, and swaps the buffers. */
   async #flushBatch(): Promise<void> {
     await this.#writing;
-    // Rethrow a failed fsync now, while its data is still within the range that `#resume` rewrites.
+    // Stop writing after a failed fsync. The affected data must stay near the end of the file,
+    // because `#resume` rewrites only that part.
     if (this.#hasSyncFailed) await this.#syncing;
     if (this.#batchBytes === 0) return;
     const batch = this.#batch.subarray(0, this.#batchBytes);

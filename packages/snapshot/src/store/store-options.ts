@@ -26,7 +26,8 @@ export interface FileSnapshotsOptions {
   /**
    * Limits how fast a deleted snapshot's disk space is freed. Defaults to 0 (unlimited). On a file
    * system mounted with `discard`, freeing a large file at once can stall the log. With a limit,
-   * the file is truncated in steps (unless it has another hard link), even if it is open elsewhere.
+   * the file is truncated in steps, even if another process has it open. A file that has another
+   * hard link is never truncated.
    */
   readonly deleteBytesPerSecondMax?: number;
 }

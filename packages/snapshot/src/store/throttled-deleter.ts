@@ -19,7 +19,7 @@ export class ThrottledDeleter {
     this.#onError = onError;
   }
 
-  /** Takes ownership of a file that has no readers and is durably unlinked. */
+  /** Queues `file` to be freed and closed. It must have no readers and be durably unlinked. */
   enqueue(file: OpenFile): void {
     this.#latest = file;
     this.#allFreed = this.#allFreed.then(() => this.#free(file)).catch(this.#onError);

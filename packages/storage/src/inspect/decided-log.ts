@@ -15,14 +15,14 @@ import type {
   LogReport,
 } from './report.ts';
 
-/** Limits the values that are buffered because they are stored before those of earlier slots. */
+/** The maximum total size of out-of-order values to buffer while waiting for an earlier slot. */
 const reorderBytesMax = 256 * 1024 * 1024;
 
 /** Options for `openDecidedLog`. */
 export interface DecidedLogOptions {
   /** The group to read. Required if the log holds several groups (else `RSL_INVALID_OPTION`). */
   readonly group?: string;
-  /** Called as the log is read, until it is open. */
+  /** Reports the progress of the scan that opens the log. */
   readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
 }
 
@@ -65,13 +65,14 @@ export async function scanValues(
       }
     },
   });
-  // A lost tail leaves a shorter log, whose decided prefix is still correct.
+  // Tolerate damage at the end of the log, because the decided slots before it are still correct.
   const firstDamage = damage.find(({ isAtTail }) => !isAtTail);
   if (firstDamage !== undefined) {
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(log.location, stores, group);
-  // The other log of the migration may have later slots, and a replica may be running on it.
+  // If this log was the source or target of a migration, check that it is the copy in use.
+  // Otherwise the other copy may have later slots, and a replica may be running on it.
   await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;

@@ -18,7 +18,7 @@ export interface Damage {
   /** The byte offset in `file`; 0 for a missing file. */
   readonly offset: number;
   readonly problem: string;
-  /** True if this only concerns the end of the log, so that the records before it are usable. */
+  /** True if only the end of the log is affected. The records before the damage are usable. */
   readonly isAtTail?: boolean;
 }
 
@@ -45,11 +45,11 @@ export interface InspectedStore {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** Lower slots are truncated, although their records may still be in the files. */
+  /** The first retained slot. Records of lower, truncated slots may still be in the files. */
   readonly firstSlot: Slot;
-  /** 0 if no slot is stored. */
+  /** The highest stored slot, or 0 if there is none. */
   readonly lastSlot: Slot;
-  /** 0 if no slot is known to be decided. */
+  /** All slots up to this one are known to be decided. 0 if no slot is. */
   readonly decidedThrough: Slot;
   /** The highest ballot promised or voted in. */
   readonly promise: Ballot | undefined;
@@ -58,7 +58,10 @@ export interface InspectedStore {
   readonly bootstrap: Membership | undefined;
   /** How many times the replica has started, and the random nonce of its latest start. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
-  /** The start count and log position last reported by each peer, to detect a peer's rollback. */
+  /**
+   * The start count and log position that each peer last reported. They reveal whether a peer's
+   * store was replaced by an older copy.
+   */
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
@@ -66,16 +69,22 @@ export interface InspectedStore {
   readonly skippedSlots: readonly Slot[];
   /** The number of this replica's last write group. Write groups are numbered from 1. */
   readonly position: number;
-  /** True if the files were copied since the replica got this store ID. Shared and NVM logs. */
+  /** True if the files were copied after the store ID was assigned. Shared and NVM logs only. */
   readonly copied: boolean;
   /** `votes` and `decided` count the records of each kind, including those of truncated slots. */
   readonly votes: number;
   readonly decided: number;
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
-  /** Bounds the votes that were missing when the log was last opened with a lost tail. */
+  /**
+   * Bounds on the votes that may have been lost. Recorded when the log was last opened with records
+   * missing from its end.
+   */
   readonly lostTail: VoteBounds | undefined;
-  /** The latest migration, which `store`, `position` and `lostTail` reflect. */
+  /**
+   * The latest migration between log stores. `store`, `position` and `lostTail` already include its
+   * effects.
+   */
   readonly migration?: LogMigration;
 }
 
@@ -92,9 +101,9 @@ export interface LogTail {
 
 /** Describes a log, except for its individual records. */
 export interface LogReport {
-  /** For an NVM log, its file. Such a log has no segments or spares. */
+  /** The log's directory. For an NVM log, which has no segments or spares, the path of its file. */
   readonly directory: string;
-  /** Describes the process that has the log open, and so may be writing to it, if there is one. */
+  /** Describes the process that has the log open, if any. That process may be writing to it. */
   readonly usedBy: string | undefined;
   /**
    * True if the machine stopped before the log was synced, or a sync failed. The stored records are
@@ -110,7 +119,7 @@ export interface LogReport {
   readonly spares: { readonly files: number; readonly bytes: number };
   /** Undefined if the last segment is missing or unreadable. */
   readonly tail: LogTail | undefined;
-  /** One entry, or one per replica group in a shared log. */
+  /** The stores in the log. A shared log has one per replica group; any other log has just one. */
   readonly stores: readonly InspectedStore[];
   /** The first 1,000 problems found. */
   readonly damage: readonly Damage[];
@@ -126,7 +135,7 @@ export interface InspectedValue {
   readonly ballot: Ballot | undefined;
   readonly bytes: number;
   readonly checksum: number;
-  /** Undefined if the checksum fails. Valid only until the `visit` callback finishes. */
+  /** The value, or undefined if its checksum fails. Valid only until `visit` finishes. */
   readonly value: Uint8Array | undefined;
 }
 

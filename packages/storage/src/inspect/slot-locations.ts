@@ -11,7 +11,10 @@ export class SlotLocations {
   /** Results of `#pack`, by slot. Negated for a decided record, and 0 if the slot has no record. */
   readonly #chunks = new Map<number, Float64Array>();
 
-  /** A later record replaces an earlier one, except that a vote never replaces a decided record. */
+  /**
+   * Stores a record's location. It replaces the slot's previous location, except that a vote never
+   * replaces a decided record.
+   */
   add(slot: Slot, file: string, offset: number, isDecidedRecord: boolean): void {
     if (!isDecidedRecord && this.hasDecidedRecord(slot)) return;
     const index = Math.floor(slot / slotsPerChunk);

@@ -6,13 +6,13 @@ import { MetadataRecords } from '../metadata-records.ts';
 import type { OwnerEntry } from './stored-types.ts';
 import type { InspectedStore } from './report.ts';
 
-/** When the log is scanned a second time: the slots whose value was lost (corrupt) in the first. */
+/** The slots in which the first scan of the log found a corrupt value. Used by the second scan. */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
   readonly group: string;
   readonly replica: ReplicaId;
-  store: StoreId; // The random ID of one incarnation of the log. A new ID makes a new acceptor.
+  store: StoreId; // The random ID that identifies the replica as an acceptor.
   firstSlot: Slot;
   /** The sequence number of the replica's last write group (the records of one atomic append). */
   position: number;
@@ -39,8 +39,11 @@ export class StoreSummary {
   }
 
   /**
-   * Applies a vote, or a decided value if `ballot` is undefined. A vote raises the promise, unless
-   * compaction `relocated` it: the original vote already did, or belongs to an old store ID.
+   * Applies a vote, or a decided value if `ballot` is undefined. `isLost` means that the value is
+   * corrupt. `relocated` means that compaction copied the record from an older segment.
+   *
+   * A relocated vote does not raise the promised ballot. Either the original record already raised
+   * it, or the vote was cast under an earlier store ID, whose promise no longer applies.
    */
   applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isLost: boolean): void {
     if (ballot === undefined) {
@@ -84,7 +87,7 @@ export class StoreSummary {
     this.firstSlot = Math.max(this.firstSlot, before);
   }
 
-  /** A change of store ID discards the promised ballot and the votes not known to be decided. */
+  /** Sets the store ID. A new ID discards the promise and any votes not known to be decided. */
   applyStoreId(store: StoreId): void {
     if (store === this.store) return;
     this.store = store;

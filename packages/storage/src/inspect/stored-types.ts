@@ -1,8 +1,8 @@
-/** What a log stores for its own use, besides a replica's records. An inspection reports it. */
+/** Types for a log's internal bookkeeping data, which log inspection also reports. */
 import type { Ballot, ReplicaId, Slot, StoreId, VoteBounds } from '@rsl/core/protocol';
 import type { Successor } from './successor.ts';
 
-/** Whom a log belongs to. In a file log, this is the contents of the identity file. */
+/** Identifies the replica that owns a log. A file log stores this in its identity file. */
 export interface StoreIdentity {
   readonly format: number;
   readonly group: string;
@@ -10,15 +10,15 @@ export interface StoreIdentity {
   readonly store: StoreId;
   /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
   readonly formerly: readonly StoreId[];
-  /** Describes the new group if disaster recovery replaced this one. The log then cannot open. */
+  /** The new group, if disaster recovery replaced this log's group. If set, opening fails. */
   readonly successor?: Successor;
 }
 
-/** Describes an owner: a replica that has records in the log. The keys are stored as JSON. */
+/** Describes an owner: a replica that has records in the log. Stored as JSON with these keys. */
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** The random ID of one incarnation of the owner's log. A new ID takes effect at this record. */
+  /** The random ID that identifies the owner as an acceptor. A new ID applies from this record. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
   /** The number of the owner's last write group (atomic append). Used to detect rollbacks. */

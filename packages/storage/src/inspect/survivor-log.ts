@@ -29,7 +29,7 @@ const optionNames: OptionNames<SurvivorLogOptions> = {
   onProgress: true,
 };
 
-/** Safe only if the group will never have a majority again. */
+/** Opens a surviving member's log. Safe only if the group will never have a majority again. */
 export async function readSurvivorLog(
   source: InspectableLog,
   options: SurvivorLogOptions,

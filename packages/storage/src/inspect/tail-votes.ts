@@ -14,7 +14,7 @@ export class TailVotes {
   readonly #values = new Map<Slot, TailValue>();
   readonly #configurations: Pick<Membership, 'firstSlot' | 'number'>[] = [];
 
-  /** Must be called in log order. */
+  /** Applies a log record. Records must be applied in log order. */
   apply(record: InspectedRecord['record']): void {
     switch (record.kind) {
       case 'vote':
@@ -37,8 +37,9 @@ export class TailVotes {
 
   /**
    * Returns the last of the consecutive slots after `knownThrough` (the last slot known to be
-   * decided) that have a usable value. A vote is unusable if it was cast in a configuration that
-   * ended before its slot. The search also ends at a stop, unless the next configuration is known.
+   * decided) that have a usable value. A vote is unusable if its configuration ended before the
+   * vote's slot. The search also stops at a value that ends a configuration, unless the next
+   * configuration is known.
    */
   findLastContiguousSlot(knownThrough: Slot): Slot {
     let slot = knownThrough;

@@ -3,7 +3,7 @@
 
 namespace {
 
-/** As in librdmacm, there is one per process. After removal, its last user frees it. */
+/** As in librdmacm, a process shares one device object. After removal, its last user frees it. */
 struct Device : ibv_context {
   int users = 0;
   bool removed = false;
@@ -38,7 +38,7 @@ void close_device(ibv_context *context) {
   if (device->users == 0 && device->removed) delete device;
 }
 
-/** Returns the removed device if it still has users, which keep their pointers to it. */
+/** Marks the device as removed. Returns it if it is still in use; otherwise returns null. */
 ibv_context *remove_device() {
   Device *device = current_device;
   current_device = nullptr;
@@ -63,7 +63,7 @@ void leak(void *object) {
   objects -= 1;
 }
 
-/** Destroying an object fails once its device has been removed. */
+/** Destroys `object`. If its device has been removed, leaks the object and returns EIO instead. */
 template <typename T>
 int destroy_on(const ibv_context *context, T *object) {
   if (!is_removed(context)) return destroy(object);

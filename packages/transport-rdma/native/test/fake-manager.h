@@ -26,7 +26,7 @@ std::vector<Id *> ids;
 std::map<uint16_t, Id *> listeners;
 uint16_t next_port = 40'000;
 
-/** Private data is padded to `bytes`, as on a real device. */
+/** Queues an event for `id`. Pads the private data to `bytes`, as a real device does. */
 void post_event(Id *id, rdma_cm_event_type type, int status = 0,
                 const std::vector<uint8_t> *payload = nullptr, size_t bytes = 0) {
   auto *event = new CmEvent{};
@@ -218,7 +218,7 @@ int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
   if (parameters->private_data_len > 56) abort_with("connect private data exceeds 56 bytes");
   const auto position = listeners.find(id->port);
   if (position == listeners.end() || position->second == nullptr) {
-    post_event(id, RDMA_CM_EVENT_REJECTED, 8);
+    post_event(id, RDMA_CM_EVENT_REJECTED, 8);  // IB_CM_REJ_INVALID_SERVICE_ID
     return 0;
   }
   Id *inbound = new_id(position->second->channel, position->second->context);
@@ -256,7 +256,7 @@ int rdma_reject(rdma_cm_id *base, const void *, uint8_t) {
   if (id->other == nullptr) return 0;
   Id *other = id->other;
   id->other = other->other = nullptr;
-  post_event(other, RDMA_CM_EVENT_REJECTED, 28);
+  post_event(other, RDMA_CM_EVENT_REJECTED, 28);  // IB_CM_REJ_CONSUMER_DEFINED
   return 0;
 }
 int rdma_disconnect(rdma_cm_id *id) {
@@ -268,7 +268,7 @@ int rdma_get_cm_event(rdma_event_channel *base, rdma_cm_event **event) {
   auto *channel = static_cast<EventChannel *>(base);
   while (take_signal(channel->fd)) {
     std::lock_guard<std::mutex> lock(fabric);
-    // Destroying an id removes its events but not their signals.
+    // Skip stale signals. Destroying an id removes its events but does not reset the eventfd.
     if (channel->waiting.empty()) continue;
     auto *first = channel->waiting.front();
     channel->waiting.pop_front();

@@ -38,10 +38,10 @@ bool should_fail(int error = EIO) {
   return true;
 }
 
-/** Whether RSL_FAKE_VERBS names this prerequisite as missing. If so, sets errno. */
-bool is_missing(const char *message, int error) {
+/** Returns true and sets errno if the variable RSL_FAKE_VERBS says `prerequisite` is missing. */
+bool is_missing(const char *prerequisite, int error) {
   const char *missing = std::getenv("RSL_FAKE_VERBS");
-  if (missing == nullptr || std::strcmp(missing, message) != 0) return false;
+  if (missing == nullptr || std::strcmp(missing, prerequisite) != 0) return false;
   errno = error;
   return true;
 }
@@ -93,7 +93,10 @@ struct Pair : ibv_qp {
   bool removed = false;
   std::deque<Send> sends;
   std::deque<Receive> receives;
-  /** A send occupies the queue until its completion, or a later one, is polled. */
+  /**
+   * The IDs of the sends that occupy the send queue. A send leaves the queue when its completion,
+   * or the completion of a later send, is polled.
+   */
   std::deque<uint64_t> occupied;
 
   Queue &done() { return *static_cast<Queue *>(send_cq); }
@@ -331,7 +334,7 @@ int ibv_destroy_cq(ibv_cq *cq) {
 }
 int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) {
   if (!take_signal(channel->fd)) return -1;
-  // Each channel has only one queue here, so callers do not need these.
+  // Leave the outputs null. Each channel has only one queue here, so callers do not need them.
   *queue = nullptr;
   *context = nullptr;
   return 0;

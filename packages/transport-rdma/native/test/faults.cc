@@ -7,7 +7,7 @@ namespace {
 
 constexpr size_t bytes_to_send = 60'000;
 
-/** Returns true if all data arrived. */
+/** Transfers data in both directions between two endpoints. Returns true if all data arrived. */
 bool run_transfer(const char *folder, bool busy_poll = false) {
   rsl::Settings settings = rsl::make_settings(folder);
   if (busy_poll) settings.spin = std::chrono::microseconds(50);
@@ -17,7 +17,8 @@ bool run_transfer(const char *folder, bool busy_poll = false) {
     int turns_after_close = 0;
     for (int turns = 0; !one.is_done() || !two.is_done(); turns++) {
       if (turns > 3'000) rsl::fail_test("the transfer hangs");
-      // The other side may get no event. In production, the ping timeout covers that case.
+      // Give up soon after one side closes, because the other side may never get an event. In
+      // production, the ping timeout closes such a connection.
       if ((one.is_closed || two.is_closed) && ++turns_after_close > 10) return false;
       one.turn();
       two.turn();
@@ -28,7 +29,7 @@ bool run_transfer(const char *folder, bool busy_poll = false) {
   }
 }
 
-/** Checks that a sender stops at exactly its credits while the receiver stalls, then resumes. */
+/** Checks that a sender sends one message per credit to a stalled receiver, and later resumes. */
 void test_stalled_receiver(const char *folder) {
   const rsl::Settings settings = rsl::make_settings(folder);
   rsl::TestSide one(settings, bytes_to_send), two(settings, 0);

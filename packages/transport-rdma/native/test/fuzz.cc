@@ -1,7 +1,9 @@
 // Sends random and nearly valid messages to an endpoint over raw verbs. The endpoint must deliver
-// only data that lies within one slot, track credits correctly, and close the lane on a violation.
-// Build with sanitizers. Arguments: the directory of the fake libraries, rounds, and a seed. For a
-// real device, pass "" as the directory and append the device's address.
+// only data that lies within one receive buffer (slot), track credits correctly, and close the
+// connection (lane) on a protocol violation.
+//
+// Build with sanitizers. Arguments: the directory of the fake libraries, the number of rounds, and
+// a seed. For a real device, pass "" as the directory and append the device's address.
 #include <fcntl.h>
 
 #include <chrono>
@@ -127,7 +129,7 @@ class RawClient {
   uint8_t buffer_[2 * half] = {};
 };
 
-/** Usually valid, sometimes slightly wrong, and sometimes random. */
+/** Returns a message that is usually valid, sometimes slightly wrong, and sometimes random. */
 std::vector<uint8_t> random_message() {
   const uint32_t data = random_below(rsl::layout.slot_bytes - rsl::Header::bytes) + 1;
   std::vector<uint8_t> message(random_below(60) == 0 ? random_below(8) : rsl::Header::bytes + data);

@@ -7,8 +7,8 @@
 
 namespace {
 
-// The number of turns depends on the device thread's speed. A side sends at most its credits per
-// turn, so this size guarantees at least 12 turns for each side.
+// The number of event loop turns in a transfer depends on the device thread's speed. A side sends
+// at most `credits` messages per turn, so this size guarantees at least 12 turns for each side.
 constexpr size_t bytes_to_send = 12 * rsl::layout.credits * rsl::layout.slot_bytes;
 constexpr int steps_max = 10'000;
 
@@ -61,7 +61,8 @@ bool remove_after(int step, const rsl::Settings &settings, const Device &device)
   one.dial(*two);
   for (int turns = 0; turns < step; turns++) {
     if (one.is_done() && two->is_done()) return false;
-    // Alternate, so that the removal also hits undelivered messages, requests and replies.
+    // Run one side per step, so that the removal can also happen while a message, connect request
+    // or reply is undelivered.
     (turns % 2 == 0 ? one : *two).turn();
   }
   device.remove();

@@ -6,20 +6,20 @@ import type { Role } from '@rsl/core';
 export type Pem = string | Uint8Array;
 
 /**
- * Which connections use TLS. A running group moves from plaintext to TLS through these modes, and
- * every member completes one step before any member takes the next:
+ * Which connections use TLS. To move a running group from plaintext to TLS, go through these modes
+ * in order. Every member must complete one step before any member takes the next:
  *
  * 1. `dial-plaintext`: accepts both TLS and plaintext, and dials plaintext.
  * 2. `dial-tls`: accepts both, and dials TLS. It never falls back to plaintext.
- * 3. `tls-only`: refuses plaintext. Only this mode keeps strangers out.
+ * 3. `tls-only`: refuses plaintext. Only this mode keeps unauthenticated peers out.
  */
 export type TlsMode = 'dial-plaintext' | 'dial-tls' | 'tls-only';
 
 /** Selects certificates. A certificate matches if it has any of the subjects or fingerprints. */
 export interface CertificateMatch {
   /**
-   * Attributes of the subject, as in `CN=db1.example, O=Example`. Attributes of other types are
-   * ignored. The certificate must also be signed by `ca`.
+   * Attributes that the subject must have, as in `CN=db1.example, O=Example`. Attribute types that
+   * are not listed are ignored. The certificate must also be signed by `ca`.
    */
   readonly subject?: string | readonly string[];
   /** The SHA-256 fingerprint in hex, with or without colons. The certificate needs no CA. */
@@ -42,13 +42,16 @@ export type TlsIdentity = { readonly group?: string | undefined } & (
 export interface AuthorizeRequest {
   /** The certificate of the other end. It is pinned or signed by `ca`, and has not expired. */
   readonly certificate: X509Certificate;
-  /** The identities that the certificate has without the hook. May be empty. */
+  /** The identities found from the certificate's names, `members` and `clients`. May be empty. */
   readonly identities: readonly TlsIdentity[];
   /** The address of the other end, as `host:port`. */
   readonly remote: string;
 }
 
-/** `true` keeps the certificate's identities, a list replaces them, and `false` refuses it. */
+/**
+ * The result of `authorize`. `true` keeps the certificate's identities, a list replaces them, and
+ * `false` refuses the connection.
+ */
 export type AuthorizeResult = boolean | readonly TlsIdentity[];
 
 /** The `tls` option. `key`, `cert` and `ca` are enough for mutual TLS. */
@@ -65,20 +68,20 @@ export interface TlsOptions {
    */
   readonly ca?: Pem | readonly Pem[] | undefined;
   /**
-   * The certificates of each member, by ID, in every group. If this option is set, the names
-   * `rsl:member/GROUP/ID` in certificates are ignored.
+   * Maps each member ID to its certificates. Applies to every group. If this option is set, URI
+   * names of the form `rsl:member/GROUP/ID` in certificates are ignored.
    */
   readonly members?: Readonly<Record<number, CertificateMatch>> | undefined;
   /**
-   * The certificates of each client, by name, in every group. If this option is set, the names
-   * `rsl:client/GROUP/ROLE/NAME` in certificates are ignored.
+   * Maps each client name to its certificates. Applies to every group. If this option is set, URI
+   * names of the form `rsl:client/GROUP/ROLE/NAME` in certificates are ignored.
    */
   readonly clients?: Readonly<Record<string, ClientCertificateMatch>> | undefined;
   /**
-   * Decides who holds a trusted certificate. It is called for each new connection in either
-   * direction, and again for each open connection after `reloadTls`, always on the thread that
-   * passed it. The connection is refused if the hook throws, rejects, returns anything else than
-   * `true` or a list of identities, or takes more than 3 s.
+   * Decides which identities a trusted certificate has. The hook is called for each new connection
+   * in either direction, and again for each open connection after `reloadTls`. It always runs on
+   * the thread that supplied this option. The connection is refused if the hook throws, rejects,
+   * returns anything other than `true` or a list of identities, or takes more than 3 s.
    */
   readonly authorize?:
     | ((request: AuthorizeRequest) => AuthorizeResult | Promise<AuthorizeResult>)
@@ -90,7 +93,7 @@ export interface TlsOptions {
    * log in with only a password. Defaults to true, except in `startNode` with `users`.
    */
   readonly requiresClientCertificate?: boolean | undefined;
-  /** How long before `cert` or a CA expires the hourly warnings start. Defaults to 30 days. */
+  /** Logs an hourly warning once `cert` or a CA is this close to expiry. Defaults to 30 days. */
   readonly expiryWarningMs?: number | undefined;
 }
 
@@ -101,7 +104,7 @@ export interface TlsStatus {
   readonly fingerprint: string | undefined;
   /** When `cert`, or an intermediate certificate in it, expires. */
   readonly expiresAt: Date | undefined;
-  /** When the first of the trusted CAs expires. Undefined without `ca`. */
+  /** The earliest expiry among the trusted CAs. Undefined without `ca`. */
   readonly caExpiresAt: Date | undefined;
 }
 
@@ -109,21 +112,21 @@ export interface TlsStatus {
 export interface TlsControl {
   /**
    * Replaces the given TLS options and keeps the others. To remove an option, pass `undefined`.
-   * Connections whose certificate is no longer accepted are closed. Connections to peers that use
-   * the previous `cert`, or plaintext where the mode now dials TLS, are reopened one peer at a
-   * time, and the promise resolves after that.
+   * Connections whose certificate is no longer accepted are closed. A peer connection is reopened
+   * if it uses the previous `cert`, or if it is plaintext and the new mode dials TLS. Peers are
+   * reconnected one at a time, and the promise resolves after the last one.
    *
-   * Rejects with RSL_INVALID_OPTION, and changes nothing, if `tls` was not set at the start, if an
+   * Rejects with RSL_INVALID_OPTION, and changes nothing, if `tls` was not set at startup, if an
    * option is invalid, or if the new options would refuse this member's own certificate.
    */
   readonly reloadTls: (changes: TlsOptions) => Promise<void>;
-  /** Returns undefined if `tls` is not set. */
+  /** Returns the TLS settings in use, or undefined if `tls` is not set. */
   readonly tlsStatus: () => TlsStatus | undefined;
 }
 
 /**
  * Maps the address of a member, as `host:port`, to the address to connect to, in the same format.
- * It is called for every new connection, on the thread that passed it. If it throws, rejects or
- * takes more than 3 s, the attempt fails and is retried.
+ * The resolver is called for every new connection, on the thread that supplied it. If it throws,
+ * rejects or takes more than 3 s, the connection attempt fails and is retried.
  */
 export type AddressResolver = (address: string) => string | Promise<string>;

@@ -1,6 +1,7 @@
 /**
- * Decides whether a certificate chain is trusted. OpenSSL verifies a chain only during a handshake,
- * so this check repeats the part that can change while a connection is open: the CAs and the time.
+ * Decides whether a certificate chain is trusted. OpenSSL verifies a chain only during a handshake.
+ * While a connection is open, the trusted CAs can change and certificates can expire, so this
+ * module checks the issuers and expiry dates itself.
  */
 import type { X509Certificate } from 'node:crypto';
 import type { TlsIdentity } from './api.ts';
@@ -46,7 +47,8 @@ export function checkChain(
   nowMs: number,
 ): Verified | TlsProblem {
   const name = `its certificate ${nameOf(certificate)}`;
-  // For an older version, Deno completes the handshake even if the other end lacks the key.
+  // On Deno, require X.509 version 3. With an older certificate, Deno completes the handshake even
+  // if the other end lacks the private key.
   if ('deno' in process.versions && ![certificate, ...intermediates].every(isVersion3)) {
     const problem = 'or a CA of it is older than X.509 version 3, which Deno cannot verify';
     return {
@@ -72,7 +74,10 @@ export function checkChain(
   return { reason: 'certificate-untrusted', detail };
 }
 
-/** In DER, the version is the first field inside two nested sequences, and version 3 is a 2. */
+/**
+ * Returns true for an X.509 version 3 certificate. In DER, the version is the first field inside
+ * two nested sequences, and version 3 is encoded as the integer 2.
+ */
 function isVersion3({ raw }: X509Certificate): boolean {
   const skipHeader = (at: number): number => at + 2 + Math.max(0, raw.readUInt8(at + 1) - 0x80);
   const versionAt = skipHeader(skipHeader(0));
@@ -82,7 +87,10 @@ function isVersion3({ raw }: X509Certificate): boolean {
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 
-/** Returns when the longest-lived path to one of `authorities` expires, or -Infinity if none. */
+/**
+ * Returns the expiry time of the longest-lived chain from `certificate` to one of `authorities`, or
+ * -Infinity if there is no such chain.
+ */
 function findChainExpiry(
   certificate: X509Certificate,
   intermediates: readonly X509Certificate[],
@@ -91,7 +99,8 @@ function findChainExpiry(
   const anchors = authorities.filter(
     (authority) => authority.raw.equals(certificate.raw) || isIssuedBy(certificate, authority),
   );
-  // Following one issuer, and each at most once, bounds the work for a crafted chain.
+  // Follow only the first matching issuer, and use each intermediate at most once. This limits the
+  // work that a malicious chain can cause.
   const issuer = intermediates.find((candidate) => isIssuedBy(certificate, candidate));
   const remaining = intermediates.filter((candidate) => candidate !== issuer);
   const viaIssuerMs = issuer ? findChainExpiry(issuer, remaining, authorities) : -Infinity;

@@ -1,6 +1,7 @@
 /**
- * The TLS state of one open transport, listener or connector. It verifies new connections, closes
- * open ones that a rotation or the passage of time has made invalid, and warns before an expiry.
+ * The TLS state of one open transport, listener or connector. It verifies new connections, and
+ * closes open connections whose certificate has expired or is no longer accepted after a reload. It
+ * also warns before our own certificate or a CA expires.
  */
 import { X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -14,7 +15,7 @@ import type { TlsProblem } from './refusals.ts';
 import { TlsSession } from './session.ts';
 import { checkOwnChain, createSecureContextFor, type TlsSettings } from './settings.ts';
 
-/** Runs the user's hook. Resolves with undefined if the hook refuses the certificate. */
+/** Runs the user's `authorize` hook. Resolves with undefined if it refuses the certificate. */
 export type Authorize = (request: AuthorizeRequest) => Promise<readonly TlsIdentity[] | undefined>;
 
 export interface TlsEnvironment {
@@ -26,8 +27,8 @@ const warningIntervalMs = 3_600_000;
 /** The most refusals that are logged in ten seconds. */
 const logKeysMax = 64;
 const intermediatesMax = 6;
-/** How many open connections are checked at once, so that a reload does not flood the hook. */
-const recheckedAtOnceMax = 64;
+/** How many connections a reload checks at once, to avoid flooding the `authorize` hook. */
+const concurrentRechecksMax = 64;
 
 export class TlsContext {
   /** Called after a reload, to reopen the connections whose session is outdated. */
@@ -60,7 +61,10 @@ export class TlsContext {
     return this.#settings.mode !== 'dial-plaintext';
   }
 
-  /** The options of a TLS socket. `verify` replaces Node's checks, so that it can say why. */
+  /**
+   * The options for a TLS socket. Node's automatic rejection is disabled, because `verify` checks
+   * the certificate instead and can report the reason for a refusal.
+   */
   get socketOptions(): { secureContext: SecureContext; rejectUnauthorized: false } {
     return { secureContext: this.#secureContext, rejectUnauthorized: false };
   }
@@ -70,13 +74,14 @@ export class TlsContext {
   }
 
   /**
-   * Examines the certificate once the handshake has completed. `used` is the settings with which
-   * the handshake began. Never rejects: the caller must call a `check` method of the session.
+   * Checks the other end's certificate after the handshake. `used` holds the settings with which
+   * the handshake began. A refused certificate does not reject the promise, so the caller must call
+   * one of the session's `check…` methods.
    */
   async verify(socket: TLSSocket, remote: string, used: TlsSettings): Promise<TlsSession> {
     const ownFingerprint = used.chain[0]?.fingerprint256;
     const handshake = { version: socket.getProtocol(), ownFingerprint, chain: readChain(socket) };
-    // Track it first, so that no reload can miss it.
+    // Track the session before evaluating it, so that a concurrent reload also rechecks it.
     const session = this.#track(new TlsSession(this, remote, handshake), socket);
     await this.#evaluate(session);
     return session;
@@ -89,7 +94,7 @@ export class TlsContext {
     this.tick();
     const sessions = [...this.#streams.keys()];
     while (sessions.length > 0) {
-      const some = sessions.splice(0, recheckedAtOnceMax);
+      const some = sessions.splice(0, concurrentRechecksMax);
       await Promise.all(some.map((session) => this.#recheck(session)));
     }
     await this.renewConnections();
@@ -111,7 +116,7 @@ export class TlsContext {
     this.#environment.logger.error({ event: 'tls-own-certificate', group }, message);
   }
 
-  /** Logs a problem of a connection, at most once in ten seconds for each host and reason. */
+  /** Logs a connection problem, at most once every ten seconds for each host and reason. */
   report(action: string, remote: string, { detail, reason }: Report): void {
     const key = `${action} ${remote.slice(0, remote.lastIndexOf(':'))} ${reason}`;
     const fields = { code: 'RSL_PEER_REFUSED', remote, reason };
@@ -136,7 +141,10 @@ export class TlsContext {
     return session;
   }
 
-  /** Updates the session from the current settings, even if they change while the hook runs. */
+  /**
+   * Checks the session's certificate, and stores the identities or the problem in the session.
+   * Starts over if the settings change while the `authorize` hook runs.
+   */
   async #evaluate(session: TlsSession): Promise<void> {
     const chain = session.handshake?.chain;
     if (chain === undefined) return;
@@ -175,7 +183,7 @@ export class TlsContext {
     await this.#evaluate(session);
     const after = new Set(session.identities.map(describeIdentity));
     const lost = before.find((identity) => !after.has(identity));
-    const problem = session.isClient ? session.checkAnonymousClient() : session.checkConnection();
+    const problem = session.isClient ? session.checkClientConnection() : session.checkConnection();
     if (problem !== undefined) this.#close(session, problem);
     else if (lost !== undefined) {
       const detail = `its certificate no longer identifies ${lost}`;
@@ -222,7 +230,10 @@ const expired: TlsProblem = {
   detail: 'its certificate, or a CA of it, has expired',
 };
 
-/** Node sets `authorized` only on sockets that `tls.connect` or a `tls.Server` has created. */
+/**
+ * Exposes OpenSSL's verification result. The public `authorized` property cannot be used, because
+ * Node sets it only on sockets created by `tls.connect` or a `tls.Server`.
+ */
 interface SocketWithHandle {
   readonly ssl?: { verifyError?(): { readonly code?: string } | string | null };
 }
@@ -237,7 +248,7 @@ function readChain(socket: TLSSocket): PresentedChain | undefined {
   const [certificate, ...intermediates] = certificates;
   if (certificate === undefined) return undefined;
   const error = (socket as SocketWithHandle).ssl?.verifyError?.();
-  // Deno returns the code itself, which is empty if the chain is valid.
+  // Deno returns the error code as a string, which is empty if the chain is valid.
   if (typeof error === 'string')
     return { certificate, intermediates, opensslError: error || undefined };
   const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');

@@ -16,7 +16,10 @@ export interface TlsDial {
   /** Whether to tell an RSL listener why its certificate is refused. */
   readonly sendsNotice: boolean;
   onSecured(session: TlsSession): void;
-  /** The socket closes by itself afterwards. Other failures are `error` events of the socket. */
+  /**
+   * Called if we refuse the other end's certificate. The socket then closes by itself. Other
+   * failures are emitted as `error` events on the socket.
+   */
   onRefused(error: DialError): void;
 }
 
@@ -30,7 +33,7 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
       ...socketOptions,
       ...(onread && { onread }),
       ...(isIP(target.host) === 0 && { servername: target.host }),
-      // A certificate is bound to a member, not to a host name.
+      // Skip the host name check. A certificate identifies a member, not a host.
       checkServerIdentity: () => undefined,
     }),
   );
@@ -38,7 +41,7 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
     tls.report('refused', remote, problem);
     socket.end(dial.sendsNotice ? encodeNotice(problem.reason) : '').resume();
     setTimeout(() => socket.destroy(), lingerMs).unref();
-    // A failure of the hook may be temporary, so a client keeps trying.
+    // The `authorize` hook may fail temporarily. Report that as 'closed', so that a client retries.
     const reason = problem.reason === 'authorize-failed' ? 'closed' : 'tls';
     dial.onRefused(new DialError(reason, `TLS verification failed: ${problem.detail}`));
   };
@@ -56,10 +59,10 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
 
 const plaintextReplyCodes = /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/;
 
-/** Replaces an error of OpenSSL with a readable one. Returns other errors as they are. */
+/** Replaces an OpenSSL error with a readable error. Returns other errors unchanged. */
 export function explainTlsError(error: NodeJS.ErrnoException): Error {
   const { code = '' } = error;
-  // Deno reports a wrong handshake signature with the second code.
+  // Deno reports an invalid handshake signature as UNABLE_TO_VERIFY_LEAF_SIGNATURE.
   if (!code.startsWith('ERR_SSL_') && code !== 'UNABLE_TO_VERIFY_LEAF_SIGNATURE') return error;
   const description = plaintextReplyCodes.test(code)
     ? 'it answered the TLS handshake in plaintext; set the tls option there too'

@@ -5,7 +5,7 @@ import { chooseEvicted } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
-/** A socket whose unread bytes are those of the application. It is not flowing. */
+/** A socket that is past any TLS handshake and yields application data. Not in flowing mode. */
 export type SecuredSocket = Socket & { readonly security: TlsSession };
 
 export interface HandshakeLimits {
@@ -22,7 +22,7 @@ interface Pending {
   readonly acceptedAtMs: number;
   readonly onSecured: (socket: SecuredSocket, waitedMs: number) => void;
   stage: 'silent' | 'handshake' | 'verifying';
-  /** The TLS socket, once there is one. */
+  /** The raw socket at first, and the TLS socket once the handshake has started. */
   stream: Socket;
 }
 
@@ -32,8 +32,9 @@ export const tlsFirstByte = 0x16;
 const handshakeBytesMax = 32 * 1024;
 
 /**
- * A connection costs no TLS state until it sends its first byte. At `handshakesMax`, the host with
- * the most pending handshakes loses its oldest, so a flood from one host displaces only itself.
+ * Tracks pending handshakes. No TLS state is allocated until a connection sends its first byte.
+ * Above `handshakesMax`, the host with the most pending handshakes loses its oldest connection, so
+ * a flood from one host evicts only that host's connections.
  */
 export class TlsHandshakes {
   readonly #tls: TlsContext;
@@ -46,8 +47,9 @@ export class TlsHandshakes {
   }
 
   /**
-   * Calls `onSecured` unless the handshake fails. It also passes on plaintext connections and
-   * refused certificates, so that the caller can check `security` and reply in its own protocol.
+   * Runs the handshake on `socket`, and calls `onSecured` unless it fails. `onSecured` also
+   * receives plaintext connections and connections whose certificate was refused. The caller must
+   * check `security`, and can then send a refusal in its own protocol.
    */
   add(socket: Socket, remote: string, onSecured: Pending['onSecured']): void {
     const { remoteAddress } = socket;
@@ -90,12 +92,13 @@ export class TlsHandshakes {
     if (bytes === null) return void socket.destroy(); // The other end has closed.
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
-    // The stream can flow again only after Node has noticed that the listener is gone.
+    // Wait a tick: the stream cannot flow until Node notices that the `readable` listener is gone.
     else process.nextTick(() => this.#passPlaintext(entry));
   }
 
   #onTimeout(entry: Pending): void {
-    // Some plaintext clients connect long before they send anything.
+    // Treat a silent connection as plaintext if the mode allows it, because some plaintext clients
+    // connect long before they send anything.
     if (entry.stage === 'silent' && this.#tls.settings.mode !== 'tls-only') {
       entry.socket.removeAllListeners('readable');
       process.nextTick(() => this.#passPlaintext(entry));
@@ -126,7 +129,7 @@ export class TlsHandshakes {
     stream.on('error', onError);
     // Without a `tls.Server`, Node reports an invalid record only through this event.
     stream.on('_tlsError', (error: Error) => stream.destroy(error));
-    // Node does not close the socket itself if the server allows half-open connections.
+    // Close a socket that ends mid-handshake. With `allowHalfOpen`, Node would leave it open.
     stream.once('end', () => {
       if (entry.stage === 'handshake') stream.destroy();
     });

@@ -1,4 +1,4 @@
-/** Finds the identities in a certificate: from its URI names, or from the user's lists. */
+/** Finds a certificate's identities, from its URI names or the `members` and `clients` options. */
 import type { X509Certificate } from 'node:crypto';
 import type { ClientIdentity, Role } from '@rsl/core';
 import type { TlsIdentity } from './api.ts';
@@ -14,7 +14,10 @@ export interface IdentityRule {
   readonly fingerprints: readonly string[];
 }
 
-/** A list that is present, even if empty, replaces the URI names of its kind. */
+/**
+ * The rules for members and for clients. If a kind has a list of rules, even an empty one, the URI
+ * names of that kind in certificates are ignored.
+ */
 export type IdentityRules = Readonly<
   Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
 >;
@@ -25,7 +28,10 @@ export const isRole = (value: unknown): value is Role =>
 export const isMemberId = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65_535;
 
-/** Names in a certificate count only if a trusted CA has signed them. */
+/**
+ * Returns the certificate's identities. Its subject and URI names are used only if a trusted CA
+ * signed it. Otherwise only its fingerprint can match.
+ */
 export function findIdentities(
   certificate: X509Certificate,
   rules: IdentityRules,
@@ -34,7 +40,8 @@ export function findIdentities(
   const isSigned = trust === 'signed';
   const subject = isSigned ? parseSubject(certificate.subject ?? '', '\n') : undefined;
   const named = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
-  // A client's name becomes its subject, and a client may well be named after a member's host.
+  // Never match a client-only certificate to a member by subject. The subject holds the client's
+  // name, which could be the same as a member's host name.
   const isOnlyClient = named.length > 0 && named.every(({ kind }) => kind === 'client');
   const listed = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
     ({ fingerprints, identity, subjects }) =>
@@ -50,8 +57,9 @@ export function findIdentities(
 }
 
 /**
- * Node separates alternative names with `, `, and writes a name that contains a comma or a quote as
- * a JSON string. Matching whole entries keeps the text inside one name from passing as another.
+ * Matches one entry of `subjectAltName`. Node separates entries with `, `, and writes a name that
+ * contains a comma or a quote as a JSON string. Matching whole entries prevents text inside one
+ * name from being mistaken for a separate name.
  */
 const alternativeName = /([^:,"]+):("(?:[^"\\]|\\.)*"|[^,"]*)(?:, |$)/gy;
 
@@ -77,7 +85,10 @@ function parseUri(uri: string): TlsIdentity | undefined {
   return undefined;
 }
 
-/** Returns undefined unless every part is `TYPE=value`. A backslash escapes the next character. */
+/**
+ * Parses a subject into attributes. Returns undefined unless every part is `TYPE=value`. A
+ * backslash escapes the next character.
+ */
 export function parseSubject(text: string, separator: '\n' | ','): SubjectAttributes | undefined {
   const attributes = new Map<string, string[]>();
   const parts = text.match(new RegExp(String.raw`(?:\\.|[^\\+${separator}])+`, 'g')) ?? [];
@@ -91,7 +102,10 @@ export function parseSubject(text: string, separator: '\n' | ','): SubjectAttrib
   return attributes.size === 0 ? undefined : attributes;
 }
 
-/** A subject with a second `CN` does not match, because a CA may have checked only one of them. */
+/**
+ * Returns true if `subject` has exactly the wanted values for each attribute type in `wanted`. A
+ * subject with an extra `CN` does not match, because the CA may have checked only one `CN`.
+ */
 function hasAttributes(subject: SubjectAttributes, wanted: SubjectAttributes): boolean {
   const canonical = (values: readonly string[] = []): string => JSON.stringify(values.toSorted());
   return [...wanted].every(([type, values]) => canonical(values) === canonical(subject.get(type)));
@@ -106,7 +120,7 @@ export function isIdentity(value: unknown): value is TlsIdentity {
   return kind === 'client' && hasName && (role === undefined || isRole(role));
 }
 
-/** An omitted `group` or `id` matches any. */
+/** Returns true if `identities` includes member `id` of `group`. Omit either to match any value. */
 export const hasMember = (
   identities: readonly TlsIdentity[],
   group?: string,
@@ -134,7 +148,7 @@ export function findClient(
 export const describeGroup = (group: string | undefined): string =>
   group === undefined ? 'any group' : `group ${JSON.stringify(group)}`;
 
-/** Two identities are equal if their descriptions are. */
+/** Describes an identity. Callers also compare descriptions to test identities for equality. */
 export function describeIdentity(identity: TlsIdentity): string {
   const holder =
     identity.kind === 'member'

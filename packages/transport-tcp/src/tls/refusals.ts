@@ -25,8 +25,9 @@ export const describeTlsRefusal = (reason: TlsRefusalReason): string =>
   refusalReasons[reason].description;
 
 /**
- * A dialer that refuses the listener's certificate sends a notice instead of its hello: 'RSL' and
- * the code of the reason. Node cannot send a TLS alert once the handshake has completed.
+ * Encodes the notice that a dialer sends when it refuses the listener's certificate: 'RSL' and the
+ * reason code. The notice replaces the dialer's first message. It is needed because Node cannot
+ * send a TLS alert after the TLS handshake has completed.
  */
 export const encodeNotice = (reason: TlsRefusalReason): Uint8Array =>
   Buffer.from([...Buffer.from('RSL'), refusalReasons[reason].code]);

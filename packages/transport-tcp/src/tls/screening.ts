@@ -27,7 +27,10 @@ export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refus
   return { reason: 'tls-not-enabled', detail, reply: line('this RSL port does not use TLS') };
 }
 
-/** For a port with TLS. `clientGroup` is the group whose clients it serves, or '' if none. */
+/**
+ * Checks a connection to a port with TLS, and returns a refusal if it is not allowed. `clientGroup`
+ * is the group whose clients the port serves, or '' if there is none.
+ */
 export function screenTlsPort(
   tls: TlsContext,
   protocol: Protocol,
@@ -49,7 +52,7 @@ export function screenTlsPort(
   }
   session.isClient = protocol === 'client';
   const checkClient = () =>
-    clientGroup === '' ? session.checkAnonymousClient() : session.checkClient(clientGroup);
+    clientGroup === '' ? session.checkClientConnection() : session.checkClient(clientGroup);
   const problem = session.isClient ? checkClient() : session.checkMember();
   if (problem === undefined) return undefined;
   tls.report('refused', inbound.remote, problem);

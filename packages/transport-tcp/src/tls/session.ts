@@ -1,4 +1,7 @@
-/** What is known about the other end of one connection of a process that has the `tls` option. */
+/**
+ * Records and checks the identity of a connection's other end. When the `tls` option is set, every
+ * connection has a session, even if it uses plaintext.
+ */
 import type { ClientIdentity } from '@rsl/core';
 import type { SocketSecurity } from '@rsl/peering';
 import type { TlsIdentity } from './api.ts';
@@ -24,7 +27,7 @@ export class TlsSession implements SocketSecurity {
   problem: TlsProblem | undefined;
   identities: readonly TlsIdentity[] = [];
   expiresAtMs = Infinity;
-  /** Set once the connection has been accepted as that of a client. */
+  /** True if the other end connected as a client. */
   isClient = false;
   readonly #owner: { readonly settings: TlsSettings };
 
@@ -52,7 +55,10 @@ export class TlsSession implements SocketSecurity {
     return this.handshake.ownFingerprint !== chain[0]?.fingerprint256;
   }
 
-  /** The check that applies regardless of the identity that the other end claims. */
+  /**
+   * Returns a problem if the certificate was refused, or if the connection uses plaintext in
+   * `tls-only` mode. This check applies to both members and clients.
+   */
   checkConnection(): TlsProblem | undefined {
     if (this.isEncrypted || this.#owner.settings.mode !== 'tls-only') return this.problem;
     return { reason: 'tls-required', detail: 'it uses plaintext, but the mode is tls-only' };
@@ -73,13 +79,13 @@ export class TlsSession implements SocketSecurity {
   /** Checks that the other end may connect as a client of `group`. */
   checkClient(group: string): TlsProblem | undefined {
     if (this.handshake?.chain === undefined || this.problem !== undefined)
-      return this.checkAnonymousClient();
+      return this.checkClientConnection();
     if (this.clientOf(group) !== undefined) return undefined;
     return this.#wrongCertificate(`a client of ${describeGroup(group)}`);
   }
 
   /** The part of `checkClient` that does not depend on the group. */
-  checkAnonymousClient(): TlsProblem | undefined {
+  checkClientConnection(): TlsProblem | undefined {
     const isMissing = this.isEncrypted && this.handshake?.chain === undefined;
     if (isMissing && this.#owner.settings.requiresClientCertificate) return noCertificate;
     return this.checkConnection();

@@ -1,4 +1,4 @@
-/** Validates the `tls` option. No error repeats a value, because any value may be a private key. */
+/** Validates the `tls` option. Errors never quote option values, which might hold a private key. */
 import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { InvalidOptionError } from '@rsl/core';
@@ -33,7 +33,7 @@ export interface TlsSettings extends Trust {
   readonly expiryWarningMs: number;
 }
 
-/** A member listens, so it needs a certificate. A client only dials. */
+/** Who uses the options. A member listens, so it needs a certificate. A client only dials. */
 export type TlsUser = 'member' | 'client';
 
 const optionNames: OptionNames<TlsOptions> = {
@@ -62,7 +62,7 @@ export function checkTlsOptionNames(options: unknown): void {
   checkOptionNames(options, optionNames, 'tls.');
 }
 
-/** Throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
+/** Validates the options, or throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
 export function parseTlsOptions(options: TlsOptions, user: TlsUser, nowMs: number): TlsSettings {
   checkTlsOptionNames(options);
   const { authorize, expiryWarningMs = defaultExpiryWarningMs, mode = 'tls-only' } = options;
@@ -133,7 +133,7 @@ function textOf(option: string, pem: unknown): string {
 }
 
 function parseCertificates(option: string, pem: unknown): X509Certificate[] {
-  // Splitting at the first line of each certificate reveals one that is cut off.
+  // Split at the BEGIN lines only, so that a truncated certificate fails instead of being skipped.
   const [, ...blocks] = textOf(option, pem).split('-----BEGIN CERTIFICATE-----');
   check(blocks.length > 0, option, notPem('certificate'));
   try {
@@ -198,7 +198,7 @@ function parseRules(
   });
 }
 
-/** Checks our own certificate as a peer with the same settings would, but without the hook. */
+/** Checks our own certificate as a peer with the same settings would, except for `authorize`. */
 export function checkOwnChain(
   settings: TlsSettings,
   nowMs: number,
@@ -210,7 +210,8 @@ export function checkOwnChain(
 
 /** Throws RSL_INVALID_OPTION if peers with the `next` settings would stop accepting this member. */
 export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: number): void {
-  // The previous certificate may have expired by now, which must not disable the check.
+  // Evaluate the previous certificate at a time before its expiry. Otherwise an expired certificate
+  // would skip the checks below.
   const before = checkOwnChain(previous, Math.min(nowMs, earliestExpiry(previous.chain) - 1));
   const after = checkOwnChain(next, nowMs);
   if (before === undefined || after === undefined || 'reason' in before) return;
@@ -252,7 +253,8 @@ export function createSecureContextFor({ authorities, chain, key }: TlsSettings)
     ciphers,
     honorCipherOrder: true,
     sessionIdContext: 'rsl',
-    // A resumed session presents no certificate, and a renegotiation could present another.
+    // Disable session tickets, because a resumed session presents no certificate. Disable
+    // renegotiation, which could present a different certificate.
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
   });
 }

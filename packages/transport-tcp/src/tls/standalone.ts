@@ -1,4 +1,4 @@
-/** TLS for other protocols, such as that of Redis, with the certificates and checks of RSL. */
+/** Applies RSL's TLS certificates and checks to other protocols, such as the Redis protocol. */
 import type { Socket } from 'node:net';
 import { type ClientIdentity, ConnectError, type Logger, stderrLogger } from '@rsl/core';
 import { guardLogger } from '@rsl/core/internal';
@@ -26,7 +26,7 @@ export interface TlsAcceptorOptions {
   readonly tls: TlsOptions;
   /** The group that client certificates must be valid in. */
   readonly group: string;
-  /** If set, an error is logged unless peers would accept `tls.cert` as that of this member. */
+  /** This member's ID. If set, an error is logged if peers would refuse `tls.cert` for this ID. */
   readonly id?: number | undefined;
   /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
@@ -36,7 +36,7 @@ export interface TlsAcceptorOptions {
   readonly handshakeTimeoutMs?: number;
   /** Also accepts the certificates of the group's members. Defaults to false. */
   readonly acceptsMembers?: boolean;
-  /** Encodes the reply to a refused client, given a phrase that says why. Default: a line. */
+  /** Formats the reply to a refused client. Defaults to the description followed by CR LF. */
   readonly formatRefusal?: (description: string) => string;
 }
 
@@ -47,7 +47,7 @@ export interface AcceptedConnection {
    * certificate expires or is no longer accepted after `reloadTls`.
    */
   readonly socket: Socket;
-  /** Undefined if the client presented no certificate, or if the mode allowed plaintext. */
+  /** The client's identity. Undefined if it presented no certificate or connected in plaintext. */
   readonly identity: ClientIdentity | undefined;
   readonly isEncrypted: boolean;
   /** Whether `acceptsMembers` is set and the certificate is that of a member of the group. */
@@ -56,7 +56,10 @@ export interface AcceptedConnection {
 
 /** Secures the sockets of clients that a `net.Server` has accepted. */
 export interface TlsAcceptor extends TlsControl {
-  /** Takes over an unread socket. Calls `onAccepted`, or else logs why not and closes it. */
+  /**
+   * Runs the handshake on a socket that has not been read from. Calls `onAccepted` on success.
+   * Otherwise logs the reason and closes the socket.
+   */
   accept(socket: Socket, onAccepted: (connection: AcceptedConnection) => void): void;
   /** Closes the sockets that have not been accepted yet, and stops the acceptor's timer. */
   close(): void;
@@ -87,7 +90,8 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
     if (refused.size >= limits.handshakesMax) return void socket.destroy();
     refused.add(socket);
     socket.once('close', () => refused.delete(socket));
-    // Closing with unread data would reset the connection and could discard the reply.
+    // Drain the input. Closing with unread data would reset the connection and could lose the
+    // reply.
     socket.resume().end(reply);
     setTimeout(() => socket.destroy(), 4 * lingerMs).unref();
   };
@@ -118,7 +122,7 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
 
 /** Options for {@link dialTls}. */
 export interface DialTlsOptions {
-  /** The mode is ignored: the connection always uses TLS. */
+  /** The TLS options. `mode` is ignored: the connection always uses TLS. */
   readonly tls: TlsOptions;
   /** The group that the server must be a member of. Undefined allows any group. */
   readonly group: string | undefined;
@@ -131,7 +135,7 @@ export interface DialTlsOptions {
 /**
  * Connects to a {@link tlsAcceptor}, and verifies that it holds the certificate of a member.
  * Rejects with RSL_INVALID_OPTION or RSL_CONNECT_FAILED. If the acceptor refuses our certificate,
- * its reason is the first data on the socket.
+ * it sends the reason as the first data on the returned socket.
  */
 export async function dialTls(target: HostPort, options: DialTlsOptions): Promise<Socket> {
   const { group, handshakeTimeoutMs = 5_000 } = options;

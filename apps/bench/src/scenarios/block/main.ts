@@ -18,7 +18,7 @@ import { MultiProcessGroup, type ProcessesById } from './group.ts';
 const loadMs = 5_000;
 const bootstrapAttemptsMax = 10;
 const catchUpTimeoutMs = 300_000;
-/** The minimum commands per second for each group, summed over its two unblocked replicas. */
+/** The minimum commands per second for each group, summed over its two followers. */
 const commandsPerSecondMin = 10;
 
 interface GroupResult extends ProbeStats {
@@ -52,7 +52,10 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
   }
 }
 
-/** Creates a second group that never blocks. Retries until one process leads both groups. */
+/**
+ * Creates a second group whose state machine never blocks. Retries until the same process leads
+ * both groups.
+ */
 async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
   for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
     const leaderId = await first.waitForLeader();

@@ -1,4 +1,4 @@
-/** `rsl-bench efficiency`: prints the median and the range of each figure, next to its target. */
+/** `rsl-bench efficiency`: prints the median and range of each measurement, next to its target. */
 import { median } from '../../math.ts';
 import { describeMachine } from '../../summary.ts';
 import type { Verdict } from '../../verdict.ts';
@@ -14,7 +14,8 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
       figures.push(...(await measure(settings)));
     } catch (error) {
       if ((error as Error).name === 'AbortError') throw error;
-      // One missing tool should not cost the caller the other rows.
+      // Report the error and continue, so that one missing tool does not prevent other
+      // measurements.
       console.error(`${name} failed: ${(error as Error).message}`);
       isCorrect = false;
     }

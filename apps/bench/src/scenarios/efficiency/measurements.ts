@@ -1,4 +1,7 @@
-/** The measurements of `rsl-bench efficiency`. The two sides of each ratio run alternately. */
+/**
+ * The measurements of `rsl-bench efficiency`. Most compare RSL with a reference, such as Redis, by
+ * running the two alternately.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureBaseline } from '../../baseline/baseline.ts';
 import { measureExternalProgram } from '../../compare.ts';
@@ -13,11 +16,14 @@ import { countSystemCalls } from './system-calls.ts';
 export interface Settings {
   readonly rounds: number;
   readonly small?: boolean;
-  /** The script that measures C raft. */
+  /** The path of the script that benchmarks the C `raft` library. */
   readonly cRaft?: string;
 }
 
-/** One row of the table, with one sample per round. A pair stands for its ratio. */
+/**
+ * One row of the results table, with one sample per round. A sample that has a `reference` is
+ * reported as `value / reference`. `min` and `max` are targets for the median.
+ */
 export interface Figure {
   readonly name: string;
   readonly samples: readonly (readonly [value: number, reference?: number])[];
@@ -27,7 +33,7 @@ export interface Figure {
 
 type MeasureRun = () => Promise<PerformanceStats & { readonly cores: number }>;
 
-/** The defaults of `rsl-bench`, with `changes`. */
+/** Returns the default workload of `rsl-bench`, with `changes` applied. */
 const workloadOf = ({ small }: Settings, changes: Partial<Workload>): Workload => ({
   replicas: 3,
   transport: 'tcp',
@@ -53,7 +59,7 @@ async function repeat<T>(count: number, measure: () => Promise<T>): Promise<T[]>
   return results;
 }
 
-/** Starts and warms up a group. Its load runs only during a call of `measure`. */
+/** Starts and warms up a group, then calls `use`. The load runs only during calls to `measure`. */
 function withGroup<T>(workload: Workload, use: (measure: MeasureRun) => Promise<T>): Promise<T> {
   return withTempDir(undefined, async (directory) => {
     const group = new LocalGroup(workload);

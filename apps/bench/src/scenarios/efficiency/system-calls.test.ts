@@ -1,6 +1,6 @@
 /** Tests that the check of system calls can fail. */
 import { expect, test } from 'vitest';
-import { findExcesses, parseCounts } from './system-calls.ts';
+import { findExceededLimits, parseCounts } from './system-calls.ts';
 
 const outputWith = (writes: number | string): string =>
   `94000,,raw_syscalls:sys_enter,1,100.00
@@ -10,8 +10,8 @@ ${writes},,syscalls:sys_enter_write,1,100.00
 22000,,syscalls:sys_enter_futex,1,100.00`;
 
 test('accepts the usual counts, and rejects one more message per follower', () => {
-  expect(findExcesses([parseCounts(outputWith(17_000), 4_000)])).toEqual([]);
-  expect(findExcesses([parseCounts(outputWith(21_000), 4_000)])).toEqual([
+  expect(findExceededLimits([parseCounts(outputWith(17_000), 4_000)])).toEqual([]);
+  expect(findExceededLimits([parseCounts(outputWith(21_000), 4_000)])).toEqual([
     'write: 10.5 calls per command, but at most 9.4 are allowed',
   ]);
 });

@@ -22,14 +22,17 @@ const events = {
   futex: 'syscalls:sys_enter_futex',
 } as const;
 
-/** Calls per command. `ms` is the time per command. */
+/** The number of system calls of each kind per command. `ms` is the time per command. */
 export type SystemCallCounts = Record<keyof typeof events | 'ms', number>;
 
 /**
- * A command needs eight writes (two 2a, two 2b, three log completions and the reply) and three log
- * writes. One more message to each follower would exceed these limits. The total has more slack,
- * because the number of wakeups depends on the scheduler. `perMs` allows for heartbeats and timers,
- * so that a slow machine does not fail the check.
+ * The limits on system calls per command. A command needs eight `write` calls (two 2a messages, two
+ * 2b messages, three log completion signals and the reply) and three `pwrite` calls (one per log).
+ * One more message to each follower would exceed these limits. The total has more slack, because
+ * the number of wakeups depends on the scheduler.
+ *
+ * `perMs` is an extra allowance per elapsed millisecond for heartbeats and timers, so that a slow
+ * machine does not fail the check.
  */
 const limits = [
   { name: 'total', perCommand: 48, perMs: 3 },
@@ -44,12 +47,12 @@ export async function run(): Promise<Verdict> {
     countSystemCalls(servers, await servers.startReplicas(), 3, signal),
   );
   console.table(rounds);
-  const excesses = findExcesses(rounds);
+  const excesses = findExceededLimits(rounds);
   for (const excess of excesses) console.error(excess);
   return { isCorrect: excesses.length === 0, isFast: true };
 }
 
-export function findExcesses(rounds: readonly SystemCallCounts[]): string[] {
+export function findExceededLimits(rounds: readonly SystemCallCounts[]): string[] {
   return limits.flatMap(({ name, perCommand, perMs }) => {
     const max = roundTo(perCommand + perMs * median(rounds.map(({ ms }) => ms)), 2);
     const count = median(rounds.map((round) => round[name]));
@@ -59,14 +62,17 @@ export function findExcesses(rounds: readonly SystemCallCounts[]): string[] {
   });
 }
 
-/** Returns the calls per command of each round. `servers` must run nothing but the replicas. */
+/**
+ * Returns the system calls per command for each round. Every process in `servers` is counted, so
+ * `servers` must contain only the replicas.
+ */
 export async function countSystemCalls(
   servers: ServerProcesses,
   ports: readonly number[],
   rounds: number,
   signal: AbortSignal,
 ): Promise<SystemCallCounts[]> {
-  // V8's compiler threads make many calls at first.
+  // Warm up first, because V8's compiler threads make many system calls after startup.
   for (let i = 0; i < 3; i += 1) await redisBenchmark(await waitForLeaderPort(ports), load, signal);
   const counts: SystemCallCounts[] = [];
   for (let i = 0; i < rounds; i += 1) {
@@ -85,7 +91,10 @@ export async function countSystemCalls(
   return counts;
 }
 
-/** Throws if a count is too low to be true, because a load that failed would pass every limit. */
+/**
+ * Parses the output of `perf stat`. Throws if a count is implausibly low, because a run that sent
+ * no commands would otherwise pass every limit.
+ */
 export function parseCounts(csv: string, elapsedMs: number): SystemCallCounts {
   const rows = csv.split('\n').map((line) => line.split(','));
   const entries = Object.entries(events).map(([name, event]) => {

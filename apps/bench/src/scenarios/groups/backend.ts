@@ -58,7 +58,7 @@ async function openMemoryBackend(): Promise<GroupBackend> {
   };
 }
 
-/** Opens three runtimes, one per replica ID. All replicas in a runtime share its TCP and log. */
+/** Opens one `Runtime` per replica ID. Its replicas share one TCP transport and one log. */
 async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(

@@ -14,7 +14,10 @@ export interface IdleReport {
   readonly seconds: number; // The duration of the CPU measurement.
   /** The CPU usage of all idle groups together, as a percentage of one core. */
   readonly cpuPercent: number;
-  /** This and `heapBytes` are per group: three replicas with their state, logs and transports. */
+  /**
+   * `residentBytes` and `heapBytes` are the memory per group: three replicas with their state, logs
+   * and transports.
+   */
   readonly residentBytes: number;
   readonly heapBytes: number;
   readonly wakeMs: { readonly p50: number; readonly max: number };
@@ -67,7 +70,10 @@ async function waitForQuiescence(groups: readonly InProcessGroup[]): Promise<voi
   await waitFor(() => `${active.length} groups to quiesce`, areQuiescent, { intervalMs: 100 });
 }
 
-/** In some of the idle groups, times a command proposed on a follower, which wakes the leader. */
+/**
+ * Measures the latency of a command that wakes an idle group. Proposes on a follower in each of the
+ * first `wakeSampleCount` groups.
+ */
 async function measureWakeLatency(
   groups: readonly InProcessGroup[],
 ): Promise<{ p50: number; max: number }> {

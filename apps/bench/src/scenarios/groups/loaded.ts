@@ -13,7 +13,7 @@ export interface SaturatedGroupsReport {
   readonly rounds: number;
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
-  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. Both count commands. */
+  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. Both rates are in commands. */
   readonly ratio: number;
   /** Like `ratio`, but for commands per second of CPU time, which background load affects less. */
   readonly cpuRatio: number;

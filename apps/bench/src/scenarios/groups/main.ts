@@ -37,7 +37,7 @@ export async function run(options: Options): Promise<Verdict> {
   return verdict;
 }
 
-/** Each measurement gets a new process, so that garbage from one cannot slow down the next. */
+/** Runs a measurement in a new process, so that its garbage cannot slow down the next one. */
 async function runInChild<T>(
   nodeFlags: readonly string[],
   call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,

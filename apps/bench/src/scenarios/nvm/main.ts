@@ -75,7 +75,10 @@ function measureNative(program: string, inMemory: string, bytes: number): Append
   return JSON.parse(output) as AppendLatency;
 }
 
-/** Runs a full replica group on each kind of log. Returns p50 in µs with one command in flight. */
+/**
+ * Runs a full replica group on each kind of log, with one command in flight. Returns each group's
+ * median latency in µs.
+ */
 function measureReplicaGroups({ inMemory, onDisk }: Folders): Record<string, number> {
   const bench = [...process.execArgv, programPath()];
   const logs = {

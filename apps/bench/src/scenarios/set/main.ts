@@ -49,7 +49,7 @@ async function measure(
   return verdict;
 }
 
-/** A lost SET is hard to detect, so this sends INCRs and checks the counter on every replica. */
+/** Sends INCRs and checks the counter on every replica. A lost SET would be harder to detect. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
   await redisBenchmark(await waitForLeaderPort(ports), args, signal);

@@ -21,7 +21,7 @@ export function encodeFill(from: number, count: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/** Encodes a command that overwrites the start of one value. `bytes` (≥ 5) is its total size. */
+/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
   command.writeUInt8(opcodes.patch, 0);

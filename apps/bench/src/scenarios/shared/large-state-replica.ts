@@ -96,7 +96,7 @@ export class LargeStateReplica {
     this.#load = new OpenLoopLoad(this.#startedReplica, load);
   }
 
-  /** Attributes the load's statistics from now on to the phase `name`. */
+  /** Starts a named period of the load, whose statistics are reported separately. */
   startPhase(name: string): void {
     this.#runningLoad.startPhase(name);
   }

@@ -57,7 +57,7 @@ export function waitForLeader(replicas: readonly ReplicaProcess[]): Promise<Repl
   });
 }
 
-/** Waits until the other replicas have executed everything that the first one has. */
+/** Waits until the other replicas reach the slot that the first replica has executed. */
 export async function waitForCatchUp([first, ...others]: readonly ReplicaProcess[]): Promise<void> {
   if (first === undefined) return;
   const { executedThrough } = await first.rpc.status();

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { programPath } from '../../child.ts';
 import type { WorkloadSummary } from '../../summary.ts';
 
-/** The flags that `--small` appends to each workload. */
+/** The flags that `--small` appends to each workload, to make its run as short as possible. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
 /** Runs `rsl-bench` and prints its output. Throws only if the process prints no JSON summary. */

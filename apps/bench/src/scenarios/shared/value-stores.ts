@@ -12,7 +12,7 @@ export interface ValueStore {
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/** Stores each value as a string. At 1 GiB, garbage collection costs more than a save. */
+/** Stores each value as a string. With 1 GiB of values, GC costs more than saving a snapshot. */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -51,19 +51,20 @@ class StringStore implements ValueStore {
 const cellsPerPage = 65_536;
 
 /**
- * Stores each value in a fixed-size cell of a large buffer (a page), which the GC does not scan. A
- * value that a view from `freeze` may still read moves to a new cell on a write (copy-on-write).
+ * Stores each value in a fixed-size cell of a large buffer (a page), which the GC does not scan.
+ * Cells are copy-on-write: if a view from `freeze` may still read a cell, a write moves the value
+ * to a new cell.
  */
 class PagedStore implements ValueStore {
   readonly #valueBytes: number;
   readonly #map = new SnapshotMap<number, number>();
   readonly #pages: Buffer[] = [];
   #cellCount = 0;
-  #free: number[] = [];
+  #freeCells: number[] = [];
   #viewCount = 0;
   /** One flag per cell: 1 if the cell was assigned after the last freeze, so no view uses it. */
-  readonly #unshared: Uint8Array[] = [];
-  /** Cells that only views still use. They are freed when the last view ends. */
+  readonly #unsharedFlags: Uint8Array[] = [];
+  /** Cells with old values that only frozen views still read. Freed when the last view ends. */
   readonly #viewOnlyCells: number[] = [];
 
   constructor(valueBytes: number) {
@@ -84,7 +85,7 @@ class PagedStore implements ValueStore {
 
   freeze(): Iterable<[number, ValueWriter]> {
     this.#viewCount += 1;
-    for (const page of this.#unshared) page.fill(0);
+    for (const page of this.#unsharedFlags) page.fill(0);
     return this.#writersFor(this.#map.freeze());
   }
 
@@ -93,13 +94,15 @@ class PagedStore implements ValueStore {
       for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
     } finally {
       this.#viewCount -= 1;
-      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#viewOnlyCells.splice(0));
+      if (this.#viewCount === 0)
+        this.#freeCells = this.#freeCells.concat(this.#viewOnlyCells.splice(0));
     }
   }
 
   #assignCell(key: number, existing: number | undefined): number {
     // A new value needs a cell that has never been used, because it must be all zeros.
-    const cell = (existing === undefined ? undefined : this.#free.pop()) ?? this.#allocateCell();
+    const cell =
+      (existing === undefined ? undefined : this.#freeCells.pop()) ?? this.#allocateCell();
     if (existing !== undefined) {
       this.#copy(existing, this.#pageOf(cell), this.#startOf(cell));
       this.#viewOnlyCells.push(existing);
@@ -112,7 +115,7 @@ class PagedStore implements ValueStore {
   #allocateCell(): number {
     if (this.#cellCount % cellsPerPage === 0) {
       this.#pages.push(Buffer.alloc(cellsPerPage * this.#valueBytes));
-      this.#unshared.push(new Uint8Array(cellsPerPage));
+      this.#unsharedFlags.push(new Uint8Array(cellsPerPage));
     }
     this.#cellCount += 1;
     return this.#cellCount - 1;
@@ -128,7 +131,7 @@ class PagedStore implements ValueStore {
   }
 
   #unsharedFlagsOf(cell: number): Uint8Array {
-    return this.#unshared[Math.floor(cell / cellsPerPage)] as Uint8Array;
+    return this.#unsharedFlags[Math.floor(cell / cellsPerPage)] as Uint8Array;
   }
 
   #pageOf(cell: number): Buffer {

@@ -44,7 +44,10 @@ const lagSlotsMax = 200;
 /** More frequent polling would slow down the follower. */
 const pollIntervalMs = 50;
 
-/** Runs in a child process, whose larger V8 heap is needed by the TCP proxies between replicas. */
+/**
+ * Runs the scenario in a child process. The child starts with a larger V8 heap, which the TCP
+ * proxies between the replicas need.
+ */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {
@@ -70,7 +73,10 @@ export const childFunctions = {
   },
 };
 
-/** Must run before the replicas are opened, while the machine is otherwise idle. */
+/**
+ * Measures raw network and disk bandwidth. Call it before opening the replicas, while the machine
+ * is idle.
+ */
 async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: number) {
   const [from, to] = [sourceIds[0] as number, followerId];
   const [, link] = await Promise.all(
@@ -81,7 +87,10 @@ async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: n
   return { link: link as number, disk };
 }
 
-/** Stops the follower and has its peers truncate slots it needs. Returns the snapshot size. */
+/**
+ * Stops the follower, then makes its peers save a snapshot and truncate the slots that the follower
+ * missed. Returns the snapshot's size.
+ */
 async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
   const sources = sourceIds.map((id) => cluster.replica(id));
   const all = [...sources, cluster.replica(followerId)];
@@ -130,7 +139,7 @@ async function injectFaults(cluster: ProxiedCluster, snapshotBytes: number): Pro
   return killed;
 }
 
-/** Kills the source that is currently sending the most. */
+/** Kills the source that is currently sending the most data, and returns its ID. */
 async function killActiveSource(cluster: ProxiedCluster): Promise<number> {
   const before = sourceIds.map((id) => cluster.bytesReceivedFrom(id));
   await sleep(20);

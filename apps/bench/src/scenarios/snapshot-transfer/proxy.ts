@@ -22,7 +22,7 @@ export class CountingProxy {
     return new CountingProxy(server, target);
   }
 
-  /** The proxy still accepts new connections afterwards. */
+  /** Resets all open connections. The proxy continues to accept new connections. */
   resetConnections(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy();
   }

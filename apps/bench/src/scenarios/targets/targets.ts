@@ -75,7 +75,10 @@ export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
   },
 };
 
-/** The latencies exclude failed commands, so a run with any errors misses every target. */
+/**
+ * Checks a workload's results against its targets. If any command failed, every target counts as
+ * missed, because the latencies exclude failed commands.
+ */
 export function checkTargets(workload: StandardWorkload, summary: WorkloadSummary): TargetResult[] {
   const results = workload.evaluate(summary);
   return results.map((result) => ({ ...result, isMet: result.isMet && summary.errors === 0 }));

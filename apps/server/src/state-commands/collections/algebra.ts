@@ -13,7 +13,7 @@ export interface Operand {
 
 const zeroIfNaN = (score: number): number => (Number.isNaN(score) ? 0 : score);
 
-/** `next` can be NaN, which MIN and MAX ignore. */
+/** The functions for the AGGREGATE option. `next` can be NaN, which MIN and MAX ignore. */
 export const aggregates = {
   SUM: (total: number, next: number) => zeroIfNaN(total + next),
   MIN: (total: number, next: number) => (next < total ? next : total),
@@ -34,7 +34,7 @@ const weigh = (value: true | ScoredMember, weight: number): number =>
 
 /** Returns the members of the result, in an order that is the same on all replicas. */
 export const combine = (combination: Combination): ScoredMember[] =>
-  combination.operation === 'union' ? unite(combination) : filterFirst(combination);
+  combination.operation === 'union' ? unite(combination) : intersectOrSubtract(combination);
 
 function unite({ aggregate, operands }: Combination): ScoredMember[] {
   const result = new Map<string, { member: string; score: number }>();
@@ -51,7 +51,12 @@ function unite({ aggregate, operands }: Combination): ScoredMember[] {
   return [...result.values()];
 }
 
-function filterFirst({ aggregate, limit, operands, operation }: Combination): ScoredMember[] {
+function intersectOrSubtract({
+  aggregate,
+  limit,
+  operands,
+  operation,
+}: Combination): ScoredMember[] {
   const [first, ...others] = operands as [Operand, ...Operand[]];
   const result: ScoredMember[] = [];
   for (let i = 0; i < first.members.size && result.length < limit; i++) {

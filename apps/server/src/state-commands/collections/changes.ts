@@ -1,4 +1,4 @@
-/** The changes that hashes, sets and sorted sets have in common, with their keyspace events. */
+/** Write operations shared by hashes, sets and sorted sets, including their keyspace events. */
 import type { Collection, Entry, ReadonlyEntry } from '../../state/entry.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { itemBytesByType, withSlack } from '../../state/memory-model.ts';
@@ -6,7 +6,7 @@ import type { Work } from '../../state/work.ts';
 import { checkItemLimit, checkKeyLimit, collectionOf } from '../values.ts';
 import { stepsTo } from './plan.ts';
 
-/** A name is hashed, and in a sorted set also compared with several others. */
+/** Storing this many bytes of member names costs one step of work, for hashing and comparisons. */
 const storedBytesPerStep = 16;
 
 /** Returns a writable entry with room for `count` more items. Creates the key if it is missing. */
@@ -23,7 +23,7 @@ export function openForAdding(
   return keyspace.put(key, new Type());
 }
 
-/** Completes a change. Removes the key if no items remain. */
+/** Marks the entry as changed and emits `event`. Removes the key if no items remain. */
 export function finishChange(keyspace: Keyspace, entry: Entry, event: string): void {
   const { size, type } = entry.value as Collection;
   if (size === 0) return removeAll(keyspace, entry, event);
@@ -37,7 +37,7 @@ export function removeAll(keyspace: Keyspace, entry: ReadonlyEntry, event: strin
   keyspace.notify('generic', 'del', entry.key);
 }
 
-/** Returns the number of items that existed. */
+/** Removes the named items from the collection at `key`, and returns how many existed. */
 export function removeItems(
   keyspace: Keyspace,
   key: string,
@@ -66,7 +66,7 @@ export function estimateStore(
   work.growthBytes += count * itemBytesByType[type] + withSlack(textBytes);
 }
 
-/** Replaces the key of `result`, or deletes it if the result is empty. Returns the size. */
+/** Stores `result` under its key, or deletes the key if `result` is empty. Returns its size. */
 export function store(keyspace: Keyspace, result: Entry, event: string): number {
   const { key } = result;
   const { size, type } = result.value as Collection;

@@ -12,7 +12,7 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { admitVisit, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeVisit, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface Form {
@@ -23,7 +23,7 @@ interface Form {
 }
 
 const noMembers = new SetValue();
-/** A hexadecimal weight is parsed with bigints. */
+/** The cost of parsing an argument. It is high because hexadecimal weights need bigints. */
 const stepsPerArgument = 16;
 const hashedBytesPerStep = 32;
 
@@ -40,7 +40,7 @@ function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Form): 
   return { operation, operands, aggregate: 'SUM', limit: Infinity, hasScores: false };
 }
 
-/** Parses the LIMIT options from argument `first`. A limit of 0 means none. */
+/** Parses the LIMIT options, starting at argument `first`. LIMIT 0 means unlimited. */
 function parseLimit(args: Args, first: number): number {
   let limit = 0;
   for (let i = first; i < args.count; i += 2) {
@@ -95,7 +95,7 @@ function parseAggregate(args: Args, index: number): Combination['aggregate'] {
   return aggregate;
 }
 
-/** Assumes that every visited member is in the result. */
+/** Adds the command's cost to `work`, assuming that every visited member is in the result. */
 function estimate(work: Work, { hasScores, operands }: Combination, form: Form): void {
   const isUnion = form.operation === 'union';
   const visited = isUnion ? operands : operands.slice(0, 1);
@@ -120,11 +120,12 @@ export function planCombination(
   const form = { type, operation, output };
   return (keyspace, args) => {
     const combination = (type === 'set' ? parseSets : parseSortedSets)(keyspace, args, form);
-    // An intersection visits only its smallest operand. Sums round as in Redis in this order.
+    // Sort by size, because an intersection iterates over its first operand. Redis adds scores in
+    // this order too, so floating-point sums round the same way.
     if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
     return {
       estimate(work) {
-        if (type === 'zset') admitVisit(work, args.count * stepsPerArgument);
+        if (type === 'zset') tryChargeVisit(work, args.count * stepsPerArgument);
         estimate(work, combination, form);
       },
       execute(reply) {

@@ -8,11 +8,11 @@ import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
-import { admitVisit, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeVisit, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
 
 const smallTextBytesMax = 16 * 1024;
 
-/** Counts a reply of the value or the score at a position. */
+/** Adds to `work` the cost of returning the hash value or score at `position`. */
 export function estimateValue(work: Work, items: Collection, position: number): void {
   if (items.type === 'hash') {
     work.itemSteps++;
@@ -31,7 +31,7 @@ export function positionsFrom(first: number, count: number): number[] {
   return positions;
 }
 
-/** Replies with one string per item. */
+/** Plans a command that replies with one string per item, such as HKEYS or HVALS. */
 export const planColumn =
   <Items extends Collection>(
     Type: new () => Items,
@@ -41,7 +41,7 @@ export const planColumn =
     const items = collectionOf(keyspace.find(args.text(0)), Type) ?? new Type();
     return {
       estimate(work) {
-        if (!admitVisit(work, items.size)) return;
+        if (!tryChargeVisit(work, items.size)) return;
         for (let i = 0; i < items.size; i++) work.addString(textAt(items, i));
       },
       execute(reply) {
@@ -51,7 +51,10 @@ export const planColumn =
     };
   };
 
-/** The cursor is the number of positions that remain. A scan visits them from the end downwards. */
+/**
+ * Plans HSCAN, SSCAN or ZSCAN. A scan runs from the last position to the first, so the cursor is
+ * the number of positions left to visit.
+ */
 export const planScan =
   (Type: new () => Collection): Planner =>
   (keyspace, args) => {
@@ -68,7 +71,7 @@ export const planScan =
     const first = isSmall ? 0 : Math.max(0, before - count);
     return {
       estimate(work) {
-        if (!admitVisit(work, 2 * (before - first))) return;
+        if (!tryChargeVisit(work, 2 * (before - first))) return;
         let nameBytes = 0;
         for (let i = first; i < before; i++) {
           nameBytes += items.nameAt(i).length;

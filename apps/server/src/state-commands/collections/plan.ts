@@ -1,11 +1,14 @@
-/** The costs of commands on hashes, sets and sorted sets, and how those commands are estimated. */
+/**
+ * Helps to estimate the cost of commands on hashes, sets and sorted sets before they execute. Costs
+ * are in *steps*, a unit of work that is the same on every replica.
+ */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError, type StateCommand } from '../command.ts';
 
-/** The steps of work for one item of a large collection, apart from its text. */
+/** The cost of each operation on one item of a large collection, excluding per-byte costs. */
 export const stepsTo = {
   draw: 6,
   lookUp: 3,
@@ -25,10 +28,10 @@ export interface Plan {
   execute(reply: ReplySink): void;
 }
 
-/** Must be cheap and change nothing. Throws CommandError to reject the command. */
+/** Parses a command, or throws CommandError to reject it. Must be cheap and change nothing. */
 export type Planner = (keyspace: Keyspace, args: Args) => Plan;
 
-/** Lets a command and its estimate share their parsing. A rejected command costs nothing. */
+/** Builds a command's `estimate` and `execute` from a planner. A rejected command costs nothing. */
 export const planned = (plan: Planner): Pick<StateCommand, 'estimate' | 'execute'> => ({
   estimate(keyspace, args, work) {
     try {
@@ -42,8 +45,11 @@ export const planned = (plan: Planner): Pick<StateCommand, 'estimate' | 'execute
 
 export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
 
-/** Adds steps that the estimate is about to take itself. Returns false if they are too many. */
-export function admitVisit(work: Work, steps: number): boolean {
+/**
+ * Adds `steps` to `work` before an estimate iterates over items. Returns false if the work limit is
+ * exceeded, in which case the estimate must skip the iteration.
+ */
+export function tryChargeVisit(work: Work, steps: number): boolean {
   work.itemSteps += steps;
   if (work.stepsLeft < 0) return false;
   work.scannedItems += steps;

@@ -11,15 +11,15 @@ import { formatDouble } from '../parsing/floats.ts';
 import { collectionOf, requireInteger, setOf } from '../values.ts';
 import { removeItems } from './changes.ts';
 import { estimateValue, positionsFrom } from './listing.ts';
-import { admitVisit, type Planner, replyOnly, stepsTo } from './plan.ts';
+import { tryChargeVisit, type Planner, replyOnly, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
-/** Returns positions below `size`. They are distinct unless `count` is negative. */
+/** Picks up to `count` distinct positions below `size`. A negative count allows repeats. */
 function draw(random: ReplicatedRandom, size: number, count: number): number[] {
   if (count >= size) return positionsFrom(0, size);
   if (count < 0) return positionsFrom(0, -count).map(() => random.below(size));
-  // The start of a Fisher-Yates shuffle, which stores only the positions that it has swapped.
+  // A partial Fisher-Yates shuffle. Only swapped positions are stored, instead of a whole array.
   const swapped = new Map<number, number>();
   return positionsFrom(0, count).map((i) => {
     const other = i + random.below(size - i);
@@ -57,7 +57,7 @@ export const planRandom =
       return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
-        if (!admitVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.draw)) return;
+        if (!tryChargeVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.draw)) return;
         for (const position of draw(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
           if (hasValues) estimateValue(work, items, position);
@@ -87,7 +87,7 @@ export const planRandomPop: Planner = (keyspace, args) => {
     draw(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      if (!admitVisit(work, Math.min(count, members.size) * stepsTo.draw)) return;
+      if (!tryChargeVisit(work, Math.min(count, members.size) * stepsTo.draw)) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
         work.itemSteps += stepsTo.changeTable + Math.floor(member.length / bytesPerStep);

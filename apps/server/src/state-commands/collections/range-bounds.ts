@@ -12,11 +12,11 @@ export interface Ranks {
   readonly count: number;
 }
 
-/** The steps of work to find both ends of a range. */
+/** The cost, in steps (units of work), of finding both ends of each kind of range. */
 export const searchSteps = { rank: 10, score: 30, lex: 150 } as const;
 
 type Side = 'min' | 'max';
-/** Returns the first rank in the range for a minimum, and the first after it for a maximum. */
+/** Resolves one end of a range to a rank: inclusive for the minimum, exclusive for the maximum. */
 type Bound = (members: SortedSet) => number;
 
 function parseRank(text: string, side: Side): Bound {

@@ -11,14 +11,16 @@ import { formatDouble } from '../parsing/floats.ts';
 import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
-import { admitVisit, type Planner, stepsTo } from './plan.ts';
+import { tryChargeVisit, type Planner, stepsTo } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
 
 export interface Selection extends Ranks {
   readonly members: SortedSet;
 }
 
-/** What the name of a command implies. Its options may choose the rest. */
+/**
+ * The options implied by a command's name, as in ZREVRANGEBYSCORE. Arguments may set the others.
+ */
 interface Form {
   readonly kind?: RangeKind;
   readonly isReversed?: boolean;
@@ -26,7 +28,7 @@ interface Form {
 
 const noMembers = new SortedSet();
 
-/** `keyIndex` is 1 for ZRANGESTORE, which has no WITHSCORES. */
+/** Parses the options. `keyIndex` locates the source key: 1 for ZRANGESTORE, and 0 otherwise. */
 function parseOptions(args: Args, keyIndex: 0 | 1, form: Form) {
   let { isReversed, kind } = form;
   let [hasScores, offset, limit] = [false, 0, -1];
@@ -70,14 +72,14 @@ function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, form: Form) {
 export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
   members.range(first, count);
 
-/** For estimates. Returns no items if they are too many to visit. */
-export const visit = (work: Work, selection: Selection): ScoredMember[] =>
-  admitVisit(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+/** Returns the selected items and charges `work` for them. Returns [] if they exceed its limit. */
+export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
+  tryChargeVisit(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);
 
-/** `scores` is `pairs` in RESP3, and `flat` in RESP2. */
+/** Writes `items` as an array. The shape `scores` means `pairs` in RESP3 and `flat` in RESP2. */
 export function writeMembers(
   reply: ReplySink,
   items: readonly ScoredMember[],
@@ -106,7 +108,7 @@ export const planRange =
     return {
       estimate(work) {
         work.itemSteps += searchSteps[kind];
-        for (const { member, score } of visit(work, selection)) {
+        for (const { member, score } of itemsForEstimate(work, selection)) {
           work.addString(member);
           if (hasScores) estimateScore(work, score);
         }
@@ -123,7 +125,7 @@ export const planRangeStore: Planner = (keyspace, args) => {
   return {
     estimate(work) {
       work.itemSteps += searchSteps[selection.kind];
-      estimateStore(work, 'zset', selection.count, textBytesOf(visit(work, selection)));
+      estimateStore(work, 'zset', selection.count, textBytesOf(itemsForEstimate(work, selection)));
     },
     execute(reply) {
       const result = createSortedEntry(args.text(0), itemsOf(selection));
@@ -144,7 +146,7 @@ export const planRangeCount =
 export function estimateRemoval(work: Work, selection: Selection): void {
   if (selection.count === selection.members.size) return;
   work.itemSteps += selection.count * stepsTo.changeTree;
-  const textBytes = textBytesOf(visit(work, selection));
+  const textBytes = textBytesOf(itemsForEstimate(work, selection));
   work.itemSteps += Math.floor(textBytes / bytesPerStep);
 }
 

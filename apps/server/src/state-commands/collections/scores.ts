@@ -36,7 +36,7 @@ function parseItems(args: Args, options: Set<Option>): ScoredMember[] {
   return items;
 }
 
-/** Returns undefined if the options exclude the change. */
+/** Returns a member's new score, or undefined if NX, XX, GT or LT prevents the change. */
 function nextScore(
   old: number | undefined,
   given: number,

@@ -8,9 +8,15 @@ import { formatDouble } from '../parsing/floats.ts';
 import { sortedSetOf } from '../values.ts';
 import { estimateScore } from './listing.ts';
 import { type Plan, type Planner, replyOnly } from './plan.ts';
-import { estimateRemoval, itemsOf, removeRange, visit, writeMembers } from './ranges.ts';
+import { estimateRemoval, itemsOf, removeRange, itemsForEstimate, writeMembers } from './ranges.ts';
 
-/** The replies of ZPOPMIN without and with a count, of ZMPOP, and of BZPOPMIN. */
+/**
+ * The format of the reply:
+ * - `flat`: ZPOPMIN or ZPOPMAX without a count.
+ * - `scores`: ZPOPMIN or ZPOPMAX with a count.
+ * - `key-and-pairs`: ZMPOP or BZMPOP.
+ * - `key-and-item`: BZPOPMIN or BZPOPMAX.
+ */
 type Shape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
 
 export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Shape): Plan {
@@ -27,7 +33,7 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Sh
     estimate(work) {
       if (hasKey) work.addString(entry.key);
       estimateRemoval(work, selection);
-      for (const { member, score } of visit(work, selection)) {
+      for (const { member, score } of itemsForEstimate(work, selection)) {
         work.addString(member);
         estimateScore(work, score);
       }

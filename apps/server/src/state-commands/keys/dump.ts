@@ -1,6 +1,6 @@
 /**
- * DUMP and RESTORE. A payload has a signature, the name of the type, the number of strings, the
- * strings, and a little-endian CRC-32 of all that. Numbers and the lengths of strings are varints.
+ * DUMP and RESTORE. A payload consists of a signature, the type name, a string count, the strings,
+ * and a little-endian CRC-32 of the preceding bytes. The count and the string lengths are varints.
  */
 import { crc32 } from 'node:zlib';
 import type { Args } from '../../args.ts';
@@ -29,7 +29,7 @@ import {
 const signature = 'RSL\x01';
 const checksumBytes = 4;
 const stepsPerString = 5;
-/** Covers the length prefix, and the digits of a score. */
+/** The estimated overhead per string, for its length prefix or the digits of a score. */
 const extraBytesPerString = 16;
 
 export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {

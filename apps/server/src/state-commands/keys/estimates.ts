@@ -1,9 +1,9 @@
-/** Lets an estimate, which must not throw, use the parser of its command. */
+/** Lets a command's cost estimate, which must not throw, call a parser that may throw. */
 import { CommandError, type StateCommand } from '../command.ts';
 
 type Estimate = Exclude<StateCommand['estimate'], string>;
 
-/** A command that its parser rejects does no work. It gets the error when it executes. */
+/** Wraps `estimate` to ignore CommandError. The command reports the error when it executes. */
 export function ignoreRejection(estimate: Estimate): Estimate {
   return (keyspace, args, work) => {
     try {

@@ -15,7 +15,7 @@ export const badData = 'ERR Bad data format';
 
 interface CollectionType {
   readonly stringsPerItem: 1 | 2;
-  /** The memory and the work that adding an item takes, apart from its text. */
+  /** The cost of adding one item, excluding its text: memory in bytes, and work in steps. */
   readonly itemBytes: number;
   readonly itemSteps: number;
   create(): Value;
@@ -88,7 +88,7 @@ export function stringsOf({ value }: ReadonlyEntry): string[] {
   return strings;
 }
 
-/** The work of `createEntry`. */
+/** Estimates the cost of `createEntry`, in steps (units of work). */
 export function buildStepsOf(type: string, stringCount: number, textBytes: number): number {
   const { itemSteps = 3, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
   return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / hashedBytesPerStep);
@@ -100,11 +100,11 @@ export function overheadBytesOf(type: string, stringCount: number): number {
   return Math.ceil(stringCount / stringsPerItem) * itemBytes;
 }
 
-/** Returns an entry for `Keyspace.adopt`. Throws CommandError if the strings are no such value. */
+/** Builds an entry for `Keyspace.adopt`. Throws CommandError if `strings` is invalid for `type`. */
 export function createEntry(type: string, strings: readonly string[]): Entry {
   const [text = ''] = strings;
   if (type === 'string' && strings.length === 1 && text.length <= stateLimits.stringBytesMax) {
-    // The copy has none of the fragments that APPEND may have left in the original.
+    // Make a flat copy, because after APPEND, V8 may store the original as many fragments.
     return new Entry('', Buffer.from(text, 'latin1').toString('latin1'), 0);
   }
   const collection = collectionTypes.get(type);

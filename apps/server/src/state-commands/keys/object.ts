@@ -25,7 +25,7 @@ const frequencyNotTracked =
   'when switching between policies at runtime LRU and LFU data will take some time to adjust.';
 const embeddedStringBytesMax = 44;
 
-/** The longest reply is a help text. */
+/** Estimates the cost of OBJECT or MEMORY from the longest reply, that of OBJECT HELP. */
 export function estimateDescription(_keyspace: Keyspace, _args: Args, work: Work): void {
   work.itemSteps += helpLines.object.length;
   for (const line of helpLines.object) work.addString(line);

@@ -20,7 +20,7 @@ export function rename(keyspace: Keyspace, args: Args, ifTaken: 'replace' | 'ski
   const existing = keyspace.find(from);
   if (existing === undefined) throw new CommandError('ERR no such key');
   if (from === to || (ifTaken === 'skip' && keyspace.find(to) !== undefined)) return false;
-  // Later writes to the new key must not reach a value that an open save has yet to read.
+  // Copy the value if a snapshot in progress needs it, so writes to the new key cannot alter it.
   const source = keyspace.makeWritable(existing);
   keyspace.remove(source);
   keyspace.adoptAsNew(to, source, source.expireAtMs);

@@ -1,6 +1,7 @@
 /**
- * SCAN, KEYS and RANDOMKEY, which walk the table of entries. Its order is the same on all replicas.
- * An existing key only ever moves to a lower index, so a scan from the end downwards misses none.
+ * SCAN, KEYS and RANDOMKEY, which walk the keyspace's table of entries. The table has the same
+ * order on all replicas. An existing key only ever moves to a lower index, so a scan from the
+ * highest index downwards cannot miss it.
  */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
@@ -12,7 +13,7 @@ import { parseScanCursor, parseScanOptions, type ScanOptions } from '../parsing/
 import { ignoreRejection } from './estimates.ts';
 import { typeOf } from './items.ts';
 
-/** COUNT is a hint. A page ends after this much work, so that a high COUNT is not refused. */
+/** The work limit for one page of SCAN. A very high COUNT gets a shorter page, not an error. */
 const pageStepsMax = 200_000;
 const stepsPerKey = 3;
 const randomDrawsMax = 100;
@@ -48,7 +49,10 @@ const wholeTable = ({ size }: Keyspace, args: Args): Page => ({
   type: undefined,
 });
 
-/** If `stepsAvailable` does not cover even a visit to each key, the page is not shortened. */
+/**
+ * Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. If merely visiting the
+ * keys would exceed `stepsAvailable`, returns the largest possible page without examining them.
+ */
 function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page {
   const end = Math.min(parseScanCursor(args.text(0)) || Infinity, keyspace.size);
   const { count, pattern, type } = parseScanOptions(args, 1);
@@ -103,7 +107,9 @@ export function randomKey(keyspace: Keyspace, _: Args, reply: ReplySink): void {
   else reply.bulk(entry.key);
 }
 
-/** If the draws find only expired keys that await removal, takes the first key that is left. */
+/**
+ * Picks a random entry. If every attempt hits an expired key, returns the first unexpired entry.
+ */
 function drawEntry(
   keyspace: Keyspace,
   random: Keyspace['random'],

@@ -74,7 +74,7 @@ function completeRequest(request: SortRequest): SortRequest {
   if (request.count < 0) request.count = Infinity;
   if (request.getPatterns.length === 0) request.getPatterns.push('#');
   if (type !== 'set' || request.isSorted) return request;
-  // A set has no order of its own, so Redis also sorts one that is stored or read by a script.
+  // A set is unordered, so sort it alphabetically, as Redis does for STORE and in scripts.
   return { ...request, isSorted: true, isAlpha: true, byPattern: '#' };
 }
 
@@ -142,7 +142,7 @@ function store(keyspace: Keyspace, key: string, values: readonly (string | undef
 function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRequest): string[] {
   const rows = items.map((item) => {
     const weight = lookUp(keyspace, request.byPattern, item);
-    // With ALPHA, a missing weight sorts before an empty one. Without it, the item breaks a tie.
+    // With ALPHA, a missing weight sorts before an empty one. Numeric sorts break ties by item.
     return request.isAlpha
       ? { item, rank: weight === undefined ? 0 : 1, text: weight ?? '' }
       : { item, rank: parseWeight(weight ?? ''), text: item };
@@ -154,7 +154,7 @@ function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRe
 
 const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Unlike a score, a weight may be empty, start with whitespace, or end at a zero byte. */
+/** Parses a weight. Unlike a score, it may be empty, start with whitespace, or end at a NUL. */
 function parseWeight(weight: string): number {
   const [text = ''] = weight.split('\0', 1);
   const value = text === '' ? 0 : parseDouble(text.replace(/^[ \t-\r]+/, ''));

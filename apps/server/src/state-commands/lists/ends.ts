@@ -101,7 +101,7 @@ export interface MoveRequest extends PopRequest {
   readonly destinationEnd: ListEnd;
 }
 
-/** Parses `source destination`, and the two ends if the command has them. */
+/** Parses `source destination [LEFT|RIGHT LEFT|RIGHT]`. The default ends are those of RPOPLPUSH. */
 export function parseMove(args: Args): MoveRequest {
   const hasEnds = args.count >= 4;
   return {

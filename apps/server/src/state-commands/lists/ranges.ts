@@ -9,8 +9,8 @@ import { CommandError } from '../command.ts';
 import { listOf, requireInteger } from '../values.ts';
 import { finishChange } from './ends.ts';
 
-/** LSET may copy one block of the list. */
-const setSteps = 8;
+/** The cost of LSET in steps (units of work). It may have to copy one block of the list. */
+const lsetSteps = 8;
 
 /** `from` and `to` are inclusive, and count from the end if they are negative. */
 interface Range {
@@ -64,7 +64,7 @@ export function lset(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 export function estimateSet(_keyspace: Keyspace, _args: Args, work: Work): void {
-  work.itemSteps += setSteps;
+  work.itemSteps += lsetSteps;
 }
 
 export function lrange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
@@ -81,7 +81,7 @@ export function estimateRange(keyspace: Keyspace, range: Range, work: Work): voi
   if (items instanceof List) work.addListItems(items, ...clampRange(range, items.length));
 }
 
-/** Copies the items that stay or pops the others, whichever are fewer. */
+/** Runs LTRIM. Copies the kept items to a new list if that is less work than popping the rest. */
 export function ltrim(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const range = parseRange(args);
   const current = keyspace.find(range.key);

@@ -10,7 +10,7 @@ import { CommandError } from '../command.ts';
 /** Asks for up to `count` items from the first of `keys` that exists. */
 export interface PopRequest {
   readonly keys: readonly string[];
-  /** The left end of a sorted set has the lowest scores. */
+  /** The end to pop from. For a sorted set, `left` means the lowest scores. */
   readonly end: ListEnd;
   readonly count: number;
 }
@@ -23,7 +23,7 @@ export function findFirst(keyspace: Keyspace, keys: readonly string[]): Readonly
   return undefined;
 }
 
-/** Parses `numkeys key... end [COUNT count]`, from argument `first`. */
+/** Parses `numkeys key... end [COUNT count]`, starting at argument `first`. */
 export function parseMultiPop(
   args: Args,
   first: number,
@@ -47,7 +47,7 @@ export function requireAtLeast(min: number, text: string, message: string): numb
   return Number(value);
 }
 
-/** Lets an estimate share its command's parser. A command that will be rejected costs nothing. */
+/** Builds a cost estimate that parses the arguments first. An invalid command costs nothing. */
 export const estimateWith =
   <Request>(
     parse: (args: Args) => Request,

@@ -21,13 +21,13 @@ interface Search {
   readonly key: string;
   readonly item: string;
   readonly from: ListEnd;
-  /** Undefined asks for one match, which LPOS returns without an array. */
+  /** The maximum number of matches. If undefined, it is 1, and LPOS replies without an array. */
   readonly matchesMax?: number | undefined;
   readonly skippedMatches?: number;
   readonly itemsMax?: number;
 }
 
-/** Returns the indexes in the order of the search. Gives up once `steps` exceeds `stepsMax`. */
+/** Returns the matching indexes in search order, and the work done. Stops after `stepsMax`. */
 function findMatches(
   items: ReadonlyList,
   { item, from, matchesMax = 1, skippedMatches = 0, itemsMax = Infinity }: Search,
@@ -47,7 +47,7 @@ function findMatches(
   return { indexes, steps };
 }
 
-/** Runs the search, so that a match near the start is cheap however long the list is. */
+/** Measures the cost by running the search, so an early match is cheap even in a long list. */
 function estimateSearch(items: ReadonlyList, search: Search, work: Work): number[] {
   const { stepsLeft } = work;
   const { indexes, steps } = findMatches(items, search, stepsLeft);
@@ -56,7 +56,8 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     work.itemSteps += steps;
     return indexes;
   }
-  // Reads are paced by an estimate that has no steps to spend, so assume the longest search.
+  // The search ran out of budget, so assume the worst case. Local reads are scheduled using an
+  // estimate with a budget of zero, for which `steps` alone would be far too low.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const longest = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
   work.itemSteps += Math.max(steps, Math.min(longest, workLimits.stepsMax - work.steps));
@@ -153,7 +154,7 @@ export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.integer(indexes.length);
 }
 
-/** LINSERT and LREM pop the items between the matches and an end, and push them back. */
+/** Estimates LINSERT or LREM, which pop items to reach the matches and then push them back. */
 export function estimateEdit(keyspace: Keyspace, search: Search, work: Work): void {
   const items = listOf(keyspace.find(search.key));
   if (items === undefined) return;
@@ -161,7 +162,10 @@ export function estimateEdit(keyspace: Keyspace, search: Search, work: Work): vo
   if (indexes.length > 0) work.itemSteps += shortestCover(indexes, items.length).count;
 }
 
-/** The fewest items at one end that include all `indexes`, which are ascending or descending. */
+/**
+ * Returns the end from which the fewest pops reach all `indexes`, and the number of pops. `indexes`
+ * must be sorted, in either direction.
+ */
 function shortestCover(indexes: number[], length: number): { end: ListEnd; count: number } {
   const outermost = [indexes[0] ?? 0, indexes.at(-1) ?? 0];
   const [left, right] = [Math.max(...outermost) + 1, length - Math.min(...outermost)];

@@ -13,7 +13,10 @@ export type TimeFormat = (typeof timeFormats)[number];
 export const lateExpiryDifference =
   'An expiry time after 2^53 − 1 ms (in about 285,000 years) is reduced to that time.';
 
-/** The result may be in the past. Throws CommandError if the Unix time overflows 64 bits. */
+/**
+ * Converts `time` to an expiry time, which may be in the past. Throws CommandError if the Unix time
+ * overflows 64 bits.
+ */
 export function computeExpireAtMs(
   { timeMs, timeOffsetMs }: Keyspace,
   time: Integer,
@@ -31,7 +34,7 @@ export function computeExpireAtMs(
   return Math.min(originMs + Number(time) * unitMs, stateLimits.expireAtMsMax);
 }
 
-/** Unlike EXPIRE, the string commands require a positive time. */
+/** Parses the expiry argument of a command such as SET. Unlike in EXPIRE, it must be positive. */
 export function parsePositiveExpiry(
   keyspace: Keyspace,
   text: string,

@@ -12,7 +12,7 @@ interface Finite {
   readonly exponent: number;
 }
 
-/** The sign of an infinity is not kept, because every sum with one is an error. */
+/** A parsed long double. Infinity has no sign here, because adding either infinity is an error. */
 export type LongDouble = Finite | 'infinite';
 
 /** Values are multiples of 2^`exponentMin`, and are less than 2^`exponentMax`. */
@@ -20,14 +20,14 @@ const longDouble = { bits: 64, exponentMin: -16_445, exponentMax: 16_384 };
 const double = { bits: 53, exponentMin: -1_074, exponentMax: 1_024 };
 type Format = typeof double;
 
-/** Redis accepts no longer text for a long double. */
+/** The maximum length of a string that Redis parses as a long double. */
 export const longDoubleLengthMax = 5_119;
 
 const decimalPattern = /^[+-]?(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
 const hexPattern = /^[+-]?0x(?=\.?[\da-f])([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?$/i;
 const infinityPattern = /^[+-]?inf(?:inity)?$/i;
 
-/** Returns undefined for NaN, whitespace, overflow, or underflow to zero. Accepts `inf`. */
+/** Parses a double or `inf`. Returns undefined for NaN, whitespace, overflow or underflow to 0. */
 export function parseDouble(text: string): number | undefined {
   if (decimalPattern.test(text)) {
     const value = Number(text);
@@ -64,11 +64,14 @@ export function addLongDoubles(a: LongDouble, b: LongDouble): string {
   if (sum === undefined) throw new CommandError('ERR increment would produce NaN or Infinity');
   const scaled = divideToEven(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
   const text = (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
-  // The result is stored, and a concatenation of slices takes more memory than its length implies.
+  // Return a flat copy for storing, because V8 uses extra memory for concatenated slices.
   return Buffer.from(text, 'latin1').toString('latin1');
 }
 
-/** The steps of work that an operand of `addLongDoubles` causes. 1e4900 has 4,901 digits. */
+/**
+ * Estimates the cost of one operand of `addLongDoubles`, in steps (units of work). A short operand
+ * is still costly if its exponent is large: 1e4900 has 4,901 digits.
+ */
 export const longDoubleSteps = (text: string): number =>
   text.length > 100 || /[ep][+-]?\d{3}/i.test(text) ? 5_000 : 50;
 
@@ -87,7 +90,7 @@ function parseExactly(text: string, format: Format): LongDouble | undefined {
   const digits = BigInt((hex ? '0x' : '') + whole + fraction) * (text.startsWith('-') ? -1n : 1n);
   if (digits === 0n) return { significand: 0n, exponent: 0 };
   const exponent = Number(power) - fraction.length * (hex ? 4 : 1);
-  // Such a number is out of range whatever its digits are, and could take long to compute.
+  // Reject a huge exponent early. The number must be out of range, and would be slow to compute.
   if (Math.abs(exponent) > (5_000 + text.length) * (hex ? 4 : 1)) return undefined;
   const fives = hex ? 1n : 5n ** BigInt(Math.abs(exponent));
   const value =
@@ -116,18 +119,19 @@ function divideToEven(dividend: bigint, divisor: bigint, scale: number): bigint 
   return 2n * (top % bottom) + (quotient & 1n) > bottom ? quotient + 1n : quotient;
 }
 
-/** Builds the bits of the double, because `**` is not exact in every version of V8. */
+/** Returns the absolute value as a double. Avoids `**`, which is inexact in some versions of V8. */
 function magnitudeOf({ significand, exponent }: Finite): number {
   if (significand === 0n) return 0;
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
   return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
 }
 
-/** Returns exponential notation. JavaScript rounds a tie up, whereas C rounds it to even. */
+/** Like `toExponential(16)`, but rounds a tie to even, as C does. JavaScript rounds a tie up. */
 function roundTo17Digits(value: number): string {
   const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
   const decimals = 17 - Number(tie?.[2]);
-  // The 18 digits are exact if the value has no more fractional bits than they have decimals.
+  // It is a true tie only if the 18 digits are exact. A value with n binary places has exactly n
+  // decimal places, so check that the value has at most `decimals` binary places.
   const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
   return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }

@@ -9,11 +9,11 @@ export interface ScanOptions {
   count: number;
   /** Undefined if every item matches. */
   pattern: string | undefined;
-  /** In lower case. Only SCAN has this option. */
+  /** The value type to filter by, in lower case. Only SCAN has this option. */
   type: string | undefined;
 }
 
-/** As in Redis, a cursor is an unsigned 64-bit integer, and a negative one wraps around. */
+/** Parses a cursor as an unsigned 64-bit integer. As in Redis, a negative value wraps around. */
 export function parseScanCursor(text: string): number {
   if (!/^(?:[+-]?0*\d{1,20})?$/.test(text) || BigInt(text.replace('-', '')) >= 2n ** 64n) {
     throw new CommandError('ERR invalid cursor');
@@ -21,7 +21,7 @@ export function parseScanCursor(text: string): number {
   return Number(BigInt.asUintN(64, BigInt(text)));
 }
 
-/** `first` is the index after the cursor: 1 for SCAN, and 2 for the commands that have a key. */
+/** Parses the options, starting at argument `first`: 1 for SCAN, or 2 for a command with a key. */
 export function parseScanOptions(args: Args, first: 1 | 2): ScanOptions {
   const options: ScanOptions = { count: 10, pattern: undefined, type: undefined };
   for (let i = first; i < args.count; i += 2) {

@@ -62,7 +62,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
-  // The name of each kind of reply stands in for the framing.
+  // Estimate the reply's size. The type names in `result` approximate the RESP framing.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {
@@ -82,7 +82,8 @@ function runCharged(
   if (scripts.stepsLeft === 0) throw abortError({ reason: 'work' });
   const engine = LuaEngine.shared;
   const result = engine.run(words, keyCount, scripts.stepsLeft, calls);
-  // The exact fuel at a hardware trap may depend on the compiler, so a fault costs all of it.
+  // Charge the whole remaining budget for a fault, so that all replicas agree. The instruction
+  // count at a hardware trap may depend on how V8 compiled the engine.
   const isFault = result instanceof ScriptAbort && result.reason === 'fault';
   scripts.charge(scripts.stepsLeft - (isFault ? 0 : engine.stepsLeft));
   if (result instanceof ScriptAbort || result[0] !== 'syntaxError') return result;
@@ -92,7 +93,7 @@ function runCharged(
 const abortError = ({ reason }: Pick<ScriptAbort, 'reason'>): CommandError =>
   new CommandError(`ERR script stopped, and any writes so far remain: ${abortReasons[reason]}`);
 
-/** `flags` is present if the script starts with a line such as `#!lua flags=no-writes`. */
+/** Splits off a first line such as `#!lua flags=no-writes`. Without one, `flags` is absent. */
 function parseSource(source: string): { body: string; flags?: string[] } {
   const { sourceBytesMax } = scriptLimits;
   if (source.length > sourceBytesMax) {
@@ -117,7 +118,10 @@ function parseSource(source: string): { body: string; flags?: string[] } {
   return { body: source.slice(end), flags };
 }
 
-/** A line break would end the reply early. With many, a loop is faster than a pattern. */
+/**
+ * Truncates `text` at the first NUL, and replaces line breaks with spaces so that they cannot end
+ * the reply early. A loop is faster than a regular expression when there are many line breaks.
+ */
 function toLine(text: string): string {
   const bytes = Buffer.from(text.split('\0', 1)[0] ?? '', 'latin1');
   for (let i = 0; i < bytes.length; i++)

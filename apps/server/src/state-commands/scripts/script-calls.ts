@@ -10,10 +10,14 @@ import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from 
 /** Looks up a command that clients may send, by its lower-case name. */
 export type FindCommand = (name: string) => StateCommand | undefined;
 
-/** Estimates leave out the work for arguments, which a script can produce at almost no cost. */
+/**
+ * The work, in steps, that a script is charged per call, argument and error, in addition to each
+ * command's own estimate. Those estimates exclude arguments, of which a script can generate large
+ * numbers at almost no cost.
+ */
 const costs = { call: 30, argument: 6, error: 60 } as const;
 
-/** Reused, because a script cannot start another. */
+/** All scripts share these two objects. That is safe because scripts cannot be nested. */
 const args = new Args();
 const work = new Work();
 
@@ -45,7 +49,7 @@ export class ScriptCalls implements ScriptHost {
     reply.truncate(0);
     try {
       const command = this.#requireCommand(name);
-      this.#admit(command);
+      this.#checkWorkAndMemory(command);
       this.#hasWritten ||= command.flags.includes('write');
       command.execute(this.#keyspace, args, reply);
     } catch (error) {
@@ -66,14 +70,16 @@ export class ScriptCalls implements ScriptHost {
     if (name === undefined)
       throw new CommandError('ERR Please specify at least one argument for this redis lib call');
     const command = this.#findCommand(name.toLowerCase());
-    // An older replica must give the same reply for a command that it does not have.
+    // Treat a command that is newer than the group's version as unknown. A replica with older code
+    // lacks the command, and all replicas must give the same reply.
     if (command === undefined || command.version > this.#keyspace.groupVersion) {
       throw new CommandError('ERR Unknown Redis command called from script');
     }
     if (!matchesArity(command, args.count + 1)) {
       throw new CommandError('ERR Wrong number of args calling Redis command from script');
     }
-    // The log does not record the caller's role, so no script may do what needs an administrator.
+    // Admin commands are refused for every caller, because the log does not record the caller's
+    // role.
     if (
       command.flags.includes('noscript') ||
       command.group === 'scripting' ||
@@ -87,7 +93,7 @@ export class ScriptCalls implements ScriptHost {
     return command;
   }
 
-  #admit(command: StateCommand): void {
+  #checkWorkAndMemory(command: StateCommand): void {
     const engine = LuaEngine.shared;
     work.reset(engine.stepsLeft);
     if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
@@ -95,7 +101,7 @@ export class ScriptCalls implements ScriptHost {
     engine.spend(work.steps);
     if (work.growthBytes === 0) return;
     const { memoryLimits, usedBytes } = this.#keyspace;
-    // A script that has begun to write may pass the limit, so that it does not end half done.
+    // A script that has begun to write may exceed `bytesMax`, so that it does not fail halfway.
     const mayOvershoot = this.#hasWritten || this.#flags.includes('allow-oom');
     const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
     if (isFull || usedBytes + work.growthBytes > memoryLimits.overshootBytesMax)

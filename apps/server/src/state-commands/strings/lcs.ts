@@ -69,10 +69,11 @@ function parseOptions(args: Args): { flags: Set<string>; lengthMin: number } {
   return { flags, lengthMin };
 }
 
-/** Returns the last match first. Of several longest subsequences, it selects the same as Redis. */
+/** Returns the matches from last to first. Breaks ties between subsequences as Redis does. */
 function findMatches(a: string, b: string): Match[] {
   const width = b.length + 1;
-  // The work limit keeps the shorter string, and so every length, far below 2¹⁶.
+  // 16 bits are enough: no length exceeds that of the shorter string, which the work limit keeps
+  // far below 2¹⁶.
   const lengths = new Uint16Array((a.length + 1) * width);
   const lengthOf = (i: number, j: number): number => lengths[i * width + j] as number;
   for (let i = 1; i <= a.length; i++) {

@@ -16,7 +16,7 @@ export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): vo
   const { length } = stringOrEmpty(keyspace, args.text(0));
   const indexAt = (i: number): number => Number(parseInteger(args.text(i)) ?? 0);
   const [start, end] = resolveRange(indexAt(1), indexAt(2), length);
-  // V8 copies the whole string if APPEND has left it in fragments.
+  // Charge for the whole string, because V8 copies it if APPEND has left it in fragments.
   work.itemSteps += Math.floor(length / copiedBytesPerStep);
   work.replyBytes += Math.max(0, end - start);
 }
@@ -28,7 +28,10 @@ export function getRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
   reply.bulk(value.slice(...resolveRange(first, last, value.length)));
 }
 
-/** As in Redis, an index before the start of the string selects the first byte. */
+/**
+ * Converts inclusive indexes, which may be negative, to arguments for `slice`. As in Redis, an
+ * index before the start of the string selects the first byte.
+ */
 function resolveRange(first: number, last: number, length: number): [start: number, end: number] {
   if (first < 0 && first > last) return [0, 0];
   const resolve = (index: number): number => (index < 0 ? Math.max(0, length + index) : index);
@@ -54,7 +57,7 @@ export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
   const length = Math.max(oldValue.length, offset + args.length(2));
   if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
   if (existing === undefined) checkKeyLimit(keyspace, 1);
-  // A concatenation of slices would keep the old value in memory.
+  // Build the value in a buffer. Concatenating string slices would keep the old value in memory.
   const bytes = Buffer.alloc(length);
   bytes.write(oldValue, 'latin1');
   args.bytes.copy(bytes, offset, args.start(2), args.end(2));

@@ -1,16 +1,19 @@
 /** The storage of hashes, sets and sorted sets: a dense array of items with unique names. */
 import { indexKeyOf, NameIndex } from './name-index.ts';
 
-/** A hash of up to this many fields keeps their order, and a scan can return it in one call. */
+/** A hash with at most this many fields keeps them in order, and can be scanned in one call. */
 export const smallItemsMax = 128;
 
 const shardBits = 10;
 const shardItems = 1 << shardBits;
-/** The name, the value, and the index key. Storing the key avoids hashing an item that moves. */
+/**
+ * Each item occupies three array cells: its name, its value and its key in the name index. Storing
+ * the key avoids hashing a long name again when the item moves.
+ */
 const cellsPerItem = 3;
 
 interface Shard {
-  /** Only the table of this generation may change the shard. */
+  /** Only the table with this generation may change the shard in place. Later tables copy it. */
   readonly generation: number;
   readonly cells: unknown[];
 }
@@ -81,8 +84,8 @@ export abstract class ItemTable<Value> {
   }
 
   /**
-   * Returns a table that takes over from this one, and copies each shard before changing it.
-   * Afterwards this table can only be read by position, which is all that a snapshot save needs.
+   * Returns a copy-on-write copy that replaces this table. Afterwards this table can only be read
+   * by position, which is all that a snapshot save needs.
    */
   createSuccessor(): this {
     const successor = new (this.constructor as new () => this)();

@@ -2,34 +2,40 @@
 import { createHash } from 'node:crypto';
 import { SnapshotMap } from '@rsl/core';
 
-/** V8 hashes a longer string by its length alone, so that all strings of one length collide. */
+/** The longest string whose contents V8 hashes. Longer strings of equal length all collide. */
 const hashedLengthMax = 16_383;
 
-/** Names are latin1, so no name starts with the prefix of a digest. */
+/**
+ * Returns the Map key for `name`: the name itself, or a digest if the name is too long for V8 to
+ * hash. A digest cannot equal a name, because it starts with U+0100 and names are latin1.
+ */
 export const indexKeyOf = (name: string): string =>
   name.length <= hashedLengthMax
     ? name
     : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
 
-/** A smaller Map is rebuilt often enough that it needs no tombstones. */
+/** The Map size from which tombstones are used. V8 rebuilds smaller Maps often enough. */
 const tombstonesFromSize = 1_024;
 const tombstoneBytes = 200;
 /** Keeps the tombstones at about 2% of the memory that `memoryModel` counts for the items. */
 const tombstoneBytesPerItem = 4;
 
 /**
- * Its keys are the results of `indexKeyOf`.
+ * A map whose keys are the results of `indexKeyOf`.
  *
  * V8 leaves a deleted key in its hash chain until the Map is rebuilt, so adding and deleting one
- * key repeatedly takes quadratic time in a large Map. A deleted key therefore stays for a while as
- * a tombstone, which has the value undefined and is reused if the key returns.
+ * key repeatedly takes quadratic time in a large Map. This class therefore keeps a deleted key for
+ * a while as a tombstone, which has the value undefined and is reused if the key is added again.
  */
 export class NameIndex<Value = number> {
   readonly #primary = new Map<string, Value | undefined>();
   readonly #primarySizeMax: number;
   /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
   #overflow: SnapshotMap<string, Value> | undefined;
-  /** Maps a key that has returned to the copy of it that the caller now holds. */
+  /**
+   * The keys deleted since the last cleanup, and their estimated size. `keys` maps each key to the
+   * equal string that the caller passed most recently, so that the cleanup can keep only that copy.
+   */
   #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
 
   constructor(primarySizeMax = 2 ** 19) {
@@ -58,7 +64,7 @@ export class NameIndex<Value = number> {
     if (this.#overflow?.has(key) === true) this.#overflow.delete(key);
     else if (this.#primary.size < tombstonesFromSize) this.#primary.delete(key);
     else this.#addTombstone(key);
-    // A full index keeps an empty overflow, which the next key would only create again.
+    // Drop an empty overflow map, unless `#primary` is full and the next `add` would recreate it.
     const isFull = this.#primary.size >= this.#primarySizeMax;
     if (!isFull && this.#overflow?.size === 0) this.#overflow = undefined;
   }
@@ -72,7 +78,7 @@ export class NameIndex<Value = number> {
     if (tombstones.bytes <= primary.size * tombstoneBytesPerItem) return;
     for (const latest of tombstones.keys.values()) {
       const value = primary.get(latest);
-      // A reused tombstone is deleted too, because it holds a second copy of the key.
+      // If the key was added again, reinsert it, so that the Map releases its old copy of the key.
       primary.delete(latest);
       if (value !== undefined) primary.set(latest, value);
     }

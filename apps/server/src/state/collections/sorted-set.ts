@@ -1,9 +1,10 @@
 /**
  * A sorted set: a table of members, and a tree that orders them by score and then by name.
  *
- * functional-red-black-tree finds a rank, and the item at a rank, in O(log n), for which
- * sorted-btree has no API. Its trees are immutable, so sharing one with a save costs nothing. The
- * tree's shape differs after a snapshot is loaded, so no result may depend on that shape.
+ * The tree comes from functional-red-black-tree, which finds an item's rank, or the item at a rank,
+ * in O(log n). The sorted-btree package has no API for ranks. The tree is immutable, so sharing it
+ * with a snapshot save costs nothing. The tree's shape differs after a snapshot is loaded, so no
+ * result may depend on that shape.
  */
 import createTree from 'functional-red-black-tree';
 import { ItemTable } from './item-table.ts';
@@ -53,8 +54,9 @@ export class SortedSet extends ItemTable<ScoredMember> {
   }
 
   /**
-   * The number of members whose names sort before `name`, if names ascend with ranks. Otherwise a
-   * descent of the tree would depend on its shape, which this binary search of the ranks does not.
+   * Returns the number of members whose names sort before `name`, assuming that rank order is also
+   * name order. Uses a binary search over ranks, so that all replicas get the same result even if
+   * the assumption is false. The result of descending the tree would then depend on its shape.
    */
   rankOfName(name: string): number {
     let [low, high] = [0, this.size];
@@ -66,7 +68,7 @@ export class SortedSet extends ItemTable<ScoredMember> {
     return low;
   }
 
-  /** Returns `count` members in ascending order, from the rank `first`. They must exist. */
+  /** Returns `count` members in ascending order, starting at rank `first`. The range must exist. */
   range(first: number, count: number): ScoredMember[] {
     const items: ScoredMember[] = [];
     if (count === 0) return items;

@@ -1,4 +1,4 @@
-/** The replicated state of pub/sub, and the interface through which messages leave the machine. */
+/** The replicated state of pub/sub, and the listener that receives published messages. */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import { channelFlags, classFlags } from './event-flags.ts';
 import {
@@ -22,7 +22,7 @@ export interface PubSubListener {
 const recordKinds = { eventFlags: 14, registration: 15 } as const;
 
 export class PubSubState {
-  /** Belongs to this replica, and has no effect on the replicated state. */
+  /** This replica's local listener. It has no effect on the replicated state. */
   listener: PubSubListener | undefined;
   /** The setting `notify-keyspace-events`, as a bit set. */
   eventFlags = 0;

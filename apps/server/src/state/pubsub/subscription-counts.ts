@@ -16,18 +16,24 @@ export const isTopicId = (text: string): text is TopicId => /^[cps]/.test(text);
 
 export const subscriptionLimits = {
   nameBytesMax: 8 * 1024,
-  /** For the distinct topics of one server, as `weightOf` counts them. */
+  /** The maximum total weight (see `weightOf`) of one server's distinct topics. */
   weightMax: 16 * 1024 * 1024,
   registrationsMax: 256,
-  /** Matching has its own budget, so that subscribers cannot get any command refused. */
+  /**
+   * The work budget for pattern matching in one slot. It is separate from the budget for commands,
+   * so that costly patterns cannot cause a command to be refused.
+   */
   matchStepsPerSlot: 200_000,
-  /** Matching one message needs no budget if it takes at most this many steps. */
+  /** A message that is matched within this many steps is not charged to the budget. */
   freeMatchStepsMax: 16,
   /** A registration is dropped after this much replicated time without an update. */
   lifetimeMs: 15_000,
 } as const;
 
-/** A channel weighs about its memory. A pattern weighs more, since every message is matched. */
+/**
+ * Returns how much a topic counts toward `weightMax`. For a channel, that is roughly its size in
+ * memory. A pattern weighs more, because every message must be matched against it.
+ */
 export const weightOf = (id: TopicId): number =>
   kindOfTopic(id) === topicKinds.pattern ? 256 * (id.length + 15) : id.length + 255;
 
@@ -42,7 +48,7 @@ export interface Registration {
 }
 
 export class SubscriptionCounts {
-  /** By member ID. Only this class may change the map and the counts. */
+  /** The registrations by member ID. Only this class may change the map and the counts. */
   readonly registrations = new Map<number, Registration>();
   /** The total length of the topics' names, by kind. */
   readonly nameBytes: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
@@ -51,18 +57,21 @@ export class SubscriptionCounts {
     p: new Map(),
     s: new Map(),
   };
-  /** The steps to match all patterns: a fixed part, and a part for 16 bytes of a channel name. */
+  /** The cost of matching all patterns: a fixed part, and a part per 16 bytes of channel name. */
   readonly #matchSteps = { fixed: 0, per16Bytes: 0 };
-  /** Each slot resets it, so snapshots need not store it. */
+  /** The remaining budget for matching. Each slot resets it, so snapshots need not store it. */
   #matchStepsLeft = 0;
   #patternSubscriptions = 0;
 
-  /** Subscribers by name. The order differs between replicas, so it must not affect a reply. */
+  /**
+   * Returns the subscriber counts by topic name. The map's order differs between replicas, so it
+   * must not affect a reply.
+   */
   totals(kind: TopicKind): ReadonlyMap<string, number> {
     return this.#totals[kind];
   }
 
-  /** Infinity if there is no registration. */
+  /** When the next registration expires, or Infinity if there are no registrations. */
   get nextExpiryMs(): number {
     let first = Infinity;
     if (this.registrations.size === 0) return first;
@@ -70,7 +79,11 @@ export class SubscriptionCounts {
     return first;
   }
 
-  /** Only writes may call it. Beyond the slot's budget, it assumes that all patterns match. */
+  /**
+   * Counts the subscriptions that match `channel`. If the slot's remaining budget for matching is
+   * too small, assumes that all patterns match. Only write commands may call this method, because
+   * all replicas must spend the budget identically.
+   */
   countReceivers(kind: TopicKind, channel: string): number {
     let receivers = this.#totals[kind].get(channel) ?? 0;
     if (kind === topicKinds.shard) return receivers;
@@ -98,8 +111,8 @@ export class SubscriptionCounts {
     const [kind, name] = [kindOfTopic(id), id.slice(1)];
     const totals = this.#totals[kind];
     const previous = registration.counts.get(id) ?? 0;
-    registration.weight += store(registration.counts, id, count) * weightOf(id);
-    const added = store(totals, name, (totals.get(name) ?? 0) + count - previous);
+    registration.weight += putCount(registration.counts, id, count) * weightOf(id);
+    const added = putCount(totals, name, (totals.get(name) ?? 0) + count - previous);
     this.nameBytes[kind] += added * name.length;
     if (kind !== topicKinds.pattern) return;
     this.#patternSubscriptions += count - previous;
@@ -124,8 +137,8 @@ export class SubscriptionCounts {
   }
 }
 
-/** A count of 0 deletes the key. Returns the change in the number of keys. */
-function store<Key>(counts: Map<Key, number>, key: Key, count: number): number {
+/** Sets the key's count, or deletes the key if `count` is 0. Returns the change in map size. */
+function putCount<Key>(counts: Map<Key, number>, key: Key, count: number): number {
   const { size } = counts;
   if (count === 0) counts.delete(key);
   else counts.set(key, count);

@@ -1,38 +1,40 @@
 /**
- * The replicated state of scripting: the script cache, and the recent work of scripts in steps. A
- * script's work is unknown until it ends, so it is admitted on credit and charged afterwards.
+ * The replicated state of scripting: the script cache, and a meter of the scripts' recent work.
+ * Work is counted in deterministic units called *steps*. A script's work is unknown until it ends,
+ * so a script may start whenever the meter is low enough, and is charged afterwards.
  */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import { workLimits, WorkMeter } from '../work.ts';
 
 /** A change to these numbers needs a new application version. */
 export const scriptLimits = {
-  /** For one script, or for all scripts of a transaction. */
+  /** The work limit of one script, or of all scripts in a transaction together. */
   stepsMax: 400_000,
-  /** Runs up to this size have a budget of their own, like cheap commands. */
+  /** Runs of at most this many steps are charged to a separate budget, `smallBurstStepsMax`. */
   smallStepsMax: 10_000,
   smallBurstStepsMax: 1_000_000,
   sourceBytesMax: 1024 * 1024,
-  /** These two apply separately to the scripts from SCRIPT LOAD and to those from EVAL. */
+  /** The limits of each of the two script caches: one for SCRIPT LOAD and one for EVAL. */
   cachedCountMax: 4_096,
   cachedBytesMax: 4 * 1024 * 1024,
 } as const;
 
 /**
- * The metered steps up to which a script may start, by its previous run. The levels are more than
- * `stepsMax` apart, so that scripts of one level cannot shut out those of the next.
+ * The highest meter reading at which a script may start, depending on the cost of its previous run.
+ * The levels are more than `stepsMax` apart, so that scripts of one level cannot raise the meter
+ * enough to block scripts of the next level.
  */
 const admissionLevels = { costly: 300_000, unknown: 750_000, small: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;
 
 export interface CachedScript {
   readonly source: string;
-  /** The steps of the latest run, or 0 before the first. */
+  /** The steps of the latest run, or 0 if the script has not run yet. */
   lastSteps: number;
 }
 
 class ScriptCache {
-  /** By SHA-1, oldest first. */
+  /** The scripts by SHA-1 hash, oldest first. */
   readonly scripts = new Map<string, CachedScript>();
   #bytes = 0;
 
@@ -53,9 +55,9 @@ class ScriptCache {
 }
 
 export class ScriptState {
-  /** What the current command or transaction may still spend on scripts. */
+  /** The steps that the current command or transaction may still spend on scripts. */
   stepsLeft = 0;
-  /** The replies of scripts that the budget of the current bundle has not counted yet. */
+  /** Bytes of script replies that have not yet been counted toward the limit on reply bytes. */
   unchargedReplyBytes = 0;
   readonly #meter = new WorkMeter();
   #loaded = new ScriptCache();

@@ -3,10 +3,10 @@ import type { Cursor } from '../../encoding.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
 export const removedKeysMin = 16_384;
-/** Only this many bytes at each end of a key are hashed, which bounds the work of expiry. */
+/** Only this many bytes at each end of a key are hashed, so that long keys are cheap to expire. */
 const hashedBytesPerEnd = 512;
 
-/** Part of the replicated state. A key's *version* is the number of its last change. */
+/** Part of the replicated state. A key's *version* is the sequence number of its last change. */
 export class RemovedKeys {
   /** The highest version of a removed key, by the key's hash. */
   #newer = new Map<number, number>();
@@ -27,7 +27,7 @@ export class RemovedKeys {
     this.#forgottenVersionMax = Math.max(this.#forgottenVersionMax, versionMax);
   }
 
-  /** An upper bound on the key's version when it was last removed. 0 means that it never was. */
+  /** Returns an upper bound on the key's version at its last removal. 0 means never removed. */
   versionMaxOf(key: string): number {
     const hash = hashOf(key);
     const remembered = Math.max(this.#newer.get(hash) ?? 0, this.#older.get(hash) ?? 0);
@@ -55,7 +55,10 @@ export class RemovedKeys {
   }
 }
 
-/** FNV-1a, cut to 31 bits so that V8 does not allocate it. Snapshots contain the result. */
+/**
+ * Returns the key's FNV-1a hash, cut to 31 bits so that V8 needs no heap object for the number.
+ * These hashes are stored in snapshots.
+ */
 function hashOf(key: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < key.length; i++) {

@@ -1,4 +1,4 @@
-/** Decides who the client of a connection is and which role it has, and logs refusals. */
+/** Authenticates the client of a connection, determines its role, and logs refusals. */
 import { createHash } from 'node:crypto';
 import { AuthenticationError, PermissionDeniedError } from '../../errors/errors.ts';
 import type { ClientConnection, Role } from '../../ports/client-transport.ts';
@@ -12,7 +12,7 @@ export interface Principal {
   /** The name of the user or certificate. Undefined if the listener authenticates nobody. */
   readonly name: string | undefined;
   readonly role: Role;
-  /** Identifies the client in the sessions that it opens. It is the same on every replica. */
+  /** The ID stored as the owner of the client's sessions. It is the same on every replica. */
   readonly owner: string | undefined;
   readonly revoked?: AbortSignal;
 }
@@ -50,14 +50,17 @@ export class AccessControl {
     this.#clock = clock;
   }
 
-  /** False if the connection has neither TLS nor users to check, and so anybody is an admin. */
+  /**
+   * True if the client must authenticate. Without TLS or a users file, every client is an admin.
+   */
   isRequiredFor({ identity, isEncrypted }: ClientConnection): boolean {
     return this.#users !== undefined || identity !== undefined || isEncrypted === true;
   }
 
   /**
-   * A password takes precedence over a certificate. Returns a promise only to check a password.
-   * Fails with RSL_AUTH_FAILED, RSL_PERMISSION_DENIED, RSL_OVERLOADED or RSL_ABORTED.
+   * Authenticates the client. A password takes precedence over a certificate. The result is a
+   * promise only if a password has to be checked. Fails with RSL_AUTH_FAILED,
+   * RSL_PERMISSION_DENIED, RSL_OVERLOADED or RSL_ABORTED.
    */
   logIn(
     connection: ClientConnection,
@@ -66,7 +69,8 @@ export class AccessControl {
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
     if (!this.isRequiredFor(connection)) {
-      // The name is not verified. It lets the session survive a restart of the group with users.
+      // Derive the owner from the unverified user name, so that the client keeps its session if the
+      // group is restarted with a users file.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
     }
     if (auth !== undefined && this.#users !== undefined) {
@@ -86,7 +90,10 @@ export class AccessControl {
     );
   }
 
-  /** `fields` must not hold the name of a failed login, which may be a mistyped password. */
+  /**
+   * Logs a refusal, subject to rate limiting. `fields` must not include the user name of a failed
+   * login, because a password may have been entered as the name by mistake.
+   */
   logRefusal(event: RefusalEvent, remote: string, fields: object = {}): void {
     const nowMs = this.#clock.nowMs();
     let interval = this.#logIntervals.get(event);
@@ -105,6 +112,6 @@ export class AccessControl {
   }
 }
 
-/** A digest, because a certificate's name can have any length. */
+/** Returns a session owner ID. The name is hashed because certificate names can have any length. */
 const ownerOf = (kind: 'certificate' | 'user', name: string): string =>
   createHash('sha256').update(`${kind}:${name}`).digest('base64url').slice(0, 22);

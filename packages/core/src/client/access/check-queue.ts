@@ -1,7 +1,7 @@
 /**
  * Orders the password checks that wait for scrypt, so that a flood of wrong passwords delays mainly
- * its sender. A check is ranked by the number of waiting and failed checks from its host, and then
- * by the number of those that are for its user name.
+ * its sender. The best-ranked check comes from the host with the fewest waiting and failed checks.
+ * Ties are broken by the same count for the combination of host and user name.
  */
 
 export interface QueuedCheck {
@@ -9,7 +9,7 @@ export interface QueuedCheck {
   readonly username: string;
 }
 
-/** Failures are forgotten when the queue becomes idle, or when this many keys have been counted. */
+/** `#failureCounts` is cleared when it reaches this size, and when the queue becomes idle. */
 const failureKeysMax = 4_096;
 
 const keysOf = ({ host, username }: QueuedCheck): readonly [string, string] => [
@@ -19,7 +19,7 @@ const keysOf = ({ host, username }: QueuedCheck): readonly [string, string] => [
 
 export class CheckQueue<Check extends QueuedCheck> {
   readonly #lengthMax: number;
-  /** In order of arrival, each with the keys under which it is counted. */
+  /** The waiting checks in order of arrival, each mapped to its two keys in the count maps. */
   readonly #waiting = new Map<Check, readonly [string, string]>();
   readonly #waitingCounts = new Map<string, number>();
   readonly #failureCounts = new Map<string, number>();
@@ -28,7 +28,10 @@ export class CheckQueue<Check extends QueuedCheck> {
     this.#lengthMax = lengthMax;
   }
 
-  /** If the queue overflows, removes and returns the worst-ranked check, which may be `check`. */
+  /**
+   * Queues `check`. If the queue overflows, removes and returns the worst-ranked check, which may
+   * be `check` itself.
+   */
   add(check: Check): Check | undefined {
     const keys = keysOf(check);
     this.#waiting.set(check, keys);
@@ -53,7 +56,10 @@ export class CheckQueue<Check extends QueuedCheck> {
     for (const key of keysOf(check)) increase(this.#failureCounts, key, 1);
   }
 
-  /** Among checks of equal rank the newest is the best: its client is least likely to give up. */
+  /**
+   * Removes and returns the best- or worst-ranked check. In a tie the newest check is best, because
+   * its client is the least likely to give up.
+   */
   #take(end: 'best' | 'worst'): Check | undefined {
     let found: { check: Check; hostLoad: number; userLoad: number } | undefined;
     for (const [check, [hostKey, userKey]] of this.#waiting) {

@@ -23,7 +23,10 @@ export function canDial(address: string, options: CredentialOptions): boolean {
   return connector.isConfidential?.(address) === true;
 }
 
-/** Throws InvalidOptionError. No message quotes `auth`, any part of which may be the password. */
+/**
+ * Throws InvalidOptionError if `auth` is invalid or would expose the password to the network. Error
+ * messages never quote `auth`, because any part of it may be the password.
+ */
 export function checkCredentials(addresses: readonly string[], options: CredentialOptions): void {
   const { allowPlaintext = false, auth } = options;
   if (typeof allowPlaintext !== 'boolean')

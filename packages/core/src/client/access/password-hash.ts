@@ -22,7 +22,9 @@ const passwordBytesMax = 1024;
 export const passwordRule = `1 to ${passwordBytesMax} bytes without a NUL character`;
 export const hashRule = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
 
-/** scrypt pads a password with NULs, so it could not tell `a` from `a\0`. */
+/**
+ * Checks the length and rejects NULs. scrypt pads with NULs, so `a` and `a\0` have the same hash.
+ */
 export const isValidPassword = (password: Uint8Array): boolean =>
   password.length > 0 && password.length <= passwordBytesMax && !password.includes(0);
 

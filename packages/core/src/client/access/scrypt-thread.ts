@@ -12,7 +12,10 @@ export interface ScryptJob {
   readonly options: { N: number; r: number; p: number; maxmem: number };
 }
 
-/** Inline, so that it survives bundling. `getBuiltinModule` works in either module system. */
+/**
+ * The worker's code, inlined so that it survives bundling. `getBuiltinModule` works in both
+ * CommonJS and ES modules.
+ */
 const source = `
 const { scryptSync } = process.getBuiltinModule('node:crypto');
 const { parentPort } = process.getBuiltinModule('node:worker_threads');
@@ -24,7 +27,7 @@ const idleMsMax = 10_000;
 
 class ScryptThread {
   readonly #worker = new Worker(source, { eval: true, execArgv: [], env: {} });
-  /** The worker answers in order. */
+  /** The pending jobs, oldest first. The worker answers them in this order. */
   readonly #waiters: { resolve(key: Uint8Array): void; reject(error: unknown): void }[] = [];
   #idleTimer: NodeJS.Timeout | undefined;
   isUsable = true;
@@ -38,7 +41,7 @@ class ScryptThread {
   run(job: ScryptJob): Promise<Uint8Array> {
     clearTimeout(this.#idleTimer);
     this.#worker.ref();
-    // Posting a view would copy the whole buffer behind it.
+    // Copy just the needed bytes. Posting a view would clone its entire underlying buffer.
     const copies = { password: new Uint8Array(job.password), salt: new Uint8Array(job.salt) };
     this.#worker.postMessage({ ...job, ...copies });
     return new Promise((resolve, reject) => this.#waiters.push({ resolve, reject }));
@@ -58,7 +61,10 @@ class ScryptThread {
   }
 }
 
-/** A thread needs file descriptors. The next job starts a new thread, so the caller can retry. */
+/**
+ * Converts a failure to start the thread, as when file descriptors run out, into a retryable error.
+ * The next job tries to start a new thread.
+ */
 function explainStartFailure(error: NodeJS.ErrnoException): Error {
   if (error.code !== 'ERR_WORKER_INIT_FAILED') return error;
   const problem = `the thread that checks passwords could not start (${error.message})`;

@@ -39,9 +39,14 @@ export interface Users {
   readonly size: number;
   /**
    * Resolves with the user if the password is correct. A password that was accepted before is
-   * accepted at once; any other waits for scrypt, which runs on a thread of its own. Rejects with
-   * RSL_AUTH_FAILED, in the same way and after the same work for an unknown user as for a wrong
-   * password; with RSL_OVERLOADED if 64 checks are waiting; or with RSL_ABORTED.
+   * accepted at once. Any other password waits for scrypt, which runs on a separate thread.
+   *
+   * Rejects with:
+   *
+   * - RSL_AUTH_FAILED if the user is unknown or the password is wrong. Both cases take the same
+   *   work and give the same error.
+   * - RSL_OVERLOADED if 64 checks are waiting.
+   * - RSL_ABORTED if the signal aborts.
    */
   authenticate(
     username: string,
@@ -73,7 +78,9 @@ interface Entry {
   readonly user: User;
   readonly hash: PasswordHash;
   readonly revocation: AbortController;
-  /** The keyed digest of the credentials that scrypt last accepted. Random until then. */
+  /**
+   * The HMAC of the credentials that scrypt last accepted, or random bytes before the first login.
+   */
   accepted: Uint8Array;
 }
 
@@ -183,14 +190,17 @@ class UserTable implements Users {
     const entry = this.#entries.get(check.username);
     const decoy = this.#decoyHash(check.username);
     const isMatch = await matchesHash(check.password, entry?.hash ?? decoy);
-    // A reload changed this user while scrypt was running.
+    // Verify again if a reload changed this user while scrypt was running.
     if (this.#entries.get(check.username) !== entry) return this.#verify(check);
     if (!isMatch || entry === undefined) throw wrongPasswordError();
     entry.accepted = check.digest;
     return entry.user;
   }
 
-  /** A hash for an unknown name. Its cost is that of a real user, and the same at each attempt. */
+  /**
+   * Returns a dummy hash for an unknown user, so that timing does not reveal which users exist. It
+   * has the scrypt cost of a real user, and a given name gets the same cost on every attempt.
+   */
   #decoyHash(username: string): PasswordHash {
     const index = this.#digestOf(username, new Uint8Array(0)).readUInt32LE() % this.#costs.length;
     const cost = this.#costs[index] ?? defaultCost;
@@ -205,7 +215,7 @@ class UserTable implements Users {
 
 function createEntry({ hash, name, role }: UserRecord): Entry {
   const revocation = new AbortController();
-  // Each connection of the user adds a listener.
+  // Remove the listener limit, because each of the user's connections adds a listener.
   setMaxListeners(0, revocation.signal);
   const user = Object.freeze({ name, role, revoked: revocation.signal });
   return { user, hash, revocation, accepted: randomBytes(digestBytes) };

@@ -1,23 +1,24 @@
 /**
- * Chooses where to dial a member whose address in the `peers` option differs from the one in the
- * stored configuration. Either may be outdated, and the stored one cannot be corrected without a
- * quorum, so both are tried in turn. An address grants nothing: a process that answers still needs
- * the member's ID and store ID (the random ID of its log) to count as that member.
+ * Chooses where to dial a member that has two different addresses: one *listed* in the `peers`
+ * option, and one *stored* in the configuration. Either may be outdated, and the stored address
+ * cannot be corrected without a quorum, so they are tried alternately. Dialing a wrong address is
+ * safe: a peer is treated as the member only if it has the member's ID and store ID (the random ID
+ * of its log).
  */
 import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
-/** The time per address doubles, so that even a slow handshake gets to finish. */
-const turnMsMin = 1_000;
-const turnMsMax = 8_000;
+/** How long each address is tried. The time doubles after each round, to allow slow handshakes. */
+const attemptMsMin = 1_000;
+const attemptMsMax = 8_000;
 
 interface Choice {
-  /** The stored addresses, as text. A change starts a new choice. */
+  /** The stored addresses, as JSON. If they change, this `Choice` is replaced. */
   readonly storedKey: string;
   readonly listed: Addresses;
   usesListed: boolean;
-  turnMs: number;
+  attemptMs: number;
   /** When to try the other address. Undefined while the member is connected. */
   switchAtMs: number | undefined;
   hasWarned: boolean;
@@ -41,7 +42,7 @@ export class AddressChooser {
     return { id: peer.id, addresses: choice.listed };
   }
 
-  /** Call periodically with the other members. Returns true if `choose` has a new result. */
+  /** Call periodically with the other members. Returns true if an address to dial has changed. */
   update(
     members: readonly Member[],
     isConnected: (member: Member) => boolean,
@@ -56,10 +57,10 @@ export class AddressChooser {
       choices.set(member.id, choice);
       if (isConnected(member)) {
         choice.switchAtMs = undefined;
-        choice.turnMs = turnMsMin;
+        choice.attemptMs = attemptMsMin;
         continue;
       }
-      choice.switchAtMs ??= nowMs + choice.turnMs;
+      choice.switchAtMs ??= nowMs + choice.attemptMs;
       if (nowMs < choice.switchAtMs) continue;
       this.#switch(member, choice, nowMs);
       hasSwitched = true;
@@ -68,7 +69,10 @@ export class AddressChooser {
     return hasSwitched;
   }
 
-  /** Returns undefined if the list names no other address. Replicas never dial `client`. */
+  /**
+   * Returns the member's `Choice`, or undefined if its listed and stored addresses do not differ.
+   * Ignores the `client` address, which replicas never dial.
+   */
   #choiceFor({ addresses: stored, id }: Member): Choice | undefined {
     const given = this.#listed.get(id) ?? {};
     if (Object.keys(given).every((name) => name === 'client' || given[name] === stored[name]))
@@ -76,14 +80,19 @@ export class AddressChooser {
     const storedKey = JSON.stringify(stored);
     const existing = this.#choices.get(id);
     if (existing?.storedKey === storedKey) return existing;
-    const state = { usesListed: false, turnMs: turnMsMin, switchAtMs: undefined, hasWarned: false };
+    const state = {
+      usesListed: false,
+      attemptMs: attemptMsMin,
+      switchAtMs: undefined,
+      hasWarned: false,
+    };
     return { storedKey, listed: { ...stored, ...given }, ...state };
   }
 
   #switch({ addresses: stored, id }: Member, choice: Choice, nowMs: number): void {
     choice.usesListed = !choice.usesListed;
-    if (!choice.usesListed) choice.turnMs = Math.min(2 * choice.turnMs, turnMsMax);
-    choice.switchAtMs = nowMs + choice.turnMs;
+    if (!choice.usesListed) choice.attemptMs = Math.min(2 * choice.attemptMs, attemptMsMax);
+    choice.switchAtMs = nowMs + choice.attemptMs;
     if (choice.hasWarned) return;
     choice.hasWarned = true;
     this.#logger.warn(

@@ -1,7 +1,11 @@
 /**
- * Stands between the transport and the rest of the engine. It knows the class of every connection
- * (see `PeerClass`), lists the admitted peers for the transport, and reports a peer as connected
- * only while that peer may read the log. The other components therefore never see a guest.
+ * Access control between the transport and the rest of the engine. Tracks the classes of every
+ * connected peer (see `PeerClass`), and tells the transport which peers to *admit*. Any other peer
+ * is a *guest*, which is limited to small frames. The other components are told that a peer is
+ * connected only while it is a *reader*, which means that it may read the log.
+ *
+ * A *claim* arises when an untrusted peer sends a frame from a configuration that this replica does
+ * not know. The replica may have missed a membership change, but it cannot rely on that peer.
  */
 import type { Alarm } from '../../api.ts';
 import {
@@ -37,7 +41,7 @@ export interface AdmissionOptions {
   readonly timings: Timings;
   executedThrough(): Slot;
   setPeers(peers: readonly PeerAddress[]): void;
-  /** Reports that a reader has connected or been admitted, or has ceased to be either. */
+  /** Called when a peer is added to or removed from `connectedReaders`. */
   onReaderConnection(peer: PeerIdentity, up: boolean): void;
   onAlarms(alarms: readonly Alarm[]): void;
 }
@@ -47,7 +51,7 @@ interface Connection {
   classes: ReadonlySet<PeerClass>;
 }
 
-/** Members keep sending to a replica that they list, so a claim ends after this much silence. */
+/** A claim expires unless it is repeated within this time. A real member would keep sending. */
 const claimTtlMs = 5_000;
 /** A claim raises an alarm only after trusted peers have had this long to confirm it. */
 const claimAlarmDelayMs = 1_000;
@@ -61,10 +65,10 @@ export class Admission {
   readonly #sentRefusals: SentRefusals;
   readonly #receivedRefusals: ReceivedRefusals;
   /** The connected peers that may read the log. */
-  readonly readers = new Map<ReplicaId, PeerIdentity>();
-  /** Trusted peers whose frames named a configuration that this replica does not know. */
+  readonly connectedReaders = new Map<ReplicaId, PeerIdentity>();
+  /** Trusted peers that have sent frames from a later configuration than this replica knows of. */
   readonly #peersAhead = new Set<ReplicaId>();
-  /** An untrusted peer has acted as a member of this group, in an unknown configuration. */
+  /** The current claim: the peer that last made it, and when it was first and last made. */
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
   #quorum: Quorum;
   #listedKey = '';
@@ -84,14 +88,20 @@ export class Admission {
 
   // ---- classes
 
-  /** A delayed frame may come from an earlier connection, which had another store. */
+  /**
+   * Returns the classes of a frame's sender. The cached classes apply only if the store ID (the ID
+   * of the peer's log) matches, because a delayed frame may come from an earlier connection.
+   */
   classesOfSender(from: PeerIdentity): ReadonlySet<PeerClass> {
     const connection = this.#connections.get(from.id);
     if (connection?.peer.store === from.store) return connection.classes;
     return this.#tracker.classify(from);
   }
 
-  /** A member that is not connected keeps its class, so that the transport reports `drain`. */
+  /**
+   * Returns the classes of a peer. A disconnected member is still classified as a member, so that
+   * sends to it reach the transport, which emits `drain` when the member reconnects.
+   */
   classesOf(id: ReplicaId): ReadonlySet<PeerClass> {
     const connection = this.#connections.get(id);
     if (connection !== undefined) return connection.classes;
@@ -99,13 +109,13 @@ export class Admission {
     return member === undefined ? guestClasses : this.#tracker.classify(member);
   }
 
-  /** The store of a connected peer, even a guest. */
+  /** Returns the store ID of a connected peer, even if the peer is a guest. */
   storeOf(id: ReplicaId): StoreId | undefined {
     return this.#connections.get(id)?.peer.store;
   }
 
-  /** Includes guests. */
-  get connectedPeers(): readonly PeerIdentity[] {
+  /** Every connected peer, including guests. */
+  get allConnectedPeers(): readonly PeerIdentity[] {
     return [...this.#connections.values()].map(({ peer }) => peer);
   }
 
@@ -114,12 +124,12 @@ export class Admission {
     return this.#receivedRefusals.reasonOf(peer);
   }
 
-  /** True if an untrusted peer behaves as if this replica had a group that it does not know. */
+  /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
   get isClaimed(): boolean {
     return this.#claim !== undefined;
   }
 
-  // ---- changes. The classes change at once, but the transport and `readers` only in `flush`.
+  // ---- class changes, which reach the transport and `connectedReaders` only in `flush`
 
   setMembership(membership: Membership): void {
     this.#tracker.setMembership(membership);
@@ -151,7 +161,10 @@ export class Admission {
     this.#isStale = true;
   }
 
-  /** Applies several changes as one, so that a peer that only changes class stays connected. */
+  /**
+   * Applies pending class changes to the transport's peer list and to `connectedReaders`. Changes
+   * are applied together, so that a peer that moves from one class to another stays connected.
+   */
   flush(): void {
     if (!this.#isStale) return;
     this.#isStale = false;
@@ -174,13 +187,13 @@ export class Admission {
 
   #updateReader(id: ReplicaId): void {
     const connection = this.#connections.get(id);
-    const reader = this.readers.get(id);
+    const reader = this.connectedReaders.get(id);
     const isReader = connection !== undefined && isAllowed(readerClasses, connection.classes);
     if (isReader && reader !== connection.peer) {
-      this.readers.set(id, connection.peer);
+      this.connectedReaders.set(id, connection.peer);
       this.#options.onReaderConnection(connection.peer, true);
     } else if (!isReader && reader !== undefined) {
-      this.readers.delete(id);
+      this.connectedReaders.delete(id);
       this.#options.onReaderConnection(reader, false);
     }
   }
@@ -198,19 +211,19 @@ export class Admission {
     }
     this.#updateReader(id);
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
-    // The transport is in the middle of an event, so its list is replaced afterwards.
+    // Defer the update of the transport's peer list, because the transport is emitting an event.
     this.#isStale = true;
     this.#context.clock.defer(() => this.flush());
   }
 
-  /** Called for every valid frame. `isDenied` is true if its sender may not send it. */
+  /** Called for every valid frame. `isDenied` is true if the sender was not allowed to send it. */
   onFrame(
     from: ReplicaId,
     frame: Frame,
     { classes, isDenied }: { classes: ReadonlySet<PeerClass>; isDenied: boolean },
   ): void {
     this.#checkEnvelope(from, classes, frame);
-    // Two replicas that refuse each other must not answer each other's refusals forever.
+    // Never answer a refusal with a refusal, or two replicas could exchange them forever.
     if (isDenied && !isRefusal(frame)) this.#refuse(from, classes, frame);
   }
 
@@ -224,7 +237,7 @@ export class Admission {
     this.#claim = { peer: from, sinceMs: this.#claim?.sinceMs ?? atMs, atMs };
   }
 
-  /** Tells a peer that may not read why not. */
+  /** Tells a connected peer why it is not admitted. Does nothing if the peer is a reader. */
   #refuse(from: ReplicaId, classes: ReadonlySet<PeerClass>, { group }: Envelope): void {
     if (isAllowed(readerClasses, classes) || !this.#connections.has(from)) return;
     const { membership, latestNumber } = this.#tracker;
@@ -237,7 +250,7 @@ export class Admission {
     this.#sentRefusals.refuse(from, reason);
   }
 
-  /** Called for each engine message that its sender may send. */
+  /** Called for each engine message that has passed the access check. */
   onMessage(from: PeerIdentity, message: EngineMessage): void {
     switch (message.kind) {
       case 'not-admitted':
@@ -289,16 +302,16 @@ export class Admission {
     this.flush();
   }
 
-  /** False while an alarm awaits the tick that ends it. */
+  /** False while this replica is cut off or refused, because only a tick can clear those states. */
   get isIdle(): boolean {
     return !this.#tracker.isCutOff && this.#receivedRefusals.alarms.length === 0;
   }
 
-  /** Sends nothing more to the transport. */
+  /** Forgets all connections, and cancels any pending update of the transport's peer list. */
   close(): void {
     this.#isStale = false;
     this.#connections.clear();
-    this.readers.clear();
+    this.connectedReaders.clear();
   }
 
   #lacksEarlierSlots(): boolean {
@@ -308,12 +321,16 @@ export class Admission {
 
   // ---- finding a group that has moved on
 
-  /** A quorum of a configuration either runs the group, or learns and passes on its successor. */
+  /**
+   * Marks this replica as cut off after an election timeout without contact with its group. A voter
+   * that knows a leader is in contact. So is any replica that is connected to a quorum, because
+   * that quorum either still runs the group or will learn and report the next configuration.
+   */
   #checkContact(nowMs: number): void {
     const tracker = this.#tracker;
     if (tracker.membership.number === 0) return;
     const view = this.#context.protocol()?.view;
-    const ids = [...this.readers.keys()].filter(
+    const ids = [...this.connectedReaders.keys()].filter(
       (id) => this.classesOf(id).has('member') && this.refusalBy(id) === undefined,
     );
     if (tracker.classify(this.#context.self).has('member')) ids.push(this.#context.self.id);
@@ -335,7 +352,10 @@ export class Admission {
       this.#isStale = true;
   }
 
-  /** Without a configuration, the bootstrapper does the asking. */
+  /**
+   * Requests the latest configuration from seeds and from peers that are ahead. If this replica has
+   * no configuration yet, `Bootstrapper` sends the requests instead.
+   */
   #askForConfiguration(): void {
     if (this.#tracker.membership.number > 0) {
       for (const [id, { classes }] of this.#connections) {
@@ -363,7 +383,10 @@ const [refusalChannel, refusalKind] = engineMessageKinds['not-admitted'];
 const isRefusal = ({ channel, kind }: Frame): boolean =>
   channel === refusalChannel && kind === refusalKind;
 
-/** These peers are not dialed, but their frames may exceed the transport's limit for guests. */
+/**
+ * True for a peer that is neither a guest nor dialed by this replica. Such a peer must be on the
+ * transport's peer list while it is connected, or the frame size limit for guests would apply.
+ */
 const isListedWhileConnected = (
   classes: ReadonlySet<PeerClass>,
   { id }: PeerIdentity,

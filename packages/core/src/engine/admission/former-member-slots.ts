@@ -1,8 +1,8 @@
-/** Limits the catch-up between this replica and a former member to the slots before its removal. */
+/** Limits catch-up with a former member to the slots from before that member was removed. */
 import type { Membership } from '../../paxos/membership.ts';
 import type { LearnReply } from '../../paxos/messages.ts';
 
-/** Returns undefined if the reply concerns only slots of `membership`. */
+/** Trims `reply` to the slots before the configuration began. Returns undefined if none remain. */
 export function withEarlierSlotsOnly(
   reply: LearnReply,
   { firstSlot }: Membership,

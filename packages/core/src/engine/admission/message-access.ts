@@ -1,7 +1,8 @@
 /**
- * Says which peers may send and receive each message of the core; see `PeerClass` for the classes.
- * Anything that this table does not allow is dropped. Layers (protocol plug-ins) declare the same
- * for their messages in their `LayerCodec`.
+ * Defines which classes of peers (see `PeerClass`) may send and receive each core message.
+ * `readers` may read the log, and `sources` are trusted to report what was decided. Any message
+ * that this table does not allow is dropped. Layers (protocol plug-ins) declare the rules for their
+ * own messages in their `LayerCodec`.
  */
 import type { EngineMessageKind } from '../../codec/engine-codec.ts';
 import type { MessageKind } from '../../paxos/messages.ts';
@@ -14,7 +15,7 @@ import {
 } from '../../paxos/peer-class.ts';
 
 const members: PeerClasses = ['member'];
-/** A joiner cannot write until it is a member, because its change may yet fail. */
+/** Peers that may forward commands. Excludes joiners, as the change that adds them may fail. */
 const writers: PeerClasses = ['member', 'new-store', 'leaving'];
 const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
@@ -26,7 +27,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   // Consensus.
   '1a': fromMembers,
   '1b': fromMembers,
-  // Any other peer cannot vote, so it would discard the value and then request it again.
+  // A 2a goes only to members. A non-member cannot vote, so it would discard the value and then
+  // have to request it again.
   '2a': { from: members, to: members },
   '2b': fromMembers,
   nack: fromMembers,
@@ -51,21 +53,22 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   forward: { from: writers, to: members },
   'forward-ack': { from: members, to: writers },
 
-  // Quiescence.
+  // Pausing and resuming heartbeats in an idle group.
   quiesce: fromMembers,
   'quiesce-ack': { from: members, to: members },
   wake: { from: readers, to: members },
 
-  // Links. A peer that may send or receive values may measure the link that carries them.
+  // Connection probes. Any peer that may send or receive values may probe its connection.
   'link-probe': { from: learners, to: learners },
   'link-echo': { from: learners, to: learners },
   'link-progress': { from: learners, to: learners },
 
-  // Status. A non-member's reply counts only as a statement of what that replica supports.
+  // Status. A non-member's reply is used only to learn what that replica supports.
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
 
-  // The rollback check. A peer reports only on its own store, and only a voter's verdict counts.
+  // The check that a log was not replaced by an older copy. Each peer reports the version of its
+  // own log only, and replies from non-voters are ignored.
   'store-version': { from: known, to: known },
   'store-version-reply': { from: members, to: known },
 
@@ -76,17 +79,17 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'bootstrap-request': { from: [...readers, 'seed'], to: ['seed'] },
   'bootstrap-accepted': { from: ['seed'], to: [...readers, 'seed'] },
   'bootstrap-refused': { from: ['seed'], to: [...readers, 'seed'] },
-  // From a member's ID with another store, only the report of a second group counts.
+  // A refusal from a `new-store` peer is ignored unless its reason is `other-group`.
   'not-admitted': { from: [...sources, 'seed', 'new-store'], to: anyone },
 };
 
 /**
- * The senders of a consensus message from another configuration. Such a message takes effect only
- * if this replica enters that configuration and finds the sender among its members.
+ * The peers that may send a consensus message from another configuration. Such a message takes
+ * effect only if this replica enters that configuration and finds the sender among its members.
  */
 export const crossConfigSenders: PeerClasses = [...readers, 'former'];
 
-/** These messages can reach a guest, so their frames name no group and no configuration. */
+/** True if the frame header must omit the group and configuration, as a guest may receive it. */
 export const isAnonymous = (kind: EngineMessageKind): boolean =>
   kind === 'discover' || kind === 'not-admitted';
 

@@ -1,6 +1,6 @@
 /**
- * Both sides of a refusal. `SentRefusals` tells peers that they are not admitted, and logs that.
- * `ReceivedRefusals` turns such notices into this replica's `not-admitted` alarm.
+ * Sends and receives *refusals*, which tell a peer that it is not admitted (has no access to the
+ * group). `SentRefusals` sends and logs them. `ReceivedRefusals` turns them into alarms.
  */
 import type { Alarm } from '../../api.ts';
 import type { RefusalReason } from '../../codec/engine-codec.ts';
@@ -9,27 +9,30 @@ import type { EngineContext } from '../engine-context.ts';
 
 const noticeIntervalMs = 1_000;
 const logIntervalMs = 60_000;
-/** Bounds the memory that strangers can use, and the log lines in one `logIntervalMs`. */
+/** The most refusals to log per `logIntervalMs`. Also bounds the memory used to track them. */
 const loggedPeersMax = 32;
-/** A refused replica keeps asking, so a refusal that is not repeated for this long has ended. */
+/** A refusal expires after this long. A replica that is still refused keeps receiving new ones. */
 const refusalTtlMs = 10_000;
 
-const add = 'members.add (rsl-server: members add)';
+const addCommand = 'members.add (rsl-server: members add)';
 
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
-  'not-first-member': `it is not a member; to admit it, add it with ${add}`,
-  'not-member': `it is not a member; to admit it, add it with ${add}`,
+  'not-first-member': `it is not a member; to admit it, add it with ${addCommand}`,
+  'not-member': `it is not a member; to admit it, add it with ${addCommand}`,
   'other-group':
     'it claims that two groups have the same name; check the addresses and data of both',
   removed: 'it was removed from the group; stop it, or add it again',
-  'not-listed': 'this replica has no group yet, and its `peers` or `members` do not list that one',
+  'not-listed': 'this replica has no group yet, and its `peers` or `members` omit that replica',
 };
 
 export class SentRefusals {
   readonly #context: Pick<EngineContext, 'clock' | 'logger' | 'send'>;
-  /** Has entries only for connected peers. */
+  /** When each connected peer was last sent a refusal. */
   readonly #notifiedAtMs = new Map<ReplicaId, number>();
-  /** The connected peers that have named another group. Some of their frames name no group. */
+  /**
+   * The connected peers that have sent a frame with another group's ID. They are remembered because
+   * not every frame carries a group ID.
+   */
   readonly #inOtherGroup = new Set<ReplicaId>();
   readonly #logged = new Set<string>();
   #loggedSinceMs = -Infinity;
@@ -65,27 +68,30 @@ export class SentRefusals {
 
 export class ReceivedRefusals {
   readonly #self: ReplicaId;
-  /** Only trusted peers are recorded, which bounds both collections. */
+  /**
+   * The latest refusal from each peer. Only known peers are recorded, which bounds the size of this
+   * map and of `#admittingPeers`.
+   */
   readonly #refusals = new Map<ReplicaId, { reason: RefusalReason; atMs: number }>();
-  readonly #admitting = new Set<ReplicaId>();
+  readonly #admittingPeers = new Set<ReplicaId>();
 
   constructor(self: ReplicaId) {
     this.#self = self;
   }
 
   onRefused(peer: ReplicaId, reason: RefusalReason, atMs: number): void {
-    this.#admitting.delete(peer);
+    this.#admittingPeers.delete(peer);
     this.#refusals.set(peer, { reason, atMs });
   }
 
-  /** Called for a message that the peer sends only to replicas that it admits. */
+  /** Called when a message from `peer` shows that the peer admits this replica. */
   onAdmitted(peer: ReplicaId): void {
     this.#refusals.delete(peer);
-    this.#admitting.add(peer);
+    this.#admittingPeers.add(peer);
   }
 
   onDisconnected(peer: ReplicaId): void {
-    this.#admitting.delete(peer);
+    this.#admittingPeers.delete(peer);
   }
 
   forget(peer: ReplicaId): void {
@@ -114,10 +120,11 @@ export class ReceivedRefusals {
         return { kind: 'other-group', member, message };
       });
     const first = refusals.find(([, { reason }]) => reason !== 'other-group');
-    // A single member that lags refuses a new member too, so one that admits it is enough.
-    if (first === undefined || this.#admitting.size > 0) return alarms;
+    // Raise no `not-admitted` alarm if any peer admits this replica. The refusal may come from a
+    // lagging member that has not yet learned that this replica was added.
+    if (first === undefined || this.#admittingPeers.size > 0) return alarms;
     const [peer, { reason }] = first;
-    // `member` is the replica whose list or membership the operator must change.
+    // `member` is the replica to fix: the peer must list this replica, or this one must be added.
     const member = reason === 'not-listed' ? peer : this.#self;
     return [...alarms, { kind: 'not-admitted', member, message: this.#describe(peer, reason) }];
   }
@@ -128,7 +135,7 @@ export class ReceivedRefusals {
       return `${problem}; list replica ${this.#self} in its \`peers\` or \`members\``;
     }
     const problem = reason === 'removed' ? 'was removed from the group' : 'is not a member';
-    const advice = `on a member, add replica ${this.#self} with ${add}`;
+    const advice = `on a member, add replica ${this.#self} with ${addCommand}`;
     return `this replica ${problem}, so replica ${peer} does not let it read or write; ${advice}`;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The engine's side of a replica's election settings. Passes changes to the protocol, and reports
- * a stalled log, which explains to a leader why this replica's votes are late.
+ * Passes changes of a replica's election settings to the protocol. Also tells the protocol when log
+ * writes have stalled, so that the leader can learn why this replica's votes are late.
  */
 import type { Timings } from '../../limits.ts';
 import { canLead, type ElectionPolicy } from '../../paxos/election/policy.ts';
@@ -9,10 +9,10 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { GroupCommit } from '../group-commit.ts';
 
-/** The current settings. They outlive each configuration's protocol, which starts with a copy. */
+/** The current settings. Each configuration has a new protocol instance, which starts from them. */
 export interface ElectionState {
   policy: ElectionPolicy;
-  /** Shared with the engine's other components and with the layers. */
+  /** Shared with the engine's other components and with the layers (protocol plug-ins). */
   readonly timings: Timings & { electionTimeoutMsMin: number };
 }
 
@@ -25,7 +25,7 @@ export class ElectionControl {
   readonly #context: ElectionControlContext;
   readonly #state: ElectionState;
   readonly #groupCommit: GroupCommit;
-  /** Resolves the calls of `setPolicy` whose inputs are still queued. */
+  /** The resolve functions of the `setPolicy` calls that the protocol has not processed yet. */
   readonly #pendingChanges: (() => void)[] = [];
   #oldestAppend: { readonly number: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
@@ -43,7 +43,7 @@ export class ElectionControl {
     return canLead(this.#state.policy, this.#context.self.id);
   }
 
-  /** Resolves once the protocol has the policy. The caller must have scheduled a turn. */
+  /** Resolves once the protocol has the policy. The caller must already have woken the engine. */
   setPolicy(policy: ElectionPolicy): Promise<void> {
     const { logger, pushInput } = this.#context;
     this.#state.policy = policy;
@@ -53,12 +53,18 @@ export class ElectionControl {
     return new Promise((resolve) => this.#pendingChanges.push(resolve));
   }
 
-  /** Called when no input is queued, so that no message can follow an earlier policy any more. */
+  /**
+   * Resolves the pending `setPolicy` calls. Call once the protocol has processed all queued inputs,
+   * at which point it can no longer act on an earlier policy.
+   */
   onInputsDrained(): void {
     while (this.#pendingChanges.length > 0) this.#pendingChanges.shift()?.();
   }
 
-  /** See `EngineCalls.awaitHandover`. */
+  /**
+   * Resolves when a leader next asks this replica to take over. Also passes on the previous such
+   * request, if it is still held back. See `EngineCalls.awaitHandover`.
+   */
   awaitHandover(): Promise<void> {
     this.#releaseHandover();
     return new Promise((resolve) => {
@@ -66,8 +72,11 @@ export class ElectionControl {
     });
   }
 
-  /** Returns true if it has kept a `timeout-now` back, to get a fresh answer from `canLead`. */
-  holdsBack(input: Input & { kind: 'message' }): boolean {
+  /**
+   * Holds back a `timeout-now` (a leader's request to take over) while the `canLead` hook is asked
+   * again. Returns true if `input` was held back, in which case the caller must not queue it.
+   */
+  tryHoldHandover(input: Input & { kind: 'message' }): boolean {
     const notify = this.#notifyOfHandover;
     if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldHandover === undefined) return false;
@@ -79,14 +88,15 @@ export class ElectionControl {
   }
 
   onTick(nowMs: number): void {
-    // If the hook is slow or its thread is blocked, its last answer applies.
+    // Stop waiting if the `canLead` hook is slow or its thread is blocked. Its last answer applies.
     if (nowMs >= (this.#heldHandover?.untilMs ?? Infinity)) this.#releaseHandover();
     const number = this.#groupCommit.oldestPendingAppend;
     if (number !== this.#oldestAppend?.number)
       this.#oldestAppend = number === undefined ? undefined : { number, seenAtMs: nowMs };
     const pendingMs = nowMs - (this.#oldestAppend?.seenAtMs ?? nowMs);
     const isLogStalled = pendingMs > this.#state.timings.leaderStallMs / 2;
-    // The input is repeated, because the protocol of each configuration starts without it.
+    // Report a stall on every tick, because a configuration change creates a new protocol instance
+    // that does not know about the stall.
     if (isLogStalled || this.#isLogStalled)
       this.#context.pushInput({ kind: 'log-stall', isLogStalled });
     this.#isLogStalled = isLogStalled;

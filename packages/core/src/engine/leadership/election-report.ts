@@ -1,4 +1,4 @@
-/** Describes the members' election settings, and how they leave a group without a leader. */
+/** Reports the members' election settings, and explains when they prevent an election. */
 import type { MemberStatus } from '../../api.ts';
 import {
   canLead,
@@ -25,7 +25,10 @@ export function electionStatusOf(
   };
 }
 
-/** Returns undefined unless vetoes or withheld votes keep every connected voter from winning. */
+/**
+ * Returns an explanation if `canLead` settings or withheld votes prevent every connected voter from
+ * being elected. Otherwise returns undefined.
+ */
 export function explainMissingLeader(members: readonly MemberStatus[]): string | undefined {
   const voters = members.filter(({ role }) => role === 'voter');
   const connected = voters.filter((voter) => voter.connected);

@@ -15,7 +15,7 @@ import type { EngineContext } from '../engine-context.ts';
 
 export type TransferCallsContext = Pick<
   EngineContext,
-  'clock' | 'connectedPeers' | 'protocol' | 'pushInput' | 'self'
+  'clock' | 'connectedReaders' | 'protocol' | 'pushInput' | 'self'
 >;
 
 interface PendingCall {
@@ -35,7 +35,7 @@ interface PendingCall {
 }
 
 const callsMax = 1_024;
-/** The application numbers its calls from 1. */
+/** The call ID for the handover at close. It is free because the application's IDs start at 1. */
 const closeCallId = 0;
 /** A closing replica waits for a successor for two election timeouts, but at most this long. */
 const closeMsMax = 1_000;
@@ -132,22 +132,27 @@ export class TransferCalls {
   #outcomeOf(call: PendingCall, view: ReplicaView, nowMs: number): TransferOutcome | undefined {
     const { leader, membership } = view;
     const { self } = this.#context;
-    if (leader !== undefined && this.#isWanted(leader, call)) return { leader: leader.id };
+    if (leader !== undefined && this.#isWantedLeader(leader, call)) return { leader: leader.id };
     if (call.goal === 'close' && !this.#mayFindSuccessor(call, view))
       return { failure: 'disconnected' };
-    // The `canLead` hook is asked once per heartbeat interval, and may just have changed its mind.
+    // Wait two heartbeat intervals before failing. The `canLead` hook is polled once per interval,
+    // so its last answer may be out of date.
     const isVetoed = call.to === self.id && !this.#canLead();
     if (isVetoed && nowMs - call.startedAtMs >= 2 * this.#timings.heartbeatMs)
       return { failure: 'unwilling' };
-    // A replica that has just been added needs a moment to learn that it is a member.
+    // Wait before failing, because a newly added replica may not know yet that it is a member.
     const isOverdue = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
     if (isOverdue && !memberOf(membership, self.id, self.store))
       return { failure: 'caller-not-a-member' };
     return undefined;
   }
 
-  /** The first leader may be long dead, so it counts only if it confirms that it leads. */
-  #isWanted(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
+  /**
+   * True if `leader` is the leader that the call wants. If the target already appeared to lead when
+   * the call began, it may have died long ago. The call then waits for a new ballot, or for the
+   * target's confirmation in `onReply`.
+   */
+  #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;
     if (to === undefined) return leader.id !== firstLeader.id;
     return leader.id === to && !sameBallot(leader.ballot, firstLeader.ballot);
@@ -155,7 +160,7 @@ export class TransferCalls {
 
   #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
     if (askedAtMs === -Infinity && role !== 'phase1' && role !== 'phase2') return false;
-    const connected = [this.#context.self, ...this.#context.connectedPeers()];
+    const connected = [this.#context.self, ...this.#context.connectedReaders()];
     return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
   }
 

@@ -1,8 +1,11 @@
 /**
- * Finds out whether late messages are lost or still in transit. A peer is reached over two ordered
- * lanes: `bulk` for values, and `votes` for the rest. A probe or its echo travels on the bulk lane,
- * so once the echo is back, everything ahead of it on that lane has arrived or is lost. Probes are
- * sent only while the protocol asks about a late message.
+ * Finds out whether late messages are lost or still in transit. The *link* to a peer has two
+ * ordered streams, called lanes: `bulk` for values, and `votes` for other messages.
+ *
+ * This replica sends a probe, and the peer echoes it. To test the outbound direction, the probe
+ * uses the bulk lane. To test the inbound direction, the echo does. Once the echo is back,
+ * everything sent earlier on that lane has arrived or is lost. Probes are sent only while the
+ * protocol asks about a late message.
  */
 import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-codec.ts';
 import type { Timings } from '../../limits.ts';
@@ -17,13 +20,13 @@ const slowLagMs = 250;
 
 /** The probes of one direction of a link's bulk lane. */
 class LaneProbes {
-  /** What was sent before this time has arrived or is lost. */
+  /** Every message sent before this time has arrived or is lost. */
   clearedAtMs: number;
   probedAtMs = -Infinity;
   /** When the oldest probe without an echo was sent, or a little later. */
   waitingSinceMs = Infinity;
   isDue = false;
-  /** The time in the peer's latest probe, until it is echoed. */
+  /** The timestamp of the peer's latest probe. Cleared once the echo is sent. */
   echoMs: number | undefined;
 
   constructor(nowMs: number) {
@@ -41,7 +44,7 @@ class Link {
   answeredProbeMs = -Infinity;
   roundTripMs = 0;
   echoMs: number | undefined;
-  /** The received part of an incomplete frame, as of the last tick. */
+  /** How many bytes of an incomplete frame had arrived by the last tick. */
   partialBytes = 0;
   /** When either end last saw an incomplete frame grow. */
   congestedAtMs = -Infinity;
@@ -79,7 +82,10 @@ export class LinkMonitor implements LinkView {
     else this.#links.delete(peer);
   }
 
-  /** Called for Paxos, layer and `forward` messages. Their sender admits us, and echoes probes. */
+  /**
+   * Records that the peer is responsive. Called for Paxos, layer and `forward` messages. A peer
+   * sends those only if it accepts this replica's messages, so it will also echo probes.
+   */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
     if (link === undefined) return;
@@ -95,7 +101,8 @@ export class LinkMonitor implements LinkView {
     const sinceProbeMs = this.#context.clock.nowMs() - lane.probedAtMs;
     if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#timings.heartbeatMs)
       lane.isDue = this.#hasMessagesDue = true;
-    // Sending again cannot help while a probe does not get through, but asking another peer can.
+    // Treat an outbound message as in transit, since a resend would not get through before the
+    // probe. Give up on an inbound message if the peer is silent, so another peer can be asked.
     return direction === 'outbound' || !this.isSilent(peer);
   }
 
@@ -109,7 +116,7 @@ export class LinkMonitor implements LinkView {
 
   isCongested(peer: ReplicaId): boolean {
     const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
-    // This spans a few retransmissions of TCP. A longer time would delay failovers.
+    // Two election timeouts allow for a few TCP retransmissions. More would delay failovers.
     return this.#context.clock.nowMs() - congestedAtMs < 2 * this.#timings.electionTimeoutMsMin;
   }
 
@@ -120,11 +127,12 @@ export class LinkMonitor implements LinkView {
     link.isHeard = true;
     if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
-    // A later time is from a previous run of this replica.
+    // Ignore an echo with a future timestamp. It answers a probe sent before this replica
+    // restarted.
     else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
   }
 
-  /** The echo waits for the end of the turn, to follow the replies to the earlier messages. */
+  /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
     if (route !== 'outbound') link.echoMs = sentAtMs;
@@ -152,7 +160,10 @@ export class LinkMonitor implements LinkView {
     }
   }
 
-  /** A frame that grows from tick to tick proves to both ends that the link is slow but works. */
+  /**
+   * Checks whether an incomplete frame has grown since the last tick, which shows that the link is
+   * slow but working. If so, marks the link as congested and tells the peer.
+   */
   #checkPartialFrame(peer: ReplicaId, link: Link, nowMs: number): void {
     const before = link.partialBytes;
     link.partialBytes = this.#endpoint()?.partialFrameBytes?.(peer) ?? 0;
@@ -185,7 +196,7 @@ export class LinkMonitor implements LinkView {
       this.#echo(peer, link, 'votes');
       this.#echo(peer, link.outbound, 'outbound');
       this.#echo(peer, link.inbound, 'inbound');
-      // An inbound probe is echoed on the votes lane too.
+      // Also probe the votes lane, unless an inbound probe is due, which is echoed on both lanes.
       if (link.outbound.isDue && !link.inbound.isDue)
         this.#context.send(peer, { kind: 'link-probe', route: 'votes', sentAtMs });
       this.#probe(peer, link.outbound, 'outbound', sentAtMs);
@@ -202,7 +213,7 @@ export class LinkMonitor implements LinkView {
   #probe(peer: ReplicaId, lane: LaneProbes, route: LinkDirection, sentAtMs: number): void {
     if (!lane.isDue) return;
     lane.isDue = false;
-    // After a pause, the earlier probes that have no echo were probably lost.
+    // Restart the wait after a pause in probing, as older unanswered probes were probably lost.
     const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#timings.heartbeatMs;
     lane.waitingSinceMs = isResumed ? sentAtMs : Math.min(lane.waitingSinceMs, sentAtMs);
     lane.probedAtMs = sentAtMs;

@@ -1,6 +1,6 @@
 /**
- * Compares what the members support. Derives the settings that the whole group can run with, and
- * finds the reasons why this replica cannot take part.
+ * Compares the versions, limits and layers (protocol plug-ins) of the members. Derives the settings
+ * that the whole group can run with, and detects if this replica is incompatible with the group.
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
@@ -25,7 +25,10 @@ export class Compatibility {
   #areVotersKnown = false;
   #areMembersKnown = false;
 
-  /** `applicationVersion` is the state machine's. `local` may hold the group at a lower one. */
+  /**
+   * `applicationVersion` is the state machine's version. The version in `local` is lower if the
+   * `groupVersionMax` option caps it.
+   */
   constructor(
     self: ReplicaId,
     local: Capabilities,
@@ -63,7 +66,8 @@ export class Compatibility {
 
   /**
    * Returns the settings that the group should run with, which is `current` itself if nothing needs
-   * to change. A setting rises only while every member that it concerns is connected.
+   * to change. Versions rise only while all voters are connected, and the size limit rises only
+   * while all members are connected.
    */
   targetSettings(current: GroupSettings): GroupSettings {
     const lowest = this.#lowest;
@@ -88,8 +92,9 @@ export class Compatibility {
   }
 
   /**
-   * Refuses to join if all other voters have a layer that this replica lacks, and form a quorum.
-   * This is checked once per start, so that a rolling restart can add a layer to a running group.
+   * Returns an error message if this replica lacks a layer that all other voters have, provided
+   * that those voters form a quorum. This is checked only once per start, so that a rolling restart
+   * can add a layer to a running group.
    */
   #missingLayer(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);

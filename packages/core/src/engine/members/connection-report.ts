@@ -5,7 +5,10 @@ import type { Member, ReplicaId } from '../../paxos/membership.ts';
 import type { Endpoint, PeerAddress } from '../../ports/transport.ts';
 import type { Admission } from '../admission/admission.ts';
 
-/** A member counts as connected only if it has the log (store) that the configuration lists. */
+/**
+ * Returns the status of the connection to a peer. A member is reported as connected only if its
+ * store ID (the ID of its log) matches the configuration.
+ */
 export function peerStatusOf(
   peer: PeerAddress | Member,
   self: ReplicaId,

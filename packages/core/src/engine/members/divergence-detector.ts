@@ -19,16 +19,19 @@ export interface Divergence {
   readonly others: readonly ReplicaId[];
 }
 
-/** The slots after `after` and up to `slot` had different effects on this replica and a member. */
+/** A range of slots, `(after, slot]`, that had different effects on this replica and a member. */
 interface Difference extends Pick<Divergence, 'after' | 'of' | 'slot'> {
-  /** True once a quorum has agreed with this replica in these slots, even if it restarts later. */
+  /**
+   * True once a quorum has agreed with this replica in these slots. It stays true even if members
+   * of that quorum restart.
+   */
   isOutvoted: boolean;
 }
 
-/** What the comparisons with one member have shown. Older slots drop out of the histories. */
+/** The results of comparing with one member. Kept because the histories discard older slots. */
 interface Peer {
   history: ChecksumHistory;
-  /** The `runId` of the member. A member that restarts or loads a snapshot has a new state. */
+  /** Changes when the member restarts, which invalidates the results. */
   readonly runId: number;
   /** The slots after `equalAfter` and up to `equalThrough` had the same effects on both sides. */
   equalAfter: Slot;
@@ -40,14 +43,14 @@ export class DivergenceDetector {
   readonly #self: ReplicaId;
   readonly #peers = new Map<ReplicaId, Peer>();
   #localFrom: Slot = 0;
-  /** A difference without a verdict. It remains if the other member restarts or leaves. */
+  /** A difference with no quorum on either side. Kept even if the member restarts or leaves. */
   #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
 
   constructor(self: ReplicaId) {
     this.#self = self;
   }
 
-  /** The last slot of the history that this detector has from a member; 0 if it has none. */
+  /** Returns the last slot for which the member's checksums are known, or 0 if none are. */
   knownThrough(id: ReplicaId): Slot {
     return this.#peers.get(id)?.history.through ?? 0;
   }
@@ -68,7 +71,9 @@ export class DivergenceDetector {
     this.#peers.delete(id);
   }
 
-  /** Returns undefined if no member is known to differ from `local`. */
+  /**
+   * Compares `local` with every member's checksums. Returns undefined if none is known to differ.
+   */
   check(local: ChecksumHistory, quorum: Quorum): Divergence | undefined {
     this.#compareAll(local);
     const differing = [...this.#peers].flatMap(([id, { difference, history }]) =>
@@ -93,7 +98,7 @@ export class DivergenceDetector {
 
   #compareAll(local: ChecksumHistory): void {
     if (local.from !== this.#localFrom) {
-      // A snapshot has replaced the state that the findings were about.
+      // Discard the earlier results, because a snapshot has replaced the local state.
       this.#localFrom = local.from;
       this.#unresolved = undefined;
       for (const peer of this.#peers.values()) Object.assign(peer, noFindings);

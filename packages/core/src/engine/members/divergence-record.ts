@@ -1,18 +1,22 @@
 /**
- * Keeps a record in the log while this replica's state may be wrong, so that a restart does not
- * end the refusal of reads and commands. See docs/decisions/0042.
+ * Records in the log that this replica's state differs from another member's, and may be wrong. The
+ * replica refuses reads and commands in that case, and the record makes it continue to refuse them
+ * after a restart. See docs/decisions/0042.
  */
 import type { RecordedDifference } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 
-/** Where a difference comes from. `verdict` stops the replica. A number is a layer's channel. */
+/**
+ * What reported a difference. `verdict` means that a quorum disagrees with this replica, which then
+ * stops. A number is the channel (ID) of a layer, which is a protocol plug-in.
+ */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
 export class DivergenceRecord {
   readonly #context: Pick<EngineContext, 'persist'>;
   readonly #differences = new Map<Source, RecordedDifference>();
-  /** The state includes the effects that the slots up to this one had in an earlier run. */
+  /** The last slot whose effects were restored from an earlier run, rather than executed again. */
   #restoredThrough: Slot = Infinity;
 
   constructor(context: Pick<EngineContext, 'persist'>, inherited: RecordedDifference | undefined) {
@@ -20,7 +24,7 @@ export class DivergenceRecord {
     if (inherited !== undefined) this.#differences.set('earlier-run', inherited);
   }
 
-  /** The difference that an earlier run recorded, while it may apply to the current state. */
+  /** The difference recorded before the last restart, as long as it may still affect the state. */
   get inherited(): RecordedDifference | undefined {
     return this.#differences.get('earlier-run');
   }
@@ -29,25 +33,29 @@ export class DivergenceRecord {
     this.#restoredThrough = through;
   }
 
-  /** A state machine that persists its own state does not load a snapshot that it has passed. */
+  /**
+   * Notes that a snapshot has replaced the restored state. Ignores a snapshot that is not newer
+   * than that state, because a state machine that persists its own state does not load it.
+   */
   onSnapshotInstalled(slot: Slot): void {
     if (slot > this.#restoredThrough) this.#restoredThrough = 0;
   }
 
   /**
-   * Ends the inherited difference if the state has been cleared of it. `isConfirmed` tells whether
-   * a quorum agrees with this replica's checksums from slot `after` or earlier through `slot`.
+   * Clears the inherited difference once the current state is known to be unaffected. `isConfirmed`
+   * tells whether a quorum agrees with this replica's checksums over at least `(after, slot]`.
    */
   review(isConfirmed: (after: Slot, slot: Slot) => boolean): void {
     if (this.inherited === undefined) return;
     const { after, of, slot } = this.inherited;
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // Any comparison suffices for a rebuilt state, as the peers may have lost their old checksums.
+    // If the state was rebuilt, accept agreement that starts at any slot (`Infinity`), because the
+    // peers may no longer have the checksums of the original range.
     if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
   }
 
-  /** Sets or ends the difference that `source` found. Calls `then` once the change is durable. */
+  /** Sets or clears the difference that `source` found. Calls `then` once the change is durable. */
   set(source: Source, difference: RecordedDifference | undefined, then = (): void => {}): void {
     if (difference !== undefined) this.#differences.set(source, difference);
     else if (!this.#differences.delete(source)) return;

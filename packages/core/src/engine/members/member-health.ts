@@ -7,7 +7,7 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { Endpoint } from '../../ports/transport.ts';
 
 export interface HealthSources {
-  /** The state of the protocol, which must be leading. */
+  /** The protocol's state. This replica must be the leader. */
   readonly view: ReplicaView;
   readonly endpoint: Endpoint | undefined;
   /** The member's last reply to a status request. For the leader itself, its current values. */

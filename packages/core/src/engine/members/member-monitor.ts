@@ -2,6 +2,9 @@
  * Requests the status of every connected peer at an interval, and acts on the replies: it bounds
  * timestamps by the clocks of a quorum, detects divergence, and checks versions and limits. The
  * leader's batcher reads its timestamps and limits from here. See docs/decisions/0042.
+ *
+ * A *difference* is a mismatch between the checksums of this replica and another member. It is
+ * *undecided* until a quorum agrees with one side, which gives the *verdict*.
  */
 import type { Alarm, PeerReport } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
@@ -72,9 +75,9 @@ interface Poll {
 
 /** A clock reading is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
-/** Members get this many status intervals to outvote a difference before reads are refused. */
+/** Reads and commands are refused once a difference is undecided for this many status intervals. */
 const verdictWaitIntervals = 2;
-/** Replicated time raises an alarm if it leads the clocks by this many times `clockSkewMsMax`. */
+/** An alarm is raised if batch timestamps are this many `clockSkewMsMax` ahead of the clocks. */
 const timeAheadFactor = 10;
 
 export class MemberMonitor implements GroupView {
@@ -96,13 +99,16 @@ export class MemberMonitor implements GroupView {
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
-  /** Since when this replica has differed from a member without a quorum on either side. */
+  /** When the current undecided difference was found, if there is one. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
-  /** True once a quorum has outvoted this replica, which stops when that is durable. */
+  /** True once a quorum disagrees with this replica. It stops when the verdict is in the log. */
   #isStopping = false;
   #skewed: readonly ReplicaId[] = [];
-  /** Why this non-member cannot join. It stops later, so a leader can read its status. */
+  /**
+   * Why this replica, which is not yet a member, cannot join. It waits one status interval before
+   * it stops, so that the leader can still read its status.
+   */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
@@ -111,7 +117,7 @@ export class MemberMonitor implements GroupView {
   /** The connected members whose last status reported a full log. */
   readonly #fullMembers = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
-  /** How far the last timestamp was ahead of each local clock. */
+  /** How far the last timestamp was ahead of the local wall clock and monotonic clock. */
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
 
@@ -159,7 +165,10 @@ export class MemberMonitor implements GroupView {
     return timeMs;
   }
 
-  /** Waits briefly for missing readings, since the only peer that has replied may be wrong. */
+  /**
+   * True if a connected voter's clock reading is missing and not yet overdue. The reading is worth
+   * waiting for, because the only peer that has replied so far may have a wrong clock.
+   */
   #isAwaitingReadings(nowMs: number, wallMs: number): boolean {
     return this.#quorum.voters.some((id) => {
       const poll = this.#polls.get(id);
@@ -177,7 +186,10 @@ export class MemberMonitor implements GroupView {
     return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
-  /** Takes the later estimate, as the wall clock can go back and the monotonic one can pause. */
+  /**
+   * Extrapolates the last timestamp with both local clocks. Returns the later result, because the
+   * wall clock can go back and the monotonic clock can pause.
+   */
   estimateTimeMs(): number {
     const { clock } = this.#context;
     return Math.max(
@@ -245,8 +257,8 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
-  /** True if the member `id`, or any other member if `id` is omitted, has reported a full log. */
-  isLogFullOn(id?: ReplicaId): boolean {
+  /** True if member `id` has reported a full log. Without `id`, true if any other member has. */
+  hasReportedFullLog(id?: ReplicaId): boolean {
     return id === undefined ? this.#fullMembers.size > 0 : this.#fullMembers.has(id);
   }
 
@@ -254,13 +266,16 @@ export class MemberMonitor implements GroupView {
   isQuorumOutOfSpace(isOwnLogFull: boolean): boolean {
     if (!isOwnLogFull && this.#fullMembers.size === 0) return false;
     const self = this.#context.self.id;
-    const isFull = (id: ReplicaId): boolean => (id === self ? isOwnLogFull : this.isLogFullOn(id));
+    const isFull = (id: ReplicaId): boolean =>
+      id === self ? isOwnLogFull : this.hasReportedFullLog(id);
     const { size, voters } = this.#quorum;
-    const able = voters.filter((id) => !isFull(id) && (id === self || this.#polls.has(id)));
-    return able.length < size && voters.some(isFull);
+    const votersWithSpace = voters.filter(
+      (id) => !isFull(id) && (id === self || this.#polls.has(id)),
+    );
+    return votersWithSpace.length < size && voters.some(isFull);
   }
 
-  /** False while a difference awaits a verdict, which only further polling can bring. */
+  /** False while polling must continue to decide a difference before calls are refused. */
   get isIdle(): boolean {
     return this.#undecidedSinceMs === undefined || this.#refusesCalls;
   }
@@ -294,7 +309,7 @@ export class MemberMonitor implements GroupView {
     this.#forgetFormerPeers();
   }
 
-  /** Throws the error that must stop this replica, if there is one. */
+  /** Sends the requests and runs the checks that are due. Throws if this replica must stop. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
     if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
@@ -304,7 +319,7 @@ export class MemberMonitor implements GroupView {
     for (const [id, poll] of this.#polls) {
       const isKnown = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
       const intervalMs =
-        isKnown && !this.isLogFullOn(id)
+        isKnown && !this.hasReportedFullLog(id)
           ? statusIntervalMs
           : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
@@ -317,7 +332,8 @@ export class MemberMonitor implements GroupView {
       this.#clockAlarms = this.#checkClocks();
       this.#updateAlarms();
     }
-    // The input is repeated, because the protocol of each configuration starts without it.
+    // Report skew on every tick, because a configuration change creates a new protocol instance
+    // that does not know about the skew.
     const skewed = this.#skewed;
     if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
     this.readGate.release();
@@ -345,8 +361,9 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // A joining peer ignores requests until it has a configuration, so ask it again at once. If it
-    // is too old, it stops as soon as it starts to catch up, and a leader must learn the reason.
+    // A joining peer ignores requests until it has a configuration. Its first request shows that it
+    // now has one, so ask for its status again at once. If the peer's version is too old, it will
+    // stop as soon as it starts to catch up, and the leader needs the status to know why.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -363,29 +380,30 @@ export class MemberMonitor implements GroupView {
       executedThrough,
       isLogFull: !this.#context.hasFreeSpace(),
       votePayload: userData.votePayload,
-      election: this.#isMember(from) ? this.ownElection : undefined,
+      election: this.#hasMemberId(from) ? this.ownElection : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
-      metadata: this.#isMember(from) ? this.metadata : undefined,
+      metadata: this.#hasMemberId(from) ? this.metadata : undefined,
     });
   }
 
-  /** Throws the error that must stop this replica, if the reply reveals one. */
+  /** Processes a peer's status. Throws if the status shows that this replica must stop. */
   onReply(from: ReplicaId, reply: StatusReply): void {
     const poll = this.#polls.get(from);
     if (poll === undefined || reply.requestId.runId !== this.#options.runId) return;
-    // A delayed reply may come from an earlier run of the peer, which had other capabilities.
+    // Ignore replies from before this connection: the peer may have restarted with new
+    // capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
     this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#context.clock.nowMs() });
-    if (this.#isMember(from)) this.#compatibility.update(this.#membership);
-    // A peer that has only the ID of a member says what it supports, and nothing else.
+    if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
+    // Ignore the rest of a non-member's reply, even if the peer has a member's ID but another log.
     if (!this.#context.isMember(from)) return this.readGate.release();
     if (reply.isLogFull) this.#fullMembers.add(from);
     else this.#fullMembers.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findProblem(reply, this.#membership);
     if (problem !== undefined) {
-      if (this.#isMember(this.#context.self.id)) throw new IncompatibleError(problem);
+      if (this.#hasMemberId(this.#context.self.id)) throw new IncompatibleError(problem);
       this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
       return;
     }
@@ -411,25 +429,28 @@ export class MemberMonitor implements GroupView {
   /** Called for a frame from a later configuration, which requires the config-change layer. */
   onLaterConfiguration(from: ReplicaId, configuration: number): void {
     const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
-    if (hasLayer(this.#context.self.id) || !this.#isMember(from) || !hasLayer(from)) return;
+    if (hasLayer(this.#context.self.id) || !this.#hasMemberId(from) || !hasLayer(from)) return;
     const problem = `member ${from} has moved to configuration ${configuration}`;
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
-  /** Called for a frame from another group. Both sides get one, as each requests a status. */
+  /**
+   * Raises an alarm about a frame from another group with the same name. Both replicas raise it,
+   * because each sends status requests to the other.
+   */
   onOtherGroup(from: ReplicaId, group: GroupId): void {
     if (group === noGroup || this.#otherGroups.has(from)) return;
     this.#otherGroups.set(from, group);
     this.#updateAlarms();
   }
 
-  #isMember(id: ReplicaId): boolean {
+  #hasMemberId(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }
 
   #forgetFormerPeers(): void {
     for (const id of this.#statuses.keys()) {
-      if (this.#isMember(id)) continue;
+      if (this.#hasMemberId(id)) continue;
       this.#divergenceDetector.forget(id);
       if (this.#polls.has(id)) continue;
       this.#statuses.delete(id);
@@ -464,7 +485,10 @@ export class MemberMonitor implements GroupView {
     application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
   }
 
-  /** The application refuses calls from its start if the log records a difference. */
+  /**
+   * Checks whether a difference recorded before the last restart has been resolved. If so, tells
+   * the application to accept calls, which it has been refusing since startup.
+   */
   #reviewInheritedDifference(): void {
     const record = this.divergenceRecord;
     if (record.inherited === undefined || !this.#context.hasPassedRollbackCheck()) return;
@@ -485,7 +509,10 @@ export class MemberMonitor implements GroupView {
     else this.divergenceRecord.set(channel, difference);
   }
 
-  /** Stops only once the record is durable, because a `stopped` listener may end the process. */
+  /**
+   * Records the verdict in the log, and then stops the replica by throwing. The record must be
+   * durable first, because a `stopped` listener may end the process.
+   */
   #stop(finding: DivergenceFinding & { readonly after: Slot }): void {
     const error = new DivergedError(finding);
     this.#isStopping = true;
@@ -518,7 +545,7 @@ export class MemberMonitor implements GroupView {
     this.#alarms.replace(alarms);
   }
 
-  /** Finds the members that should not lead, and returns the alarms about clocks. */
+  /** Updates `#skewed`, the members whose clocks are too far off to lead. Returns clock alarms. */
   #checkClocks(): Alarm[] {
     const { application, timings } = this.#options;
     const ids = this.#membership.members.map(({ id }) => id);

@@ -1,8 +1,9 @@
 /**
  * Bounds the leader's timestamps by the wall clocks of a quorum, so that a minority of wrong clocks
- * cannot move replicated time. As in Cristian's algorithm, a request and its reply give an interval
- * that contains a peer's clock, however long the messages were delayed. The interval then advances
- * with the local monotonic clock, so it does not depend on the local wall clock.
+ * cannot move the time that the state machine sees. As in Cristian's algorithm, a request and its
+ * reply give a *reading*: an interval that contains the peer's time, however long the messages were
+ * delayed. The interval then advances with the local monotonic clock, so it does not depend on the
+ * local wall clock.
  */
 import type { StatusRequestId } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -34,14 +35,17 @@ export interface QuorumClockOptions {
 export interface ClockReport {
   /** Members whose clocks disagree with a quorum, and by how much each is ahead of it. */
   readonly skewed: ReadonlyMap<ReplicaId, number>;
-  /** If no quorum of clocks agrees: the distance between the lowest and the highest voter. */
+  /** The gap between the earliest and latest voter clocks. Set only if no quorum agrees. */
   readonly spreadMs: number | undefined;
 }
 
 /** The latest time that a `Date` can hold. */
 const wallMsMax = 8.64e15;
 
-/** Reads the wall clock. A value that no message can hold counts as being decades behind. */
+/**
+ * Reads the wall clock. If the value is out of range and cannot be encoded, returns the monotonic
+ * time instead, which makes the clock appear decades behind.
+ */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();
   return Math.floor(wallMs >= 0 && wallMs <= wallMsMax ? wallMs : clock.nowMs());
@@ -130,9 +134,12 @@ export class QuorumClock {
   }
 
   /**
+   * Returns the offset of a member's clock, or undefined if there is no valid, recent reading.
+   *
    * A jump of the local wall clock invalidates a reading, because the machine may have been
-   * suspended, which stops its monotonic clock. If the wall clock jumps after every reading, it is
-   * the wall clock that is wrong, and a leader that discarded them all could never propose.
+   * suspended, which stops its monotonic clock. The exception is a reading that itself followed a
+   * jump. Repeated jumps indicate a faulty wall clock, and a leader that discarded every reading
+   * could never propose.
    */
   #offsetOf(id: ReplicaId, nowMs: number, wallMs: number): Offset | undefined {
     const { readingAgeMsMax, self } = this.#options;
@@ -144,7 +151,7 @@ export class QuorumClock {
     return isValid ? reading : undefined;
   }
 
-  /** True if the local wall and monotonic clocks show different times since `request` was sent. */
+  /** True if the local wall and monotonic clocks disagree on the time elapsed since the request. */
   #hasJumped({ sentAtMs, sentAtWallMs }: StatusRequestId, nowMs: number, wallMs: number): boolean {
     return Math.abs(wallMs - sentAtWallMs - (nowMs - sentAtMs)) > this.#options.skewMsMax;
   }

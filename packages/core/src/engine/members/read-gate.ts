@@ -1,7 +1,10 @@
 /**
- * Delays linearizable reads while this replica's state is in doubt: after a start, until it has
- * been compared with the connected peers, and while a difference from a member has no verdict.
- * Otherwise a diverged replica would serve wrong reads for a while after every restart.
+ * Delays linearizable reads while this replica's state may have diverged:
+ *
+ * - After a start, until its checksums have been compared with those of the connected peers.
+ *   Otherwise a diverged replica would serve wrong reads for a while after every restart.
+ * - While there is an *undecided difference*: its checksums differ from a member's, and no quorum
+ *   has confirmed either side.
  */
 import type { Application } from '../../boundary.ts';
 import type { ReadId } from '../../paxos/input.ts';
@@ -18,7 +21,7 @@ export interface ReadGateOptions {
 
 export class ReadGate {
   readonly #options: ReadGateOptions;
-  /** Bounded, because the application rejects new reads if a difference remains undecided. */
+  /** The delayed reads. Bounded, as new reads are rejected if a difference stays undecided. */
   readonly #held: ReadId[] = [];
   /** The last slot that had executed when the first read became ready. */
   #firstReadSlot: Slot | undefined;
@@ -44,7 +47,8 @@ export class ReadGate {
     if (!this.#hasCompared) {
       const { checksums, executedThrough } = application.progress;
       this.#firstReadSlot ??= executedThrough;
-      // The checksums reach an engine thread later than the number of the executed slot.
+      // Wait for the local checksums too. On a worker thread, they can lag behind
+      // `executedThrough`.
       if (checksums.through < this.#firstReadSlot || awaitsStatus()) return false;
       this.#hasCompared = true;
       compare();

@@ -1,5 +1,5 @@
 /**
- * Passes appends to the log, and repeats those that the log rejects for lack of space. To the rest
+ * Passes appends to the log, and retries those that the log rejects for lack of space. To the rest
  * of the replica a full disk then looks like a stalled one: appends complete late, but in order.
  */
 import type { RslError } from '../../errors/errors.ts';
@@ -20,7 +20,7 @@ export class AppendQueue {
   readonly #onRejected: () => void;
   /** The appends that have not completed, oldest first. */
   readonly #appends: Append[] = [];
-  /** How many of them the log is working on. */
+  /** The number of appends that were passed to the log and have not called back yet. */
   #submittedCount = 0;
   /** True from a rejection until the next attempt. No append may overtake the rejected one. */
   #isHeld = false;
@@ -43,7 +43,7 @@ export class AppendQueue {
     if (!this.#isHeld) this.#submit(records);
   }
 
-  /** Repeats the rejected appends, once the log has answered all of them. */
+  /** Retries all incomplete appends after a rejection, once none is still in flight. */
   retryIfDue(nowMs: number): void {
     if (!this.#isHeld || this.#submittedCount > 0) return;
     if (nowMs - this.#retriedAtMs < retryIntervalMs) return;
@@ -64,7 +64,7 @@ export class AppendQueue {
       this.rejection = error;
       return this.#onRejected();
     }
-    // After a rejection, this result belongs to a later append. It is repeated with the others.
+    // Ignore the success of an append that followed a rejected one. Both will be retried in order.
     if (this.#isHeld && error === undefined) return;
     this.rejection = undefined;
     this.#appends.shift()?.done(error);

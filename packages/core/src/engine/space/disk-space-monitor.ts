@@ -8,7 +8,7 @@ import { ensures } from '@rsl/contracts';
 export class DiskSpaceMonitor {
   readonly #reserveBytes: number;
   #bytesFree = Infinity;
-  /** The size of the accepted values that have not been appended, and so cannot be measured. */
+  /** The size of the values that were accepted but not appended yet, which `bytesFree` omits. */
   #unappendedBytes = 0;
   /** Free space is below the reserve: a leader accepts no commands. */
   isLow = false;
@@ -34,12 +34,15 @@ export class DiskSpaceMonitor {
     this.#unappendedBytes = 0;
   }
 
-  /** True if values of this size would leave an eighth of the reserve, which is for promises. */
+  /** True if an eighth of the reserve would remain free for promises after writing `bytes`. */
   fitsInReserve(bytes: number): boolean {
     return this.#bytesFree - bytes >= this.#reserveBytes / 8;
   }
 
-  /** To avoid flapping, a flag clears at 125% of its threshold. */
+  /**
+   * Updates both flags, and returns true if `isLow` changed. To avoid flapping, a flag clears only
+   * at 125% of its threshold.
+   */
   #setFree(bytesFree: number): boolean {
     const wasLow = this.isLow;
     const reserve = this.#reserveBytes;

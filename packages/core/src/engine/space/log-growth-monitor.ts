@@ -1,10 +1,10 @@
-/** Warns about a large log on a replica that has no layer to truncate it. */
+/** Warns when the log grows large on a replica that has no snapshot layer to truncate it. */
 import type { LogStore } from '../../ports/log-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 
 const MiB = 1024 * 1024;
 const firstWarningBytes = 256 * MiB;
-/** With fewer slots, the size is mostly space that the log has preallocated. */
+/** A log with fewer slots causes no warning, because its size is mostly preallocated space. */
 const slotsMin = 100;
 
 type LogSize = Pick<ReturnType<LogStore['info']>, 'bytesFree' | 'bytesUsed' | 'lastSlot'>;

@@ -1,6 +1,7 @@
 /**
- * Decides what a replica does when its own log or those of other members run out of space: which
- * commands and values it refuses, and which alarm it raises. A *turn* is one event loop pass.
+ * Decides what a replica does when its own log or another member's log runs out of space: which
+ * commands and values it refuses, and which alarm it raises. The *reserve* is the log space that is
+ * kept free for elections.
  */
 import type { Alarm } from '../../api.ts';
 import { logFullAdvice } from '../../errors/log-full.ts';
@@ -17,17 +18,17 @@ import { LogGrowthMonitor } from './log-growth-monitor.ts';
 const alarmHoldMs = 2_000;
 
 type Context = Pick<EngineContext, 'log' | 'logger' | 'protocol' | 'pushInput' | 'self' | 'wake'>;
-type Members = Pick<MemberMonitor, 'isLogFullOn' | 'isQuorumOutOfSpace' | 'setSpaceAlarm'>;
+type Members = Pick<MemberMonitor, 'hasReportedFullLog' | 'isQuorumOutOfSpace' | 'setSpaceAlarm'>;
 
 export class LogSpace {
   readonly appends: AppendQueue;
-  /** As of the last tick. */
+  /** The log's used and free space, as of the last tick. */
   usage: LogUsage;
   readonly #context: Context;
   readonly #members: Members;
   readonly #reserveBytes: number;
   readonly #disk: DiskSpaceMonitor;
-  /** Undefined if a layer truncates the log. */
+  /** Warns about unbounded growth. Undefined if a plug-in, such as snapshots, truncates the log. */
   readonly #growth: LogGrowthMonitor | undefined;
   /** When space was last low. Undefined unless the alarm is raised. */
   #lowAtMs: number | undefined;
@@ -52,22 +53,22 @@ export class LogSpace {
     return this.#lowAtMs === undefined && !this.isLow && this.appends.rejection === undefined;
   }
 
-  /** True if this replica must neither propose nor forward commands. */
-  get blocksCommands(): boolean {
+  /** True if commands that are already queued must be neither proposed nor forwarded. */
+  get pausesProposals(): boolean {
     return this.#disk.isExhausted || this.#members.isQuorumOutOfSpace(this.isLow);
   }
 
   /** True if new commands should be rejected, because a full log would make them time out. */
   get refusesCommands(): boolean {
-    if (this.blocksCommands) return true;
-    if (!this.isLow && !this.#members.isLogFullOn()) return false;
+    if (this.pausesProposals) return true;
+    if (!this.isLow && !this.#members.hasReportedFullLog()) return false;
     const view = this.#context.protocol()?.view;
     if (view?.role === 'phase2') return this.isLow;
-    return view?.leader !== undefined && this.#members.isLogFullOn(view.leader.id);
+    return view?.leader !== undefined && this.#members.hasReportedFullLog(view.leader.id);
   }
 
-  /** Returns false if there is no space for the values in `message`. `bytes` is its frame size. */
-  admitValues({ kind }: Message, bytes: number): boolean {
+  /** Reserves space for a message's values, or returns false. `bytes` is its frame size. */
+  tryReserveForValues({ kind }: Message, bytes: number): boolean {
     if (this.#disk.isExhausted) {
       // While a quorum has space, the group does not need this replica. Otherwise the group accepts
       // no commands, and this replica uses its remaining reserved space to help elect a leader and
@@ -84,7 +85,7 @@ export class LogSpace {
     return this.#disk.consume(bytes) && this.isLow;
   }
 
-  /** Call once the records of a turn have been appended. */
+  /** Call after each pass of the event loop, once its records have been appended. */
   onAppended(): void {
     this.#disk.onAppended();
   }

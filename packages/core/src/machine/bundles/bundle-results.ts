@@ -1,7 +1,8 @@
 /**
- * Collects the results of the calls in one bundle. Only the replica that proposed a bundle waits
- * for it, so errors reach their callers in memory. The encoded result merely marks the calls that
- * failed. It holds no error message, so replicas can compare all of it.
+ * Collects the results of a *bundle*: one command that holds many calls. All callers are on the
+ * replica that proposed the bundle, so errors are passed to them in memory. The encoded result only
+ * marks which calls failed. It holds no error messages, which could differ between replicas, so
+ * replicas can compare the whole result.
  */
 import type { RslError } from '../../errors/errors.ts';
 import type { BatchResults } from '../../ports/state-machine.ts';
@@ -9,7 +10,7 @@ import { packTokens } from '../../values/tokens.ts';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
 import { TokenListWriter } from './token-lists.ts';
 
-/** Why calls of the executing slot failed, by offset: an error, or the encoding of one. */
+/** Maps the offset of each failed call in the current slot to its error, which may be encoded. */
 export type CallFailures = Map<number, RslError | Uint8Array>;
 
 const failedCall = [resultKinds.exception];
@@ -19,11 +20,14 @@ export class BundleResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
-  /** Undefined if nobody wants the results. The header is the offset of the first call. */
+  /** The offset of the first call, followed by the results. Undefined if no results are needed. */
   readonly #lists: TokenListWriter | undefined;
   #offset: number;
 
-  /** The bundle is command `i` of the slot, and its first call has the offset `offset`. */
+  /**
+   * `i` is the bundle's index in its batch. `offset` is the index of the bundle's first call among
+   * all calls in the slot.
+   */
   constructor(
     { codec, failures }: { readonly codec: MachineCodec; readonly failures: CallFailures },
     results: BatchResults,
@@ -47,7 +51,7 @@ export class BundleResults implements BatchResults {
       this.#lists?.add(this.#codec.resultTokens(value));
       this.#offset += 1;
     } catch {
-      // Encoding the value alone gives the error that explains what is wrong with it.
+      // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
       this.push(this.#codec.encodeResult(resultKinds.value, value));
     }
   }

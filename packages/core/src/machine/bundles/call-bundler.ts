@@ -1,7 +1,9 @@
 /**
- * Proposes a burst of calls as *bundles*: commands that hold many calls, so that the cost of
- * msgpackr and of the proposal queue is paid once for all of them. Each call still has its own
- * validation, context, result and error. See docs/decisions/0046.
+ * Proposes a burst of calls as *bundles*: commands that hold many calls. The overhead of
+ * MessagePack encoding and of the proposal queue is then paid once per bundle. Each call still has
+ * its own validation, context, result and error. See docs/decisions/0046.
+ *
+ * Before it is encoded, a call is flattened into *tokens*: primitive values and byte arrays.
  */
 import type { Replica } from '../../api.ts';
 import { commandChannel } from '../../diagnostics.ts';
@@ -14,16 +16,19 @@ import { bundleHeader, failedResult, type MachineCodec } from '../machine-codec.
 import type { CallFailures } from './bundle-results.ts';
 import { TokenListWriter } from './token-lists.ts';
 
-/** The first calls of a tick are proposed singly, so bundles arise only under heavy load. */
+/** This many calls per tick are proposed individually, so bundles form only under heavy load. */
 export const singleCallsPerTick = 16;
-/** An upper bound on a bundle's size. A queued bundle stays valid if the group's limit drops. */
+/**
+ * The maximum size of a bundle. Every replica handles this size, so a queued bundle stays valid
+ * even if the group's size limit is lowered.
+ */
 const bundleBytesMax = alwaysFitsBytes;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
 /** What a running replica provides for bundles. It is not part of the public `Replica`. */
 export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
-  /** How many more commands the replica would accept now, and the size of the largest one. */
+  /** Returns how many more commands the replica would accept now, and how large one may be. */
   proposalRoom(): { readonly commands: number; readonly bytes: number };
   /** Calls `flush` once, before the replica accepts any other command. */
   beforeNextProposal(flush: () => void): void;
@@ -41,7 +46,7 @@ interface Bundle {
 
 export class CallBundler {
   readonly codec: MachineCodec;
-  /** Filled while a slot executes, and read as its results are delivered, before the next slot. */
+  /** The errors of the current slot's calls. They are delivered before the next slot executes. */
   readonly failures: CallFailures = new Map();
   readonly #commands: HandlerTable;
   #open: Bundle | undefined;
@@ -59,14 +64,16 @@ export class CallBundler {
   }
 
   /**
-   * Adds the call to a bundle, or returns undefined if the caller must propose it singly. Throws
-   * if the call is invalid. `version` is one that the group has reached.
+   * Adds the call to a bundle and returns a promise of its result. Returns undefined if the call
+   * must be proposed individually. Throws if the call is invalid. `version` is an application
+   * version that the group is known to have reached.
    */
   add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
     if (this.#callsInTick === 0) queueMicrotask(this.#endTick);
     this.#callsInTick += 1;
     if (this.#callsInTick <= singleCallsPerTick || commandChannel.hasSubscribers) return undefined;
-    // The group refuses a command as a whole, so a bundle must hold no call that it may refuse.
+    // Do not bundle a call that needs a later version. The group may have to reject that call, and
+    // it cannot reject only part of a bundle.
     if (this.#commands.get(call.name).version > version) return undefined;
     if (this.#open?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCount >= this.#pendingMax)
@@ -87,7 +94,7 @@ export class CallBundler {
     this.#open?.rejects.push(reject);
   };
 
-  /** Returns false if a full bundle would be refused, although some of its calls might fit. */
+  /** Updates `#pendingMax`, and returns whether `target` would accept a bundle of maximum size. */
   #measureRoom(target: BundleTarget): boolean {
     const { bytes, commands } = target.proposalRoom();
     this.#pendingMax = commands + this.#bundleCount;
@@ -163,6 +170,7 @@ export class CallBundler {
 function bytesMaxOf(tokens: readonly unknown[]): number {
   let bytes = tokenBytesMax * (tokens.length + 1);
   for (const token of tokens) {
+    // A UTF-16 code unit takes at most 3 bytes in UTF-8.
     if (typeof token === 'string') bytes += 3 * token.length;
     else if (typeof token === 'object' && token !== null) bytes += (token as Uint8Array).length;
   }

@@ -1,12 +1,15 @@
 /**
- * Stores many lists of tokens in one, without repeating what consecutive lists share. Calls of the
- * same command differ in few tokens, so their names and keys are packed and decoded only once.
+ * Packs many lists of tokens (the primitive values of an encoded call or result) into one array,
+ * without repeating the tokens that consecutive lists share. Calls of the same command differ in
+ * few tokens, so their names and keys are packed and decoded only once.
  *
- * Each list starts with an integer. A negative one is followed by that many tokens. Any other is a
- * bit mask of the positions at which the list differs from the one before, and only those follow.
+ * Each list starts with an integer:
+ * - A negative integer -n is followed by all n tokens of the list.
+ * - Any other integer is a bit mask of the positions that differ from the previous list. Only the
+ *   tokens at those positions follow.
  */
 
-/** A mask of this many bits is a small integer in V8. */
+/** The longest list that can be stored with a mask. V8 keeps 30 bits in an unboxed integer. */
 const maskedTokensMax = 30;
 
 export class TokenListWriter {
@@ -18,7 +21,7 @@ export class TokenListWriter {
     this.tokens = [header];
   }
 
-  /** `list` must not be empty, and must not be changed afterwards. */
+  /** Appends `list`, which must not be empty and must not be changed afterwards. */
   add(list: readonly unknown[]): void {
     const { tokens } = this;
     const previous = this.#previous;
@@ -39,7 +42,10 @@ export class TokenListWriter {
   }
 }
 
-/** Returns what `read` makes of each list after the header. `read` must not keep its argument. */
+/**
+ * Calls `read` with each list after the header, and returns the results. `read` must not keep its
+ * argument, because the array is reused.
+ */
 export function readTokenLists<T>(tokens: readonly unknown[], read: (list: unknown[]) => T): T[] {
   const values: T[] = [];
   let list: unknown[] = [];

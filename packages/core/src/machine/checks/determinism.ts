@@ -2,13 +2,16 @@
 import nodeCrypto from 'node:crypto';
 import { type Patch, withPatches } from './patch.ts';
 
-/** The running function. A replacement that some code has kept works normally between calls. */
+/**
+ * The name of the machine function that is running. While it is undefined, the patched globals
+ * behave normally, in case some code has kept a reference to one.
+ */
 let running: string | undefined;
 
-const useNow = 'use `now` or `timeMs` from the context of a command or hook';
-const useRandom = 'use `random()` from the context of a command or hook, or pass the value in';
+const clockAdvice = 'use `now` or `timeMs` from the context of a command or hook';
+const randomAdvice = 'use `random()` from the context of a command or hook, or pass the value in';
 
-/** Runs `run`, which calls the machine's function `name`. */
+/** Calls `run` with clocks and random sources disabled. `name` identifies `run` in errors. */
 export function runDeterministically<T>(name: string, run: () => T): T {
   const outer = running;
   running = name;
@@ -19,7 +22,9 @@ export function runDeterministically<T>(name: string, run: () => T): T {
   }
 }
 
-/** A class of its own, so that the simulator can tell this mistake from other exceptions. */
+/**
+ * Thrown if a machine uses a global clock or random source. The simulator checks for this class.
+ */
 export class NondeterminismError extends Error {}
 
 function refuse(call: string, advice: string): void {
@@ -29,10 +34,11 @@ function refuse(call: string, advice: string): void {
   );
 }
 
-/** The globals are looked up on every call, because fake timers replace them. */
+/** Returns the patches to apply. They are rebuilt each time, as fake timers replace the globals. */
 function currentPatches(): Patch[] {
   const date = replacementOf(Date, guardDate);
-  // `Date.now` itself stays, so that a test runner that has kept `Date` can time console output.
+  // Replace the global `Date`, but leave `now` on the original class alone. A test runner may have
+  // kept the original class to timestamp console output.
   const patches: Patch[] = [
     [globalThis, 'Date', date],
     [Date.prototype, 'constructor', date],
@@ -47,13 +53,13 @@ function currentPatches(): Patch[] {
       replacementOf(original, (f) => guard(f, `${name}.${key}()`, advice)),
     ]);
   };
-  add(Math, 'Math', 'random', useRandom);
-  add(performance, 'performance', 'now', useNow);
-  add(process.hrtime, 'process.hrtime', 'bigint', useNow);
+  add(Math, 'Math', 'random', randomAdvice);
+  add(performance, 'performance', 'now', clockAdvice);
+  add(process.hrtime, 'process.hrtime', 'bigint', clockAdvice);
   for (const key of ['randomUUID', 'getRandomValues'])
-    add(globalThis.crypto, 'crypto', key, useRandom);
+    add(globalThis.crypto, 'crypto', key, randomAdvice);
   for (const key of ['randomUUID', 'randomBytes', 'randomInt'])
-    add(nodeCrypto, 'crypto', key, useRandom);
+    add(nodeCrypto, 'crypto', key, randomAdvice);
   return patches;
 }
 
@@ -73,21 +79,24 @@ const guard = (original: object, call: string, advice: string): object =>
     },
   });
 
-/** The proxy shares `Date.prototype` and constructs real dates, so `instanceof` is unchanged. */
+/**
+ * Returns a proxy for `Date` that refuses to read the clock. The proxy shares `Date.prototype` and
+ * constructs real dates, so `instanceof` still works.
+ */
 function guardDate(original: DateConstructor): object {
   const proxy: DateConstructor = new Proxy(original, {
     apply(target) {
-      refuse('Date()', useNow);
+      refuse('Date()', clockAdvice);
       return target();
     },
     construct(target, args, newTarget) {
-      if (args.length === 0) refuse('new Date()', useNow);
+      if (args.length === 0) refuse('new Date()', clockAdvice);
       return Reflect.construct(target, args, newTarget === proxy ? target : newTarget) as object;
     },
     get(target, key): unknown {
       const value: unknown = Reflect.get(target, key);
       if (key !== 'now') return value;
-      return replacementOf(value as object, (now) => guard(now, 'Date.now()', useNow));
+      return replacementOf(value as object, (now) => guard(now, 'Date.now()', clockAdvice));
     },
   });
   return proxy;

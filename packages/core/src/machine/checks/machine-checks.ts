@@ -1,6 +1,6 @@
 /**
- * The development checks of one replica's machine, which docs/guide/machines.md describes. Their
- * work is rationed by counting, not by time, so a simulation finds the same mistakes on every run.
+ * Runs the development checks on one replica's machine; see docs/guide/machines.md. The checks have
+ * budgets in entries and bytes, not in time, so a simulation finds the same mistakes on every run.
  */
 import { UnsupportedValueError } from '../../errors/errors.ts';
 import type { ClassTable } from '../../values/class-table.ts';
@@ -11,7 +11,10 @@ import { pathOf, type Place } from '../object-contents.ts';
 import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
 
-/** Each call adds this many entries to the budget for copying, and may always copy this many. */
+/**
+ * To detect changes, the state's entries are copied before each call. Each call adds this many
+ * entries to the copying budget. This many are copied even if the budget is used up.
+ */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
 const earnedEntriesMax = 500_000;
@@ -20,14 +23,16 @@ const scanBytesPerSlot = 2_048;
 const scanBytesPerCommand = 256;
 const earnedScanBytesMax = 1024 * 1024;
 
-/** The warnings that the process has printed. The replicas of one definition print each once. */
+/** The warnings printed so far, by definition, so that replicas in a process do not repeat them. */
 const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
 
-/** For each object of a state, a token of the replica on which it was first seen. */
+/** Maps each object in a state to the `#ownerToken` of the replica on which it was first seen. */
 const owners = new WeakMap<object, object>();
 
 export class MachineChecks {
-  /** Not `this`, because `owners` would then keep a closed replica's state alive. */
+  /**
+   * Identifies this replica in `owners`. Using `this` would keep a closed replica's state alive.
+   */
   readonly #ownerToken = {};
   readonly #classes: ClassTable;
   /** False if the machine saves its own state, which may then hold caches and handles. */
@@ -72,7 +77,7 @@ export class MachineChecks {
     }
   }
 
-  /** Throws, in place of any outcome of `read`, if `read` changes the state. */
+  /** Runs `read`. If it changes the state, a StateChangedError replaces its result or exception. */
   runReader<T>(name: string, state: object, read: () => T): T {
     if (!this.#isPlain) return read();
     const watch = this.#watch(name, state);
@@ -87,7 +92,9 @@ export class MachineChecks {
     return result;
   }
 
-  /** The leader calls `wakeAtMs` on every turn of its loop, so it is checked once per slot. */
+  /**
+   * Runs `wakeAtMs`. Only the first call after each slot is checked, as a leader calls it often.
+   */
   runWakeAtMs<T>(state: object, read: () => T): T {
     if (this.#isWakeChecked) return read();
     this.#isWakeChecked = true;
@@ -104,7 +111,10 @@ export class MachineChecks {
     return watch;
   }
 
-  /** A restore replaces a constant with a copy, after which the replicas' snapshots differ. */
+  /**
+   * Warns if an object, such as a module constant, is also in another replica's state. A replica
+   * that restores a snapshot gets a copy of the object, after which the replicas' snapshots differ.
+   */
   #checkOwners(places: readonly Place[]): void {
     for (const place of places) {
       const owner = owners.get(place.object);
@@ -154,7 +164,7 @@ export class MachineChecks {
   }
 }
 
-/** A class of its own, so that the simulator can tell this mistake from other exceptions. */
+/** Thrown if a read-only function changes the state. The simulator checks for this class. */
 export class StateChangedError extends Error {}
 
 function throwIfChanged(name: string, watch: StateWatch): void {

@@ -2,7 +2,10 @@
 
 export type Patch = readonly [owner: object, key: string, replacement: unknown];
 
-/** A property that cannot be written, as under `--frozen-intrinsics`, is left as it is. */
+/**
+ * Calls `run` with the patches applied, and then restores the originals. Properties that are
+ * read-only, for example under `--frozen-intrinsics`, are not patched.
+ */
 export function withPatches<T>(patches: readonly Patch[], run: () => T): T {
   const originals = patches.map(([owner, key]): unknown => Reflect.get(owner, key));
   for (const [owner, key, replacement] of patches) Reflect.set(owner, key, replacement);

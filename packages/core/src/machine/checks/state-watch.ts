@@ -1,7 +1,8 @@
 /**
- * Finds out whether one call changed the state, by comparing shallow copies of its objects. The
- * call works on the real state, so watching cannot affect it. The copies have a size limit. For a
- * larger collection the watch keeps only the size, and the entries of a map that the call uses.
+ * Detects whether one call changed the state, by comparing the state's objects with shallow copies
+ * made before the call. The call works on the real state, so it behaves as usual. If a collection
+ * is too large to copy, only its size is recorded. For a large map, the entries that the call gets
+ * or sets are recorded too.
  */
 import { types } from 'node:util';
 import { SnapshotMap } from '../../values/snapshot-map.ts';
@@ -19,7 +20,7 @@ import { type Patch, withPatches } from './patch.ts';
 interface Copy extends Place {
   readonly size: number | undefined;
   readonly isExtensible: boolean;
-  /** Undefined if the object was too large to copy. */
+  /** Alternating keys and values. Undefined if the object was too large to copy. */
   entries: unknown[] | undefined;
 }
 
@@ -36,7 +37,7 @@ const usedEntriesMax = 64;
 const entriesPerUsedValue = 256;
 const bytesPerEntry = 64;
 
-/** The last known numbers of properties. Counting those of a huge object is too slow to repeat. */
+/** The last known property count of each large object. Counting on every call would be too slow. */
 const propertyCounts = new WeakMap<object, number>();
 
 export class StateWatch {
@@ -53,7 +54,11 @@ export class StateWatch {
     this.#copyFrom(state, undefined, undefined, entriesMax);
   }
 
-  /** Copies breadth first, so that a large collection does not hide the small ones beside it. */
+  /**
+   * Copies `root` and the objects reachable from it, up to `entriesMax` entries. The order is
+   * breadth first, so that one large subtree does not use up the limit before its siblings are
+   * copied.
+   */
   #copyFrom(root: unknown, parent: Place | undefined, key: unknown, entriesMax: number): void {
     const costMax = this.cost + entriesMax;
     let next = this.#copies.length;

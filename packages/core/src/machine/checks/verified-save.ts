@@ -36,7 +36,9 @@ export function* saveVerified(
   );
 }
 
-/** Returns the digest of the saved bytes. */
+/**
+ * Saves and restores the state, and throws if the copy differs. Returns the saved bytes' digest.
+ */
 function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
   const hash = createHash('sha256');
   const loader = new StateLoader(classes);
@@ -54,7 +56,10 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
   );
 }
 
-/** Getters reveal data that is kept outside the fields. Returns the path of one that differs. */
+/**
+ * Returns the path of a getter whose value differs between the live and the restored state. Such a
+ * getter reveals data that is kept outside the object's fields.
+ */
 function compareGetters(pairs: readonly Pair[]): string | undefined {
   const namesByPrototype = new Map<object | null, string[]>();
   const readings = pairs.flatMap((pair) => {
@@ -74,7 +79,10 @@ function compareGetters(pairs: readonly Pair[]): string | undefined {
   return found && entryPathOf(found.pair, found.name);
 }
 
-/** Built-in getters are left out: they hide nothing, and a restore may change `byteOffset`. */
+/**
+ * Returns the names of the getters that `object` inherits. Maps, sets and binary values are
+ * skipped: their getters reveal no hidden data, and a restore may change `byteOffset`.
+ */
 function getterNamesOf(object: object): string[] {
   if (isBinary(object) || isMap(object) || types.isSet(object)) return [];
   const names: string[] = [];
@@ -88,7 +96,10 @@ function getterNamesOf(object: object): string[] {
 const threw = Symbol('threw');
 const returnedReference = Symbol('returned a reference');
 
-/** Objects, functions and symbols may be new on every call, so they are not compared. */
+/**
+ * Calls a getter and returns a value to compare. Objects, functions and symbols may be new on every
+ * call, so they are all replaced by the same marker.
+ */
 function read(object: object, name: string): unknown {
   try {
     const value: unknown = Reflect.get(object, name);

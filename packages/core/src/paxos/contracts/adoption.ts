@@ -24,7 +24,10 @@ export interface AdoptionStep {
 
 type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
-/** A partial adoption ends before slots that were reported without their values. */
+/**
+ * Returns the first slot that the adoption leaves out, or Infinity. An adoption ends early if an
+ * acceptor reported decided slots without their values.
+ */
 const endOf = ({ base, reportedThrough, values }: Adoption): Slot =>
   reportedThrough === undefined ? Infinity : base + values.length;
 
@@ -55,7 +58,10 @@ const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
     (report) => report.slot === slot && compareBallots(report.ballot, ballot) >= 0,
   );
 
-/** Counts the promises that are valid for `slot`: those with no uncovered lost vote in it. */
+/**
+ * Counts the promises that are valid for `slot`. A promise with a lost vote in `slot` is valid only
+ * if that vote is covered.
+ */
 const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
   [...step.promises.values()].filter((reports) =>
     reports.every((r) => r.slot !== slot || r.state !== 'lost' || isCovered(step, slot, r.ballot)),

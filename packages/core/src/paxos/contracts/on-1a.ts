@@ -38,7 +38,9 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
-/** A large promise is split into several 1b messages. True if `slot` is not left to a later one. */
+/**
+ * True if `slot` is before the end of this 1b's range. A large promise spans several 1b messages.
+ */
 const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
 /** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */

@@ -1,4 +1,6 @@
-/** The result of phase 1: the values that a new leader *adopts*, and must propose before others. */
+/**
+ * The result of phase 1: the values that a new leader *adopts* and must propose before new values.
+ */
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
@@ -10,9 +12,10 @@ export interface Adoption {
   /** The values that some acceptor reported as already decided. */
   readonly decided: ReadonlyMap<Slot, Value>;
   /**
-   * Set if the adoption is *partial*: `values` ends before slots that an acceptor reported without
-   * their values. The leader must propose nothing else in this ballot. Earlier leaders may have
-   * decided slots up to this one.
+   * The highest slot that any acceptor reported, and so the last that earlier leaders may have
+   * decided. Set only if the adoption is *partial*: `values` ends early, because an acceptor
+   * reported decided slots without their values. The leader must then propose nothing but `values`
+   * in this ballot.
    */
   readonly reportedThrough?: Slot;
 }

@@ -14,9 +14,12 @@ export interface CandidacyOptions {
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
-  /** The leader cookie to include in every 1a. */
+  /** Application-defined text to include in every 1a. */
   readonly cookie?: string | undefined;
-  /** The ballot of a leader that gave up its lease, so acceptors need not wait for it to expire. */
+  /**
+   * The ballot of a leader that gave up its lease. Acceptors need not wait for that lease to
+   * expire.
+   */
   readonly releasedLeaseBallot: Ballot;
   /** The most bytes of values to request in one 1b. */
   readonly bytesMax: number;

@@ -29,7 +29,10 @@ export class Election {
     this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
   }
 
-  /** A promise to a candidate also counts as contact, so this replica does not compete with it. */
+  /**
+   * Restarts the election timer. Also called after a promise to a candidate, so that this replica
+   * does not compete with the candidate.
+   */
   onLeaderContact(nowMs: number): void {
     requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
@@ -54,10 +57,12 @@ export class Election {
     ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
   }
 
-  /** Neither campaigns nor grants a pre-vote for `forMs`, because a message is on its way. */
+  /**
+   * Blocks campaigns and pre-vote grants for `forMs`, while a slow link delays a heartbeat or 1b.
+   */
   hold(forMs: number, nowMs: number): void {
     this.#heldUntilMs = nowMs + forMs;
-    // Replicas whose holds end together must not campaign together.
+    // Randomize the deadline, so that replicas whose holds end together do not campaign together.
     if (this.#deadlineMs < this.#heldUntilMs) this.#deadlineMs = nowMs + this.#randomTimeout(forMs);
   }
 
@@ -77,7 +82,9 @@ export class Election {
     ensures(() => !this.isDue(nowMs), 'elect-6 a pre-vote is not retried immediately (L6)');
   }
 
-  /** Backs off exponentially, because a slow disk can delay a promise beyond the base timeout. */
+  /**
+   * Starts the wait for promises. It grows exponentially, since a slow disk can delay a promise.
+   */
   onCampaignStarted(nowMs: number): void {
     this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);
     this.extendCampaignDeadline(nowMs);

@@ -45,11 +45,13 @@ export class LeadershipTransfer {
   readonly #reconnectedAtMs = new Map<ReplicaId, number>();
   #skewed: readonly ReplicaId[] = [];
   #isDiskFull = false;
-  /** The minimum time between the leader's own attempts, doubled after each one. */
+  /**
+   * The minimum time between attempts that `onTick` starts. It doubles with each repeated attempt.
+   */
   #backoffMs: number;
   #attemptedAtMs = -Infinity;
   #running: RunningTransfer | undefined;
-  /** When an attempt last failed after it had paused the proposals of this ballot. */
+  /** When proposals last resumed after a failed attempt in this ballot. */
   #resumedAtMs = -Infinity;
   /** True if the leader must propose nothing more in this ballot. */
   #isBallotEnded = false;
@@ -84,7 +86,7 @@ export class LeadershipTransfer {
     return this.#isBallotEnded || this.#running?.attempt.pausesProposals === true;
   }
 
-  /** True if the ballot has ended without a successor, so that the leader must start a new one. */
+  /** True if the ballot has ended without a successor, so the leader must start a new ballot. */
   get needsNewBallot(): boolean {
     return this.#isBallotEnded && this.#running === undefined && this.#isAllDecided;
   }
@@ -93,7 +95,9 @@ export class LeadershipTransfer {
     return this.#attemptContext.learner.dispatchedThrough >= this.#proposer.proposedThrough;
   }
 
-  /** True during and soon after a handover. A higher ballot then probably is the successor's. */
+  /**
+   * True during and soon after a handover, when a higher ballot probably comes from the successor.
+   */
   isInProgress(nowMs: number): boolean {
     if (this.#running?.attempt.hasRelinquishedLease === true) return true;
     return nowMs - this.#resumedAtMs < this.#stallMsMax;
@@ -113,8 +117,9 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Handles the request of member `from` to make `to`, or else one of `among`, the leader. Ignores
-   * a request that must wait, because the requester repeats it.
+   * Handles a request from member `from` to make `to` the leader. If `to` is undefined, the leader
+   * chooses from `among`. A request that cannot start yet is dropped, because the requester
+   * retries.
    */
   onRequest(
     request: {
@@ -131,10 +136,12 @@ export class LeadershipTransfer {
     if (candidates.length === 0) return this.#reply(from, to, this.#outcomeWithoutAttempt(to), out);
     if (this.#isBallotEnded) return;
     const running = this.#running;
-    // A probe for a lagging target is repeated for long, and must not hold up a leader's shutdown.
+    // A request without a target, as in a shutdown, may replace an attempt that is still waiting
+    // for a specific target. Otherwise retries for a lagging target could delay the shutdown.
     const mayReplace = to === undefined && running?.to !== undefined && !this.pausesProposals;
     if (running === undefined || mayReplace) {
-      // Between two failed attempts, commands get as much time as one attempt may pause them.
+      // An attempt can pause proposals for an election timeout. After a failure, let proposals run
+      // for as long before trying again.
       if (nowMs - this.#resumedAtMs < this.#settings.timings.electionTimeoutMsMin) return;
       this.#begin(to, candidates, nowMs, out);
     }
@@ -143,7 +150,7 @@ export class LeadershipTransfer {
     if (request.isOperatorChoice === true) this.#running.attempt.isOperatorChoice = true;
   }
 
-  /** Begins a transfer to `to`, or to the best voter, that nobody has requested. */
+  /** Begins a transfer on the leader's own initiative, to `to` or else to the best voter. */
   offer(to: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     const candidates = to === undefined ? this.#otherVoters : [to];
     if (candidates.length > 0) this.#begin(to, candidates, nowMs, out);
@@ -184,7 +191,10 @@ export class LeadershipTransfer {
     if (this.#otherVoters.length > 0) this.#begin(undefined, this.#otherVoters, nowMs, out);
   }
 
-  /** Called on the leader only. `skewed` lists the members whose clocks disagree with a quorum. */
+  /**
+   * Continues the running attempt, or begins one if this leader is unfit to lead. Called on the
+   * leader only. `skewed` lists the members whose clocks disagree with a quorum.
+   */
   onTick(isDiskFull: boolean, skewed: readonly ReplicaId[], nowMs: number, out: Outbox): void {
     this.#isDiskFull = isDiskFull;
     this.#skewed = skewed;
@@ -197,7 +207,8 @@ export class LeadershipTransfer {
     if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;
     if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;
     const candidates = this.#rankCandidates(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
-    // A leader with a skewed clock still uses the quorum's time, so it is better than no progress.
+    // Choose a successor with a skewed clock only if this leader cannot make progress. That is
+    // acceptable, because a leader with a skewed clock uses the quorum's time.
     const nextLeader =
       candidates.find((id) => !skewed.includes(id)) ?? (cannotWork ? candidates[0] : undefined);
     if (nextLeader === undefined) return;
@@ -207,7 +218,7 @@ export class LeadershipTransfer {
     this.#begin(nextLeader, [nextLeader], nowMs, out);
   }
 
-  /** Called after every input. */
+  /** Advances the running attempt, if any, and handles its failure. Called after every input. */
   advance(nowMs: number, out: Outbox): void {
     const running = this.#running;
     const failure = running?.attempt.advance(nowMs, out);
@@ -240,7 +251,10 @@ export class LeadershipTransfer {
     );
   }
 
-  /** Only a new ballot can hold a lease again. It is worth starting if it will succeed at once. */
+  /**
+   * True if the leader should start a new ballot, which is the only way to regain a lease that it
+   * gave up. That is worthwhile only if the campaign is likely to succeed at once.
+   */
   #canRegainLease(nowMs: number): boolean {
     const { lease, timings } = this.#settings;
     if (lease === undefined || this.#isDiskFull || !this.#isAllDecided) return false;
@@ -271,8 +285,14 @@ export class LeadershipTransfer {
   }
 
   /**
-   * Ranks by not being far behind, a correct clock, a working log, priority, the wait for a vote,
-   * and the watermark. A voter that is copying a snapshot can have the highest watermark.
+   * Sorts followers, best successor first. The criteria, in order:
+   * 1. Its execution is not far behind. Criterion 6 does not show this, because a voter can
+   *    acknowledge new slots while it is still copying a snapshot.
+   * 2. Its clock is not skewed.
+   * 3. Its log is not stalled.
+   * 4. It has the highest priority.
+   * 5. The leader has waited the shortest time for its vote.
+   * 6. It has acknowledged the highest slot.
    */
   #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
     const { voteAheadSlotsMax } = this.#settings.limits;

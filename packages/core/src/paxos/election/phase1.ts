@@ -10,7 +10,9 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/** The parts of one acceptor's promise received so far. A large one spans several 1b messages. */
+/**
+ * The parts of one acceptor's promise received so far. A large promise spans several 1b messages.
+ */
 interface PartialPromise {
   readonly reports: SlotReport[];
   /** The first slot of the next part, or undefined if the promise is complete. */
@@ -46,9 +48,10 @@ export class Phase1 {
   }
 
   /**
-   * Returns true if `message` is the next expected part. The acceptor's state may change between
-   * parts, but earlier parts stay valid because it casts no more votes in lower ballots. If a later
-   * part omits slots that were decided in the meantime, its `decidedThrough` includes them.
+   * Records `message` and returns true if it is the next expected part of the sender's promise. The
+   * acceptor's state may change between parts. Earlier parts stay valid, because the acceptor casts
+   * no more votes in lower ballots. If a later part omits slots that were decided in the meantime,
+   * its `decidedThrough` includes them.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
     requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
@@ -82,8 +85,9 @@ export class Phase1 {
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
-    // The leader must not propose in a slot whose decided value was left in an acceptor's log. It
-    // starts after such slots if it can. Otherwise it adopts only the slots before them.
+    // A `logged` report lists decided slots without their values, so the leader must not propose in
+    // them. If `#base` is in such a range, start after the range. Then adopt only the slots before
+    // the next such range.
     const logged = new SlotRanges();
     let reportedThrough = 0;
     for (const report of this.#allReports()) {
@@ -142,8 +146,9 @@ export class Phase1 {
   }
 
   /**
-   * A vote is `lost` if its value is corrupt on disk. In that slot, the acceptor counts toward the
-   * quorum only if the best report `covers` the vote. Returns the acceptors that count, per slot.
+   * For each slot affected by a lost vote, returns the acceptors that count toward its quorum. A
+   * vote is `lost` if its value is corrupt on disk. Its acceptor counts only if the slot's best
+   * report is a decision, or a vote in the same or a higher ballot.
    */
   #promisersPerLostSlot(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
     const promisers = new Map<Slot, Set<ReplicaId>>();
@@ -161,7 +166,10 @@ export class Phase1 {
   }
 }
 
-/** A decision outranks any vote, and votes rank by ballot. A lost vote ranks lowest. */
+/**
+ * True if `candidate` should replace the best report for its slot. A decision outranks any vote,
+ * and votes rank by ballot. A lost vote ranks lowest.
+ */
 function outranks(candidate: SingleReport, best: ReadonlyMap<Slot, SingleReport>): boolean {
   const current = best.get(candidate.slot);
   if (current === undefined || current.state === 'lost') return true;

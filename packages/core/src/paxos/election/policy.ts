@@ -1,10 +1,10 @@
-/** The election settings of one replica, which its owner can change while the replica runs. */
+/** The election settings of one replica, which the application can change at run time. */
 import type { ReplicaId } from '../membership.ts';
 
 /** Priorities range from `-priorityMax` to `priorityMax`. */
 export const priorityMax = 1_000;
 
-/** What the owner of a replica has decided about who may lead. */
+/** The settings that control whether a replica may lead, and which leaders it supports. */
 export interface ElectionPolicy {
   /** A leader hands over to a healthy voter whose priority is higher than its own. */
   readonly priority: number;
@@ -15,7 +15,7 @@ export interface ElectionPolicy {
    * `all` stands for every other member.
    */
   readonly withholdsVotesFrom: readonly ReplicaId[] | 'all';
-  /** Replaces the timing of the same name. */
+  /** Overrides `timings.electionTimeoutMsMin`. */
   readonly electionTimeoutMsMin: number;
 }
 
@@ -23,7 +23,7 @@ export interface ElectionPolicy {
 export interface Eligibility {
   readonly priority: number;
   readonly canLead: boolean;
-  /** The follower's log is slow to complete an append, which delays its votes under any leader. */
+  /** True if the follower's log is slow to append, which would delay its votes under any leader. */
   readonly isLogStalled: boolean;
 }
 
@@ -36,17 +36,17 @@ export function withholdsVotes(policy: Refusals, self: ReplicaId, from: ReplicaI
   return withholdsVotesFrom === 'all' ? from !== self : withholdsVotesFrom.includes(from);
 }
 
-/** A candidate needs its own vote, so withholding that vote is a veto too. */
+/** True if `policy` lets the replica lead and vote for itself, which every candidate must do. */
 export const canLead = (policy: Refusals, self: ReplicaId): boolean =>
   policy.canLead && !withholdsVotes(policy, self, self);
 
 /** The election settings that are in effect on one replica. */
 export interface ElectionStatus {
   readonly priority: number;
-  /** False while the replica is vetoed, or withholds its vote from itself. */
+  /** False while the replica is barred from leading (vetoed), or withholds its vote from itself. */
   readonly canLead: boolean;
   readonly withholdsVotesFrom: readonly ReplicaId[];
   readonly electionTimeoutMsMin: number;
-  /** The cookie that the replica shows when it leads. */
+  /** The application-defined text that the replica sends to its followers when it leads. */
   readonly leaderCookie: string | undefined;
 }

@@ -19,7 +19,9 @@ export class PreVote {
     return this.#isActive;
   }
 
-  /** Requests pre-votes for a ballot above `ballot`. Returns true if no peer has to grant one. */
+  /**
+   * Requests pre-votes for a ballot above `ballot`. Returns true if this replica alone is a quorum.
+   */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
     this.#isActive = true;
     this.#round = ballot.round;

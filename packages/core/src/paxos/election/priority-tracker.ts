@@ -1,7 +1,8 @@
 /**
  * Decides when a leader hands over to a voter with a higher priority. Elections ignore priorities,
- * so that failover is as fast as without them. The voter must first stay healthy and caught up for
- * a probation period, which doubles each time that it has had the leadership or was offered it.
+ * so priorities do not slow down failover. The voter must first stay healthy and caught up for a
+ * probation period. The period doubles with each *term*: each time the voter becomes leader or is
+ * offered the leadership.
  */
 import type { FollowerProgress } from '../follower-progress.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -12,7 +13,10 @@ import type { Slot } from '../slot.ts';
 /** The first probation period, and the longest, in election timeouts. */
 const probationTimeoutsMin = 3;
 const probationTimeoutsMax = 200;
-/** A member's probation period starts afresh after this many election timeouts without a term. */
+/**
+ * A member's probation period returns to the minimum after this many election timeouts without a
+ * term.
+ */
 const resetAfterTimeouts = 1_000;
 
 /** What this replica remembers about a peer, across terms. */
@@ -27,9 +31,15 @@ export class PriorityTracker {
   readonly #proposer: Proposer;
   readonly #histories: ReadonlyMap<ReplicaId, History>;
   readonly #healthySinceMs = new Map<ReplicaId, number>();
-  /** The peers that an operator passed over for this leader, with their priorities, once known. */
+  /**
+   * The peers that must not take over, because an operator chose this leader. Each maps to its
+   * priority, once known, so that a change can be detected.
+   */
   readonly #passedOver = new Map<ReplicaId, number | undefined>();
-  /** Two samples of the leader's progress. A follower that has executed the older is caught up. */
+  /**
+   * The leader's progress, sampled once per election timeout. A follower is caught up if it has
+   * executed the slot `older`.
+   */
   #samples = { older: 0 as Slot, newer: 0 as Slot, atMs: -Infinity };
   #lastLeader: ReplicaId | undefined;
   /** True if a handover may become due without further input, so the timers must keep running. */
@@ -49,8 +59,9 @@ export class PriorityTracker {
   }
 
   /**
-   * An operator chose this replica. A peer gets the leadership back only once it has been
-   * unreachable or unwilling (as in a restart), or its priority or this replica's has changed.
+   * Suspends handovers by priority, because an operator chose this replica as leader. A peer
+   * becomes eligible again after it has been unreachable or unable to lead, as in a restart. It
+   * also becomes eligible if its priority or this replica's priority changes.
    */
   onChosenByOperator(): void {
     for (const id of this.#histories.keys()) this.#passedOver.set(id, undefined);
@@ -72,12 +83,14 @@ export class PriorityTracker {
     this.#lastLeader = leader;
   }
 
-  /** Called when peer `id` has become the leader, or was asked to because of its priority. */
+  /**
+   * Doubles the probation period of peer `id`, which became leader or was offered the leadership.
+   */
   #onTerm(id: ReplicaId, nowMs: number): void {
     const history = this.#histories.get(id);
     if (history === undefined) return;
     const sinceTimeouts = (nowMs - history.lastTermAtMs) / this.#timeoutMs;
-    // A request and the term that it starts count once.
+    // Do not double the period twice for an offer and the election that follows it.
     if (sinceTimeouts < probationTimeoutsMin) return;
     const timeouts = 2 * this.#probationTimeouts(history, nowMs);
     history.probationTimeouts = Math.min(probationTimeoutsMax, timeouts);
@@ -85,8 +98,8 @@ export class PriorityTracker {
   }
 
   /**
-   * Called on each tick of the leader. `healthy` lists the voters that could take over, best first.
-   * Returns the one to hand over to, if any.
+   * Returns the voter to hand over to, if any. Called on each tick of the leader. `healthy` lists
+   * the voters that could take over, best first.
    */
   choose(
     healthy: readonly FollowerProgress[],
@@ -120,7 +133,7 @@ export class PriorityTracker {
         this.#passedOver.delete(id);
       if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
       const { priority } = progress.eligibility;
-      // A new priority is a new instruction from the operator, which takes effect promptly.
+      // Reset the probation period when the priority changes, so that the change takes effect soon.
       if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;
       history.priority = priority;
       if (!this.#passedOver.has(id)) continue;

@@ -1,22 +1,22 @@
 /**
  * Detects a leader that has contact with a quorum but gets no slot decided, for example because
- * heartbeats pass while 2a or 2b messages are lost. Another leader may have working connections.
- * Time counts only while a quorum could vote, because no other leader can make up for full disks,
- * slow disks, or followers that are still catching up.
+ * heartbeats arrive while 2a or 2b messages are lost. Another leader may have working connections.
+ * The stall timeout runs only while a quorum is able to vote, because a new leader would not help
+ * with full disks, slow disks, or followers that are still catching up.
  */
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-/** The slowest link that a leader waits for, about 0.5 Mbit/s. A value of 1 MiB gets 16 s. */
+/** The slowest link speed allowed for, about 0.5 Mbit/s. A 1 MiB value adds 16 s to the timeout. */
 const linkBytesPerMs = 64;
-/** The limit doubles with each stall, in case the group is only slow, up to this factor. */
+/** The timeout doubles with each stall, up to this factor, in case the group is merely slow. */
 const backoffFactorMax = 64;
-/** The factor returns to 1 once no stall has occurred for this many times the current limit. */
-const resetAfterLimits = 100;
-/** After a stall, the replica prefers other leaders for this many times the limit. */
-const demotionLimits = 8;
+/** The backoff factor returns to 1 after this many timeouts without a stall. */
+const resetAfterTimeouts = 100;
+/** After a stall, the replica prefers other leaders for this many timeouts. */
+const demotionTimeouts = 8;
 
 export class StallDetector {
   readonly #settings: PaxosSettings;
@@ -32,7 +32,10 @@ export class StallDetector {
     this.#quorum = quorum;
   }
 
-  /** Called on each tick of the leader. `canWrite` is false if its own log is full or stalled. */
+  /**
+   * True if the oldest undecided slot has timed out. Called on each tick of the leader. `canWrite`
+   * is false if the leader's log is full or stalled.
+   */
   isStalled(canWrite: boolean, nowMs: number): boolean {
     if (nowMs >= this.#resetAtMs) this.#backoffFactor = 1;
     const { ballot, oldestUndecided } = this.#proposer;
@@ -44,18 +47,21 @@ export class StallDetector {
     if (this.#waiting?.slot !== slot || this.#waiting.round !== ballot.round)
       this.#waiting = { round: ballot.round, slot, sinceMs: nowMs };
     const sendMs = (this.#backoffFactor * value.bytes.length) / linkBytesPerMs;
-    return nowMs - this.#waiting.sinceMs > this.#limitMs + sendMs;
+    return nowMs - this.#waiting.sinceMs > this.#timeoutMs + sendMs;
   }
 
-  /** Raises the limit. Returns the time until which this replica should leave leading to others. */
+  /** Doubles the timeout. Returns the time until which this replica should prefer other leaders. */
   onSteppedDown(nowMs: number): number {
     this.#backoffFactor = Math.min(backoffFactorMax, 2 * this.#backoffFactor);
-    this.#resetAtMs = nowMs + resetAfterLimits * this.#limitMs;
-    return nowMs + demotionLimits * this.#limitMs;
+    this.#resetAtMs = nowMs + resetAfterTimeouts * this.#timeoutMs;
+    return nowMs + demotionTimeouts * this.#timeoutMs;
   }
 
-  /** Long enough for several retransmissions, and for a transfer because of the leader's log. */
-  get #limitMs(): number {
+  /**
+   * The stall timeout. It leaves time for several retransmissions, and for the regular leadership
+   * transfer that begins if the leader's own log is stalled.
+   */
+  get #timeoutMs(): number {
     const { electionTimeoutMsMin, leaderStallMs } = this.#settings.timings;
     return this.#backoffFactor * 4 * Math.max(leaderStallMs, electionTimeoutMsMin);
   }

@@ -1,6 +1,6 @@
 /**
- * Ends a term for the reasons that come from the election settings or from a lack of progress: the
- * leader is vetoed, a voter has a higher priority, or the oldest slot stays undecided.
+ * Makes a leader hand over or step down in three cases: its election settings forbid it to lead (it
+ * is *vetoed*), a voter has a higher priority, or its oldest proposal stays undecided.
  */
 import { type Membership, peerIdsOf } from '../membership.ts';
 import type { Outbox } from '../outbox.ts';
@@ -68,8 +68,9 @@ export class Succession {
   }
 
   /**
-   * A regular transfer waits for votes, which this leader does not get. It names a successor all
-   * the same, or it could win the next election. Stepping down in this step also ends its lease.
+   * Tells a successor to campaign at once, so that this stalled leader does not win the next
+   * election. A regular transfer would wait for votes, which this leader is not receiving. The
+   * caller steps down in the same protocol step, which also ends the lease.
    */
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;

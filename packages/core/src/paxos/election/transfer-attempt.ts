@@ -1,12 +1,15 @@
 /**
  * One attempt by a leader to hand over to another voter. The attempt has three stages:
  *
- * 1. Probe. The leader keeps proposing until a candidate has answered a new heartbeat and holds
- *    what was decided when the attempt began. A dead or lagging candidate thus pauses no command.
- * 2. Drain. The leader takes no new slots until its proposals are decided and the target has them.
- * 3. Hand over. The leader gives up its lease and sends `timeout-now`.
+ * 1. Probe. The leader keeps proposing until a candidate has answered a new heartbeat and has all
+ *    slots that were decided when the attempt began. That candidate becomes the target. A dead or
+ *    lagging candidate therefore delays no commands.
+ * 2. Drain. The leader stops proposing, and waits until its proposals are decided and the target
+ *    has them.
+ * 3. Hand over. The leader gives up its lease and sends `timeout-now`, which tells the target to
+ *    campaign.
  *
- * The probe may take one election timeout, and the other two stages together another.
+ * Stage 1 may take one election timeout. Stages 2 and 3 together may take one more.
  */
 import { ensures } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
@@ -23,7 +26,7 @@ export interface TransferAttemptContext {
   readonly learner: Learner;
   readonly timings: Timings;
   isDisconnected(id: ReplicaId): boolean;
-  /** False if the follower is vetoed or has a full disk, or if the leader would not vote for it. */
+  /** False if the follower may not lead, its disk is full, or the leader would not vote for it. */
   isWilling(follower: FollowerProgress): boolean;
   /** False while the member may still be bound by a lease that it granted before a restart. */
   canCampaign(id: ReplicaId, nowMs: number): boolean;
@@ -40,14 +43,14 @@ export class TransferAttempt {
   readonly #startedAtMs: number;
   /** The round of the attempt's first heartbeat. Replies to earlier rounds may be outdated. */
   readonly #round: number;
-  /** A candidate must have accepted and executed this slot before the leader pauses for it. */
+  /** A candidate must have accepted and executed this slot before it can become the target. */
   readonly #requiredThrough: Slot;
   #target: FollowerProgress | undefined;
   #pausedAtMs: number | undefined;
   /** When the current target was last sent `timeout-now`. */
   #sentAtMs: number | undefined;
   #hasRelinquishedLease = false;
-  /** Set once a caller has asked for this transfer, so that priorities do not undo it. */
+  /** True if an operator requested this transfer. Election priorities must then not reverse it. */
   isOperatorChoice = false;
 
   constructor(
@@ -70,17 +73,23 @@ export class TransferAttempt {
     return this.#pausedAtMs !== undefined;
   }
 
-  /** True if `timeout-now` was sent, so that a target may campaign even after a failure. */
+  /** True once `timeout-now` was sent. The target may then campaign even if this attempt fails. */
   get hasRelinquishedLease(): boolean {
     return this.#hasRelinquishedLease;
   }
 
-  /** Followers report their progress only in replies to heartbeats, so send one on every tick. */
+  /**
+   * Sends a heartbeat on each tick until the handover, as only the replies show followers'
+   * progress.
+   */
   onTick(nowMs: number, out: Outbox): void {
     if (this.#sentAtMs === undefined) this.#context.proposer.sendHeartbeat(nowMs, out);
   }
 
-  /** Called after every input. Returns the reason if the attempt has failed. */
+  /**
+   * Advances through the stages. Returns the reason if the attempt has failed. Call after every
+   * input.
+   */
   advance(nowMs: number, out: Outbox): TransferFailure | undefined {
     const { electionTimeoutMsMin, heartbeatMs } = this.#context.timings;
     if (this.#target === undefined || this.#obstacleOf(this.#target) !== undefined) {
@@ -100,16 +109,17 @@ export class TransferAttempt {
   #chooseTarget(nowMs: number): FollowerProgress | undefined {
     const { rank, timings } = this.#context;
     const viable = this.#candidates.filter((follower) => this.#obstacleOf(follower) === undefined);
-    const isPatient = nowMs - this.#startedAtMs < timings.heartbeatMs;
-    const choices = rank(viable, nowMs).slice(0, isPatient ? 1 : undefined);
+    const waitsForBest = nowMs - this.#startedAtMs < timings.heartbeatMs;
+    const choices = rank(viable, nowMs).slice(0, waitsForBest ? 1 : undefined);
     return choices.find((follower) => this.#isReady(follower, nowMs));
   }
 
   #probeFailure(nowMs: number): TransferFailure | undefined {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
-    // Each heartbeat interval, a member asks its `canLead` hook, which may just have changed.
-    const isVetoRecent = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
-    if (isVetoRecent && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
+    // Wait two heartbeat intervals before giving up on a candidate that may not lead. A member
+    // polls its `canLead` hook only once per interval, so its report may be out of date.
+    const mayVetoBeStale = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
+    if (mayVetoBeStale && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
       return undefined;
     if (!obstacles.includes(undefined))
       return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
@@ -136,7 +146,10 @@ export class TransferAttempt {
     return Math.min(follower.acceptedThrough, follower.executedThrough) >= this.#requiredThrough;
   }
 
-  /** Undecided slots delay the handover for half of its time. The target's phase 1 adopts them. */
+  /**
+   * True if the target has all decided slots and no proposal is undecided. After half an election
+   * timeout, undecided proposals are ignored, because the target recovers them in its phase 1.
+   */
   #isDrained({ acceptedThrough }: FollowerProgress, pausedMs: number): boolean {
     const { learner, proposer, timings } = this.#context;
     if (acceptedThrough < learner.dispatchedThrough) return false;
@@ -146,10 +159,10 @@ export class TransferAttempt {
 
   #handOver({ id }: FollowerProgress, nowMs: number, out: Outbox): void {
     const { proposer } = this.#context;
-    // A target that has not learned the last decisions would have to fetch them as leader.
+    // Announce the latest decisions first, so that the target need not fetch them as leader.
     proposer.announceAll(nowMs, out);
-    // Followers stop honoring the lease once they receive the target's 1a. The message may arrive
-    // long after this attempt has failed, so the lease ends for the rest of the ballot.
+    // Give up the lease for the rest of the ballot. Followers stop honoring it once they receive
+    // the target's 1a, which may arrive long after this attempt has failed.
     proposer.reads?.lease.relinquish();
     const choice = this.isOperatorChoice && { isOperatorChoice: true as const };
     out.send(id, { kind: 'timeout-now', ballot: proposer.ballot, ...choice });

@@ -24,7 +24,10 @@ export class Willingness {
   /** The last executed slot, and the tick at which it was first seen. */
   #progress = { executedThrough: 0, atMs: -Infinity };
   isLogStalled = false;
-  /** A closing replica is never chosen as a successor, but finishes a campaign that it began. */
+  /**
+   * True during shutdown. The replica is then never chosen as a successor, but it finishes any
+   * campaign that it has begun.
+   */
   isClosing = false;
 
   constructor(settings: PaxosSettings, executor: Executor, learner: Learner) {
@@ -56,7 +59,7 @@ export class Willingness {
     this.#demotedUntilMs = untilMs;
   }
 
-  /** Returns undefined in place of `defaultEligibility`. */
+  /** Returns this replica's fitness to lead, or undefined if that equals `defaultEligibility`. */
   eligibility(nowMs: number): Eligibility | undefined {
     const { isLogStalled } = this;
     const canLead = this.canLead && !this.isClosing;
@@ -66,9 +69,9 @@ export class Willingness {
   }
 
   /**
-   * How long to wait after the election timeout, so that fitter replicas campaign first. A replica
-   * that is catching up waits for as long as it makes progress. That wait ends, because a group
-   * without a leader decides no further slots. Call this on every tick.
+   * Returns how long to wait after the election timeout, so that better candidates campaign first.
+   * A replica that is catching up waits as long as it makes progress. That wait is finite, because
+   * a group without a leader decides no further slots. Call this on every tick.
    */
   campaignDelayMs(hasSkewedClock: boolean, nowMs: number): number {
     const { electionTimeoutMsMin } = this.#timings;
@@ -77,7 +80,8 @@ export class Willingness {
       this.#progress = { executedThrough, atMs: nowMs };
     const isBehind = executedThrough < this.#learner.knownThrough;
     if (isBehind && nowMs - this.#progress.atMs < electionTimeoutMsMin) return Infinity;
-    // A demoted replica has just led, so the timers of its followers may have started later.
+    // Wait longer if demoted. This replica was just the leader, so its followers' election timers
+    // may have started later than its own.
     if (nowMs < this.#demotedUntilMs) return 2 * electionTimeoutMsMin;
     return isBehind || hasSkewedClock ? electionTimeoutMsMin : 0;
   }

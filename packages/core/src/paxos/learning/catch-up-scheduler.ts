@@ -10,7 +10,7 @@ export class CatchUpScheduler {
   readonly #retryMs: number;
   readonly #links: LinkView;
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
-  /** The sources that were asked in this round. A round ends with values, or after all sources. */
+  /** The sources already asked. Cleared when a reply brings values, or when all have been asked. */
   readonly #asked = new Set<ReplicaId>();
   #missingSlot: Slot | undefined;
   /** Times the wait for the 2a of the missing slot. */
@@ -68,7 +68,9 @@ export class CatchUpScheduler {
     return next;
   }
 
-  /** Silent sources come last, because asking one that is down costs a whole timeout. */
+  /**
+   * Picks a source to ask. Sources that seem to be down come last, as each may cost a full timeout.
+   */
   #choose(sources: readonly ReplicaId[]): ReplicaId {
     if (sources.every((id) => this.#asked.has(id))) this.#asked.clear();
     const unasked = sources.filter((id) => !this.#asked.has(id));

@@ -44,8 +44,9 @@ export class DecidedThroughWriter {
   }
 
   /**
-   * Excludes a *stop* (the value that ends a configuration), which is recorded atomically with the
-   * next configuration. Otherwise a restart could resume after the stop in the old configuration.
+   * Returns the last slot that the record may include. A *stop* (the value that ends a
+   * configuration) is excluded, because it is recorded atomically with the next configuration.
+   * Otherwise a restart could resume after the stop in the old configuration.
    */
   #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;

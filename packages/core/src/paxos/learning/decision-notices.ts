@@ -1,8 +1,8 @@
 /**
  * Decides when the leader sends a `decided` message. Under load, the next 2a announces a decision
- * for free, so a separate message goes out at once only to a follower that has subscribed because
- * a caller is waiting there. Every other follower is told by the next tick. None of this affects
- * safety, and a lost message only causes a delay. See docs/decisions/0066.
+ * at no extra cost, so only subscribed followers get a separate message at once. A follower
+ * subscribes while one of its callers is waiting. All other followers are told by the next tick.
+ * None of this affects safety, and a lost message only causes a delay. See docs/decisions/0066.
  */
 import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
 import type { FollowerProgress } from '../follower-progress.ts';
@@ -13,7 +13,7 @@ import type { Slot } from '../slot.ts';
 export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
-/** The first decisions after a pause are announced at once, because no 2a may follow them. */
+/** After a pause, this many decisions are announced at once, as there might be no further 2a. */
 const promptNoticesMax = 8;
 
 /** Tells the leader which followers need a `decided` message now. */
@@ -52,7 +52,7 @@ export class NoticeSubscription {
   #ballot = zeroBallot;
   #sentAtMs = -Infinity;
 
-  /** Call while a local caller waits for a slot to execute. */
+  /** Starts or renews the subscription. Call while a local caller waits for a slot to execute. */
   renewIfDue({ ballot, id }: LeaderView, nowMs: number, out: Outbox): void {
     if (sameBallot(ballot, this.#ballot) && nowMs - this.#sentAtMs < renewalMs) return;
     this.#ballot = ballot;

@@ -1,8 +1,10 @@
 /**
  * Requests missing decided values from other replicas and serves their requests. Decided values are
- * valid across ballots and configurations, so any replica can serve the slots that it has
- * dispatched (passed to its state machine), and its *backlog*: the decided slots that wait in its
- * log for an earlier, missing slot. A replica reads its own backlog by serving it to itself.
+ * valid across ballots and configurations, so any replica can serve them. A replica serves:
+ * - The slots that it has *dispatched*, that is, passed to its state machine.
+ * - Its *backlog*: the decided slots that wait in its log for an earlier, missing slot.
+ *
+ * A replica reads its own backlog by sending itself a reply.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistEffectsIn } from '../contracts/acceptor-state.ts';
@@ -16,7 +18,8 @@ import type { Slot } from '../slot.ts';
 import { sameValue, type Value } from '../value.ts';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
 
-export interface LogRepairContext extends Omit<Roles, 'election' | 'leaseGrantor' | 'willingness'> {
+export interface LogCatchUpContext
+  extends Omit<Roles, 'election' | 'leaseGrantor' | 'willingness'> {
   readonly membership: Membership;
 }
 
@@ -25,7 +28,7 @@ const extraSourcesMax = 8;
 
 export class LogCatchUp {
   readonly #settings: PaxosSettings;
-  readonly #context: LogRepairContext;
+  readonly #context: LogCatchUpContext;
   readonly #catchUp: CatchUpScheduler;
   /** The replicas to ask: current and previous members, then those added by `onDecidedHint`. */
   readonly #sources: Set<ReplicaId>;
@@ -33,12 +36,12 @@ export class LogCatchUp {
   readonly #memberCount: number;
   /** The last read of the backlog. If it failed, peers are asked for the slot. */
   #backlogRead = { fromSlot: 0, atMs: -Infinity, hasFailed: false };
-  /** Only a voter acknowledges 2a messages, so only a voter keeps receiving them. */
+  /** Only a voter can expect a missing slot to arrive in a 2a. */
   readonly #isVoter: boolean;
   /** The lowest slot of any 2a that has arrived since the last request. */
   #lowest2aSlot = Infinity;
 
-  constructor(settings: PaxosSettings, context: LogRepairContext) {
+  constructor(settings: PaxosSettings, context: LogCatchUpContext) {
     this.#settings = settings;
     this.#context = context;
     this.#catchUp = new CatchUpScheduler(settings.timings.learnRetryMs, settings.links);
@@ -73,7 +76,10 @@ export class LogCatchUp {
     if (slot < this.#lowest2aSlot) this.#lowest2aSlot = slot;
   }
 
-  /** A backlog may fill the log, leaving no room for the missing slots. A snapshot needs none. */
+  /**
+   * Asks for a snapshot if the backlog is waiting for a missing slot. The full log has no room for
+   * that slot, but a snapshot needs no log space.
+   */
   onDiskFull(out: Outbox): void {
     const { backlog, dispatchedThrough } = this.#context.learner;
     const neededSlot = dispatchedThrough + 1;
@@ -157,7 +163,8 @@ export class LogCatchUp {
     if (!madeProgress) return;
     learner.dispatchDecided(acceptor.votes, out);
     acceptor.forgetDispatched();
-    // The leader's 2a messages have reached this position, so they will bring the next slots.
+    // Stop requesting once catch-up has reached the leader's 2a messages, which bring the next
+    // slots.
     const nextSlot = learner.dispatchedThrough + 1;
     if (this.#lowest2aSlot <= nextSlot && !learner.backlog.has(nextSlot)) return;
     if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
@@ -176,7 +183,7 @@ export class LogCatchUp {
       learner.decide(slot, value);
       return proposer.onLearned(nowMs);
     }
-    // A peer's value is written even if the slot is in the backlog, which may be unreadable there.
+    // Write a peer's value even if the slot is in the backlog, as the local copy may be unreadable.
     const mark = old(() => out.length);
     out.persist([{ kind: 'decided', slot, value }]);
     learner.decide(slot, value);
@@ -200,7 +207,8 @@ export class LogCatchUp {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // A leader proposes in the slots from `base` on, so it learns them by counting votes instead.
+    // A leader does not request its own proposals (from `base` on). It learns them by counting
+    // votes.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     if (executor.isPaused || this.#readBacklog(fromSlot, nowMs, out)) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
@@ -212,7 +220,7 @@ export class LogCatchUp {
     out.send(source, { kind: 'learn-request', fromSlot, bytesMax });
   }
 
-  /** Returns false if the local log cannot supply the slot. */
+  /** Starts or retries a read of the backlog. Returns false if the log cannot supply `fromSlot`. */
   #readBacklog(fromSlot: Slot, nowMs: number, out: Outbox): boolean {
     if (!this.#context.learner.backlog.has(fromSlot)) return false;
     const { limits, self, timings } = this.#settings;

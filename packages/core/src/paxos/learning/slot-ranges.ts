@@ -1,4 +1,4 @@
-/** A set of slots whose memory depends on the number of gaps, not on the number of slots. */
+/** A set of slots, stored as ranges, so that its memory use depends only on the number of gaps. */
 import type { Slot } from '../slot.ts';
 
 /** The slots from `from` to `through`, inclusive. */
@@ -8,14 +8,14 @@ export interface SlotRange {
 }
 
 export class SlotRanges {
-  /** Ascending, with at least one slot between any two. */
+  /** In ascending order. Ranges never overlap or touch. */
   readonly #ranges: SlotRange[] = [];
 
   constructor(ranges: Iterable<SlotRange> = []) {
     for (const { from, through } of ranges) this.add(from, through);
   }
 
-  /** Ascending. Valid until the set changes. */
+  /** The ranges in ascending order. The array is valid until the set changes. */
   get ranges(): readonly SlotRange[] {
     return this.#ranges;
   }
@@ -35,7 +35,7 @@ export class SlotRanges {
     return range !== undefined && range.from <= slot ? range.through : undefined;
   }
 
-  /** Does nothing if `through` is below `from`. */
+  /** Adds the slots `from` to `through`. Does nothing if `through` is below `from`. */
   add(from: Slot, through: Slot = from): void {
     if (through < from) return;
     const start = this.#indexAtOrAfter(from - 1);

@@ -3,7 +3,10 @@ import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
-/** Tiny values take more memory than their bytes, so the number of values is limited too. */
+/**
+ * The cache holds at most one value per this many bytes of its limit, because each entry has a
+ * memory overhead. It always allows `valuesMaxFloor` values.
+ */
 const bytesPerValueMin = 256;
 const valuesMaxFloor = 1_024;
 

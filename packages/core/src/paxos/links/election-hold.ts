@@ -9,7 +9,9 @@ import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
 import { instantLinks, type LinkDirection, type LinkView } from './link-view.ts';
 
-/** Congestion stands in for heartbeats for at most this many election timeouts. */
+/**
+ * On a congested link, missing heartbeats are tolerated for at most this many election timeouts.
+ */
 const congestionTimeoutsMax = 32;
 
 export class ElectionHold {
@@ -18,7 +20,7 @@ export class ElectionHold {
   readonly #election: Election;
   readonly #proposer: Proposer;
   readonly #quorum: Quorum;
-  /** The candidate that this replica has promised, until a leader makes contact. */
+  /** The candidate that received this replica's promise. Cleared when a leader makes contact. */
   #candidate: ReplicaId | undefined;
   /** When this replica last sent or received a 1a or 1b. */
   #phase1AtMs = 0;
@@ -52,7 +54,9 @@ export class ElectionHold {
     return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
   }
 
-  /** Called on each tick of a replica that does not lead. */
+  /**
+   * Postpones elections while a slow link delays a heartbeat or a promise. Not called on a leader.
+   */
   onTick(leader: ReplicaId | undefined, nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     const halfMs = electionTimeoutMsMin / 2;
@@ -64,7 +68,7 @@ export class ElectionHold {
     if (isLeaderDelayed || this.#isPromiseInTransit(nowMs)) this.#election.hold(halfMs, nowMs);
   }
 
-  /** True if a leader that lacks heartbeat replies has reason to think that they are only late. */
+  /** True if the leader would have contact with a quorum, were it not for congested links. */
   isQuorumDelayed(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
@@ -82,14 +86,15 @@ export class ElectionHold {
     const candidate = this.#candidate;
     if (candidate === undefined) return false;
     const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
-    // A bulk lane that drops everything also drops the probes, so a long wait needs progress.
+    // After `waitMsMax`, keep waiting only if data is still moving (`isCongested`). `isInTransit`
+    // relies on probes, so it stays true on a connection that drops everything.
     const waitMsMax = congestionTimeoutsMax * this.#settings.timings.electionTimeoutMsMin;
     const isInTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
       links.isInTransit(peer, direction, sentAtMs) &&
       (nowMs - sentAtMs < waitMsMax || links.isCongested(peer));
     if (candidate !== this.#settings.self)
       return isInTransit(candidate, 'outbound') && !links.isSilent(candidate);
-    // `some` would stop at the first peer, and leave the links to the others unprobed.
+    // Use `filter`, not `some`: `isInTransit` also triggers probes, so it must run for every peer.
     const late = this.#proposer.awaitedPromisers;
     return late.filter((id) => isInTransit(id, 'inbound')).length > 0;
   }

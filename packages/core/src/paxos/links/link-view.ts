@@ -1,18 +1,23 @@
-/** What the protocol can ask about links to peers, to tell a slow message from a lost one. */
+/**
+ * Queries about the connections to peers. The protocol uses them to distinguish a slow message from
+ * a lost message.
+ */
 import type { ReplicaId } from '../membership.ts';
 
 /** `outbound` is from this replica to the peer. */
 export type LinkDirection = 'outbound' | 'inbound';
 
 /**
- * The answers affect only timers, so safety does not depend on them. They concern messages that
- * carry values or snapshot chunks, which reach a peer in the order in which they were sent.
+ * Reports on messages that carry values or snapshot chunks. These messages reach a peer in the
+ * order in which they were sent. The results affect only timers, so safety does not depend on them.
  */
 export interface LinkView {
   /**
-   * True if a message that this replica sent at `sentAtMs` (`outbound`), or the peer's prompt reply
-   * to it (`inbound`), may still be on its way. The engine finds out with probes, which it sends
-   * for as long as the question is repeated. So ask only about a message that is late.
+   * True if a message may still be in transit. With `outbound`, the query is about the message that
+   * this replica sent at `sentAtMs`. With `inbound`, it is about the peer's immediate reply.
+   *
+   * Call this only for a message that is late: the engine sends probes to the peer for as long as
+   * the calls continue.
    */
   isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean;
   /** True if the peer has shown no sign of life for about an election timeout. */

@@ -1,6 +1,6 @@
 /**
- * Limits the bytes that were sent to one peer and are not yet acknowledged. The limit follows the
- * measured rate: it covers a round trip, plus a short queue. Acknowledgments are cumulative.
+ * Limits the bytes that were sent to one peer and are not yet acknowledged. The limit is the
+ * measured throughput × (round-trip time + a short queuing delay). Acknowledgments are cumulative.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -10,7 +10,7 @@ const initialWindowBytes = 1024 * 1024;
 const queueMs = 200;
 /** This many messages may be in flight whatever the rate, so that the link never runs idle. */
 const messagesMin = 2;
-/** At least the size of the headers that a message takes up in a send queue. */
+/** An upper bound on the header bytes that each message adds to a send queue. */
 const headerBytes = 128;
 const resendMsMax = 2_000;
 
@@ -21,20 +21,20 @@ export class SendWindow {
   readonly #sizes: number[] = [];
   #bytes = 0;
   #windowBytes = initialWindowBytes;
-  /** One message at a time is timed. This is its position in `#sizes` plus 1, or 0 for none. */
-  #timedCount = 0;
+  /** The 1-based position in `#sizes` of the one message that is being timed, or 0 for none. */
+  #timedPosition = 0;
   #timedAtMs = 0;
   /** The bytes in flight when the timed message was sent, including that message. */
   #timedBytes = 0;
-  #isTimedUnqueued = false;
+  #isTimedMessageUnqueued = false;
   #resentAtMs = -Infinity;
   /** The round trip of a message that does not queue. */
   #baseRoundTripMs = Infinity;
   #lastRoundTripMs = 0;
-  /** The lower of the last two measurements, because one may include a loss. */
+  /** The lower of the last two round-trip times, because a lost message may inflate one of them. */
   #roundTripMs = 0;
 
-  /** More than `bytesMax` is in flight only if it is a single message. */
+  /** `bytesMax` caps the bytes in flight. A larger message can still be sent, but only alone. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
@@ -47,27 +47,30 @@ export class SendWindow {
     return total <= this.#bytesMax && (count < messagesMin || total <= this.#windowBytes);
   }
 
-  /** Call for the first transmission of a message only. */
+  /** Records a message as in flight. Do not call it again when the message is resent. */
   add(bytes: number, nowMs: number): void {
     const count = this.#sizes.push(bytes + headerBytes);
     this.#bytes += bytes + headerBytes;
-    if (this.#timedCount > 0) return;
-    this.#timedCount = count;
+    if (this.#timedPosition > 0) return;
+    this.#timedPosition = count;
     this.#timedAtMs = nowMs;
     this.#timedBytes = this.#bytes;
-    this.#isTimedUnqueued = count <= messagesMin || this.#bytes <= windowBytesMin;
+    this.#isTimedMessageUnqueued = count <= messagesMin || this.#bytes <= windowBytesMin;
   }
 
   /** Removes the oldest `count` messages, or all if there are fewer. */
   acknowledge(count: number, nowMs: number): void {
     for (let i = Math.min(count, this.#sizes.length); i > 0; i -= 1)
       this.#bytes -= this.#sizes.shift() ?? 0;
-    if (this.#timedCount === 0) return;
-    this.#timedCount = Math.max(0, this.#timedCount - count);
-    if (this.#timedCount === 0) this.#onRoundTrip(Math.max(1, nowMs - this.#timedAtMs), nowMs);
+    if (this.#timedPosition === 0) return;
+    this.#timedPosition = Math.max(0, this.#timedPosition - count);
+    if (this.#timedPosition === 0) this.#onRoundTrip(Math.max(1, nowMs - this.#timedAtMs), nowMs);
   }
 
-  /** The wait for a timeout is not part of a round trip, or each loss would lengthen the next. */
+  /**
+   * Records a resend, so that the round-trip estimate excludes the wait before it. Otherwise each
+   * lost message would lengthen the next resend timeout.
+   */
   onResend(nowMs: number): void {
     this.#resentAtMs = nowMs;
   }
@@ -85,11 +88,13 @@ export class SendWindow {
     const sinceLastSendMs = Math.min(ms, nowMs - this.#resentAtMs);
     this.#roundTripMs = Math.min(sinceLastSendMs, this.#lastRoundTripMs);
     this.#lastRoundTripMs = sinceLastSendMs;
-    // The base must be able to rise, or a route that became longer would look like a queue.
-    if (this.#isTimedUnqueued || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
+    // A message that did not queue may also raise the base round-trip time. Otherwise a slower
+    // route would be mistaken for queuing.
+    if (this.#isTimedMessageUnqueued || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
     const targetMs = this.#baseRoundTripMs + queueMs;
     const allowedBytes = (this.#timedBytes / ms) * targetMs;
-    // A prompt answer to a few bytes says nothing against a larger window.
+    // Shrink the window only after a slow round trip. After a fast one, a low `allowedBytes` only
+    // means that little was being sent.
     const floorBytes = ms > targetMs ? windowBytesMin : this.#windowBytes;
     this.#windowBytes = Math.max(floorBytes, allowedBytes);
   }

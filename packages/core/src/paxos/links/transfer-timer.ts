@@ -20,20 +20,26 @@ export class TransferTimer {
     this.#direction = direction;
   }
 
-  /** `sentAtMs` must not be earlier than the time at which the awaited message was sent. */
+  /**
+   * Starts or restarts the timer. `sentAtMs` must be at or after the message's actual send time.
+   */
   start(nowMs: number, sentAtMs = nowMs): void {
     this.#startMs = nowMs;
     this.#sentAtMs = sentAtMs;
     this.#wasInTransit = false;
   }
 
-  /** Call on every tick while waiting. Without a `peer`, the timer never pauses. */
+  /**
+   * True if the timeout has expired. Call it on every tick while waiting. Without a `peer`, the
+   * timer never pauses.
+   */
   hasExpired(peer: ReplicaId | undefined, timeoutMs: number, nowMs: number): boolean {
     const pastHalfMs = nowMs - this.#startMs - timeoutMs / 2;
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // The first answer only means that no probe has returned yet. It must not delay a resend.
+    // Do not pause the first time that `isInTransit` returns true. That result only means that no
+    // probe has returned yet, and must not delay a resend.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

@@ -14,7 +14,7 @@ export interface ReadIndexRequest {
   readonly number: number;
 }
 
-/** How many heartbeats' send times are retained. A reply to an older one is no proof of contact. */
+/** How many heartbeat send times are kept. Replies to older heartbeats do not count as contact. */
 const roundsRetained = 1_024;
 
 /** The reads that are waiting for a quorum to reply to the heartbeat with round `number`. */
@@ -61,7 +61,10 @@ export class LeaderReads {
     return this.#runningRound === undefined && this.#waitingReads.length === 0;
   }
 
-  /** Assumes contact with every voter as of now, because an idle group sends no heartbeats. */
+  /**
+   * Called when an idle group resumes its heartbeats. Treats every voter as just contacted, so that
+   * the pause does not look like a lost quorum.
+   */
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
     // This does not extend the lease, which is measured from the heartbeats that requested it.
@@ -75,8 +78,9 @@ export class LeaderReads {
   }
 
   /**
-   * Starts a round for all waiting reads, unless one is running. If it returns true, the caller
-   * must send a heartbeat. `target` must be at or above every decided or adopted (phase 1) slot.
+   * Starts a round for all waiting reads, unless a round is running. If it returns true, the caller
+   * must send a heartbeat. `readIndex` must be at or above every slot that is decided or was
+   * adopted in phase 1.
    */
   startRound(readIndex: Slot): boolean {
     if (this.#runningRound !== undefined || this.#waitingReads.length === 0) return false;
@@ -106,7 +110,7 @@ export class LeaderReads {
     );
   }
 
-  /** Records a lease grant, which counts from the time at which heartbeat `round` was sent. */
+  /** Records a lease grant, which is measured from the time at which heartbeat `round` was sent. */
   onLeaseGrant(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMsByRound.get(round) ?? -Infinity);

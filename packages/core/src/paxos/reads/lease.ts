@@ -31,9 +31,10 @@ export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
   (durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs;
 
 /**
- * While the lease is held, no quorum can have promised another leader, so nothing is decided
- * without this leader. Each heartbeat requests the lease. The leader's timer starts on sending,
- * before any follower's timer does, and is shorter in case a follower's clock runs fast.
+ * Tracks the followers' grants. While the lease is held, no quorum can have promised another
+ * leader, so nothing is decided without this leader. Each heartbeat requests the lease. The
+ * leader's timer starts when it sends the heartbeat, before any follower's timer starts. It is also
+ * shorter than their timers, in case a follower's clock runs fast.
  */
 export class Lease {
   readonly #self: ReplicaId;

@@ -17,7 +17,7 @@ export class PendingReads {
   #inFlight: { number: number; reads: ReadId[]; atMs: number } | undefined;
   /** The ballot of the leader that `#inFlight` and `#answered` refer to. */
   #ballot: Ballot = zeroBallot;
-  /** The earliest time to retry after that leader rejected a request. */
+  /** The earliest time to retry after the current leader rejected a request. */
   #retryAtMs = -Infinity;
   /** Reads that the leader has answered. They wait for `target` to be executed locally. */
   #answered: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
@@ -53,7 +53,8 @@ export class PendingReads {
     if (this.#inFlight !== undefined) {
       if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;
       if (this.#inFlight.reads.length > 0) {
-        // Every reply may be this late. Repeating the number, for the same reads, keeps it valid.
+        // Resend with the same number and reads, so that a late reply to the first attempt is still
+        // accepted. Otherwise reads would never finish on a link where every reply is late.
         this.#inFlight.atMs = nowMs;
         return this.#inFlight.number;
       }
@@ -68,7 +69,7 @@ export class PendingReads {
     return this.#lastRequestNumber;
   }
 
-  /** `slot` is undefined for a rejection. A reply to an older request is ignored as stale. */
+  /** Handles the leader's reply, unless it is stale. `slot` is undefined for a rejection. */
   onReply(number: number, slot: Slot | undefined): void {
     if (this.#inFlight?.number !== number) return;
     if (slot === undefined) {
@@ -93,7 +94,7 @@ export class PendingReads {
     );
   }
 
-  /** Requeues all reads, because a slot named by an earlier leader may never be decided. */
+  /** Requeues all reads, because a target slot from an earlier leader may never be decided. */
   #onNewLeader(ballot: Ballot): void {
     const pending = old(() => this.#allReads());
     this.#ballot = ballot;

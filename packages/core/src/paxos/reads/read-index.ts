@@ -41,7 +41,7 @@ export class ReadIndex {
     this.#localReads.cancel(read);
   }
 
-  /** A replica that is not the leader replies without a slot, which makes the sender retry. */
+  /** Queues a read request on the leader. Any other replica rejects it, and the sender retries. */
   onRequest(from: ReplicaId, number: number, out: Outbox): void {
     const { reads } = this.#proposer;
     if (reads === undefined) this.#reply(from, number, undefined, out);
@@ -75,8 +75,9 @@ export class ReadIndex {
   }
 
   /**
-   * Answers all requests if the lease is held. Otherwise answers those for which a later round of
-   * heartbeats has confirmed the leadership, starting a round if needed. True if it answered any.
+   * Answers read requests, and returns true if it answered any. With a lease, it answers them all.
+   * Otherwise each request waits until a later heartbeat round has confirmed the leadership. Starts
+   * that round if needed.
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
     // Earlier leaders may have decided slots up to `barrier`, the last slot adopted in phase 1.

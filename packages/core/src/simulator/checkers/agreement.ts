@@ -25,7 +25,9 @@ export class AgreementChecker {
     return this.#firstExecutions.size;
   }
 
-  /** Returns true if this is the first replica to execute the slot. */
+  /**
+   * Records and checks an executed batch. Returns true if no replica has executed the slot before.
+   */
   onExecuted(replica: number, executed: ExecutedBatch, { comparesDigests = true } = {}): boolean {
     const { slot } = executed;
     const first = this.#firstExecutions.get(slot);

@@ -14,10 +14,12 @@ export interface ResourceUsage {
   readonly longestQueueBytes: number;
 }
 
-/** The sizes of values beyond which a real log fails, and its replica stops. */
+/**
+ * Limits on the total bytes of appended values. Above them, a real log fails and its replica stops.
+ */
 export interface LogBounds {
   readonly appendBytesMax: number;
-  /** Applies to all appends that are not durable yet. */
+  /** The limit for the sum of all appends that are not durable yet. */
   readonly waitingBytesMax: number;
 }
 

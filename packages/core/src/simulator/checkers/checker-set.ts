@@ -50,8 +50,8 @@ export class CheckerSet {
       this.versions.checkSupport(id, executed);
       if (!this.changedChecksums.has(executed.checksum))
         this.decisions.onExecuted(id, executed.slot, executed.checksum);
-      // Record the commands only for the first replica that executes the slot.
-      // A changed value alters a replica's digest in all later slots.
+      // Stop comparing digests once a fault has changed a value, because that alters all later
+      // digests of the replica. The checks after `agreement` run only on a slot's first execution.
       const comparesDigests = this.changedChecksums.size === 0;
       if (!this.agreement.onExecuted(id, executed, { comparesDigests })) return;
       const quorum = this.decisions.quorumAt(executed.slot);

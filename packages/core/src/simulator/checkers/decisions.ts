@@ -142,7 +142,10 @@ export class DecisionChecker {
     });
   }
 
-  /** A replica may promise or vote only if it is a voter under `store`, the ID of its log. */
+  /**
+   * Checks that a replica that promised or voted is a voter, by replica ID and `store` (its log
+   * ID).
+   */
   checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');

@@ -18,6 +18,7 @@ import type { DecisionChecker } from './decisions.ts';
 /** The wire codes of 1a, 1b, 2a, 2b, heartbeat and lease-grant. */
 const checkedKinds = new Set([1, 2, 3, 4, 6, 12]);
 const [channelOffset, kindOffset] = [2, 3];
+const paxosChannel = 0;
 
 export interface ProcessDisks {
   readonly disk: MemoryDisk;
@@ -48,7 +49,7 @@ export class DurabilityChecker {
   }
 
   onFrame(from: number, disks: ProcessDisks, frame: Uint8Array): void {
-    if (frame[channelOffset] !== 0 || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
+    if (frame[channelOffset] !== paxosChannel || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
     const message = readMessage(readFrame(frame));
     if (message !== undefined) this.#onMessage(from, disks, message);
   }
@@ -77,7 +78,10 @@ export class DurabilityChecker {
     }
   }
 
-  /** A leader may raise its base for a follower, but only past slots that are decided. */
+  /**
+   * Records `base`, the first slot in which the leader needs a follower's vote. Checks that a
+   * leader raises it only past decided slots.
+   */
   #onBase(ballot: Ballot, base: Slot): void {
     const key = this.#ballotKey(ballot);
     const bases = this.#bases.get(key) ?? new Set([base]);
@@ -88,7 +92,7 @@ export class DurabilityChecker {
     bases.add(base);
   }
 
-  /** Caches the last key, because consecutive frames usually have the same ballot. */
+  /** Returns a map key for `ballot`. The last key is cached, because the ballot rarely changes. */
   #ballotKey(ballot: Ballot): string {
     if (!sameBallot(ballot, this.#cachedKey.ballot))
       this.#cachedKey = { ballot, key: formatBallot(ballot) };
@@ -127,7 +131,10 @@ export class DurabilityChecker {
     }
   }
 
-  /** The log may be truncated past a reported vote while the 1b waits for the promise's fsync. */
+  /**
+   * True if a reported vote was once durable, but has been truncated. That can happen while the 1b
+   * waits for the promise's fsync.
+   */
   #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: ReportedVote): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
@@ -138,7 +145,7 @@ export class DurabilityChecker {
     const bases = this.#bases.get(this.#ballotKey(ballot));
     if (bases === undefined) return;
     let base = 0;
-    for (const one of bases) if (one <= through + 1) base = Math.max(base, one);
+    for (const sentBase of bases) if (sentBase <= through + 1) base = Math.max(base, sentBase);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
     if (through <= highest.through) return void this.#highest2bs.set(from, highest);
@@ -152,7 +159,8 @@ export class DurabilityChecker {
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const isLearned = stored !== undefined && stored.ballot === undefined;
       const isDecided = this.#decisions.decidedChecksumOf(slot) !== undefined;
-      // A truncated slot was durable in a snapshot, which a fault may have destroyed since.
+      // Treat a truncated slot as stored: it was durable in a snapshot, even if a fault has since
+      // destroyed that snapshot.
       const wasStored = stored !== undefined || slot < disk.firstSlot;
       check(hasVoted || isLearned || (isDecided && wasStored), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;

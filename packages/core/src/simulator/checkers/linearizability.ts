@@ -26,7 +26,10 @@ export interface SequentialModel<State, Input, Output> {
   ): { readonly ok: boolean; readonly state: State };
   /** Optimization: true if the operation never changes the state. False is always a safe answer. */
   isRead?(input: Input, output: Output): boolean;
-  /** Optimization: true if the operation is valid in any state, and fully replaces that state. */
+  /**
+   * Optimization: true if the operation is valid in every state and its resulting state does not
+   * depend on the previous state.
+   */
   overwrites?(input: Input): boolean;
   /**
    * Optimization: true if no order of the remaining operations (sorted by start time) is valid from
@@ -49,13 +52,16 @@ export interface RemainingOperations<Input, Output> {
 
 /** Options for `checkLinearizability`. */
 export interface LinearizabilityOptions<Input> {
-  /** Names the object, such as a key, that an input acts on. Objects are checked separately. */
+  /**
+   * Returns the name of the object, such as a key, that an input acts on. Each object is checked
+   * separately.
+   */
   readonly objectOf?: (input: Input) => string;
   /** The verdict is `unknown` after this many `step` calls on one object. Default: 2,000,000. */
   readonly stepsMax?: number;
 }
 
-/** No order of the operations explains their outputs. */
+/** The verdict when no sequential order of the operations explains their outputs. */
 export interface LinearizabilityViolation<State, Input, Output> {
   readonly verdict: 'violation';
   readonly object: string;
@@ -115,7 +121,7 @@ function operationsByObject<Input, Output>(
 
 const shownOperationsMax = 12;
 
-/** Formats the last operations of the longest valid order, and those that cannot follow it. */
+/** Formats the end of the longest valid order, and the operations that cannot follow it. */
 export function explainViolation<State, Input, Output>(
   violation: LinearizabilityViolation<State, Input, Output>,
 ): string {
@@ -215,7 +221,8 @@ class Search<State, Input, Output> {
 
   /**
    * Yields the valid moves. An overwrite is not tried directly after an operation of unknown
-   * outcome, because leaving out that operation gives the same state and saves it for later.
+   * outcome. Omitting the unknown operation gives the same state, and keeps that operation
+   * available for a later move.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const possible: Move<State>[] = [];
@@ -231,7 +238,10 @@ class Search<State, Input, Output> {
     yield* this.#unknownMovesFrom(state, isAfterUnknown);
   }
 
-  /** Yields each known operation that may be next: no remaining one ended before it started. */
+  /**
+   * Yields the operations with a known output that may come next. An operation may come next if no
+   * remaining operation ended before it started.
+   */
   *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
     let endMs = Number.POSITIVE_INFINITY;
     for (const [index, operation] of this.#known.entries()) {
@@ -241,7 +251,10 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Yields moves of unknown outcome, starting with those that make a known operation valid. */
+  /**
+   * Yields the moves for operations of unknown outcome. Moves that make a known operation valid
+   * come first.
+   */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);
     const endMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
@@ -250,7 +263,7 @@ class Search<State, Input, Output> {
     const others: Move<State>[] = [];
     for (const [index, operation] of this.#unknown.entries()) {
       if (operation.startMs > endMs) break;
-      // Unknown operations have no end time, so trying one of those with equal inputs is enough.
+      // Unknown operations have no end time, so those with equal inputs are interchangeable.
       if (triedInputs.has(this.#inputKeys[index])) continue;
       triedInputs.add(this.#inputKeys[index]);
       if (isAfterUnknown && this.#overwrites(operation)) continue;

@@ -15,7 +15,9 @@ export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
-  /** Commands that are too short for an ID can only be counted. */
+  /**
+   * Totals for the commands that are too short to hold an ID, and so cannot be tracked one by one.
+   */
   readonly #withoutId = { mayExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
   unknown = 0;
@@ -45,14 +47,14 @@ export class OutcomeChecker {
     this.#executed.set(commandId, position);
   }
 
-  /** Records an event of a command that has no ID. */
+  /** Counts an event for a command that has no ID, and checks that the totals are consistent. */
   countWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
     const counts = this.#withoutId;
     if (event === 'proposed') counts.mayExecute += 1;
     else if (event === 'not-executed') counts.mayExecute -= 1;
     else counts[event] += 1;
     check(counts.acknowledged <= counts.executed && counts.executed <= counts.mayExecute, () => {
-      return `the counts of the commands without an ID contradict: ${JSON.stringify(counts)}`;
+      return `inconsistent counts of commands without an ID: ${JSON.stringify(counts)}`;
     });
   }
 
@@ -67,7 +69,8 @@ export class OutcomeChecker {
 
   onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
     const { code, outcome } = error;
-    // An undecodable command reaches the state machine, which then refuses to execute it.
+    // Ignore this error. An undecodable command is recorded as executed when it reaches the state
+    // machine, even though the state machine then rejects it.
     if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);

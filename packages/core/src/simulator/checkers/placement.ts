@@ -1,6 +1,6 @@
 /**
- * Checks that an exclusive command executes alone in its slot, and that the leader which proposes a
- * last command proposes nothing after it in its ballot.
+ * Checks the `exclusive` and `last` options of `propose`. A command with either option must be
+ * alone in its slot. After a `last` command, the leader must propose nothing more in its ballot.
  */
 import { batchHeaderBytes } from '../../codec/batch.ts';
 import { ByteReader } from '../../codec/bytes.ts';
@@ -11,14 +11,14 @@ import { valueKindOf } from '../../paxos/value.ts';
 import type { Vote } from '../../paxos/vote.ts';
 import { check } from './check.ts';
 
-/** Where a batch records the ballot in which it was created. */
+/** The byte offset, in a batch, of the ballot in which the batch was created. */
 const batchBallotOffset = 16;
 
 export class PlacementChecker {
   readonly #exclusiveIds = new Set<number>();
-  /** For each ballot that has a last command, the slot of that command. */
+  /** The slot of each ballot's `last` command, if the ballot has one. */
   readonly #lastSlots = new Map<string, Slot>();
-  /** The number of exclusive and last commands that executed. */
+  /** The number of `exclusive` and `last` commands that executed. */
   executedCount = 0;
 
   onExclusiveProposed(commandId: number): void {
@@ -44,7 +44,10 @@ export class PlacementChecker {
   }
 }
 
-/** A later leader that adopts the batch in phase 1 is free to continue. */
+/**
+ * Returns true if the vote is for a `last` command whose batch was created in the vote's ballot. A
+ * later leader that adopts the batch in phase 1 may keep proposing.
+ */
 function isNewLastCommand({ ballot, value }: Vote): boolean {
   const { bytes } = value;
   if (valueKindOf(value) !== 'batch' || bytes.length === batchHeaderBytes) return false;

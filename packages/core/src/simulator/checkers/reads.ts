@@ -5,7 +5,10 @@ import { check } from './check.ts';
 export class ReadChecker {
   /** The highest slot that any client has seen, in an acknowledgement or a read. */
   highestObservedSlot: Slot = 0;
-  /** The highest slot in which a command was acknowledged. Unlike a read's slot, never a no-op. */
+  /**
+   * The highest slot in which a command was acknowledged. This slot never holds a no-op, whereas
+   * `highestObservedSlot` may.
+   */
   highestAcknowledgedSlot: Slot = 0;
   readCount = 0;
 

@@ -38,7 +38,7 @@ export class SnapshotChecker {
     quarantined: 0,
     faultHits: {} as Record<string, number>,
   };
-  /** The checksum of every saved state, keyed by its slot and a hash of all that was executed. */
+  /** The checksum of every saved state, keyed by its slot and a hash of its execution history. */
   readonly #savedChecksums = new Map<string, number>();
   /** The checksums of the states that replicas saved after a fault had made them diverge. */
   readonly #unverifiedChecksums = new Set<number>();
@@ -72,7 +72,8 @@ export class SnapshotChecker {
     return (event, summary) =>
       runGuarded(() => {
         if (deviationOf(process.stateMachine) !== undefined) {
-          // The state may have been captured before the deviation, and may be loaded later.
+          // An injected fault has made this replica diverge, possibly after the state was captured.
+          // Exempt the state from the checks, both now and when a replica loads it.
           return void this.#unverifiedChecksums.add(summary.stateChecksum);
         }
         if (event === 'saved') return this.#onSaved(process.id, summary);
@@ -131,8 +132,9 @@ export class SnapshotChecker {
 }
 
 /**
- * Undoes the injected corruption of the latest snapshot if no intact one covers the truncated
- * slots. Only the `snapshotLoss` fault is exempt, as it first checks that the group can recover.
+ * Undoes the injected corruption of the latest snapshot if no intact snapshot covers the truncated
+ * slots. Does nothing if the loss is intended, as with the `snapshotLoss` fault, which first checks
+ * that the group can recover.
  */
 function ensureIntactSnapshot(
   { snapshotDisk }: SimProcess,
@@ -143,7 +145,10 @@ function ensureIntactSnapshot(
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/** A save and a fetch may both commit before older snapshots are discarded, adding two. */
+/**
+ * The allowed excess of snapshots. A save and a fetch may both commit before older snapshots are
+ * discarded.
+ */
 const extraSnapshotsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

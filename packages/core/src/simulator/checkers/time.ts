@@ -1,6 +1,7 @@
 /**
- * Checks replicated time: it never gets ahead of what the clocks of a quorum have shown, and it
- * decreases only in a slot in which an operator's `resetTime` takes effect.
+ * Checks replicated time, the clock that state machines see. It must not exceed the highest time
+ * that a quorum of wall clocks has reached. It may decrease only in a slot in which an operator's
+ * `resetTime` takes effect.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';
@@ -13,10 +14,12 @@ export class TimeChecker {
   /** Replicated time in the last slot that any replica has executed. */
   timeMs = 0;
   isResetRequested = false;
-  /** Returns the highest time that a replica's clock justifies. By default there is no bound. */
+  /**
+   * Returns the upper bound on replicated time according to one replica's clock. Default: no bound.
+   */
   timeMsMaxOf: (id: ReplicaId) => number = () => Infinity;
 
-  /** Called once per slot, in order. `quorum` belongs to the configuration of the slot. */
+  /** Called once per slot, in order, with the quorum of that slot's configuration. */
   onExecuted({ slot, timeMs, isTimeReset }: ExecutedBatch, quorum: Quorum): void {
     if (timeMs < this.timeMs) {
       const isAllowed = isTimeReset && this.isResetRequested;

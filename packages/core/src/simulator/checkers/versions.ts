@@ -8,7 +8,7 @@ import type { ExecutedBatch } from './agreement.ts';
 import { check } from './check.ts';
 
 export class VersionChecker {
-  /** The version of each replica's latest start, and the highest of all its starts. */
+  /** The version that each replica was last started with, and the highest that it has ever run. */
   readonly #supported = new Map<ReplicaId, { latest: number; highest: number }>();
   /** The group's version in the last slot that any replica has executed. */
   version = 1;
@@ -18,7 +18,10 @@ export class VersionChecker {
     this.#supported.set(id, { latest, highest });
   }
 
-  /** A voter may be rolled back after it has reported its version, so earlier starts count. */
+  /**
+   * Returns the highest version that every voter has supported at some time. Earlier starts are
+   * included because a voter may be downgraded after it has reported its version.
+   */
   versionMaxOf({ voters }: Quorum): number {
     return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));
   }
@@ -30,7 +33,7 @@ export class VersionChecker {
     });
   }
 
-  /** Called once per slot, in order. `quorum` belongs to the configuration of the slot. */
+  /** Called once per slot, in order, with the quorum of that slot's configuration. */
   onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
     check(version === this.version || version <= this.versionMaxOf(quorum), () => {

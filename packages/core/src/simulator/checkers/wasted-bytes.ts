@@ -1,7 +1,8 @@
 /**
- * Checks that replicas do not resend values without a reason. While nothing is lost, the bytes of
- * values that one replica sends to another must stay close to the bytes of the distinct values.
- * This covers 2a messages, forwarded commands, catch-up replies and snapshot chunks.
+ * Checks that replicas do not resend values needlessly. While no frames are lost, the total size of
+ * the values sent on a link (from one replica to another) must stay close to their size without
+ * duplicates. This applies to 2a messages, forwarded commands, catch-up replies and snapshot
+ * chunks.
  */
 import { u32At } from '../../codec/bytes.ts';
 import { readFrame } from '../../codec/frame.ts';
@@ -16,22 +17,29 @@ interface LinkUsage {
   largestFrameBytes: number;
 }
 
-const factorMax = 1.5;
-/** A sender may resend this many frames before it has measured that a link has become slow. */
+const sentToDistinctRatioMax = 1.5;
+/**
+ * The number of extra resends allowed, because a sender needs time to notice that a link is slow.
+ */
 const spareFrames = 2;
 const headChecksumOffset = 4;
 const headLengthOffset = 24;
 
 export class WastedBytesChecker {
-  /** Undefined outside of the periods in which no frame is lost or delayed by a fault. */
+  /** The usage of each link. Defined only between `start` and `stop`, while there are no faults. */
   #links: Map<string, LinkUsage> | undefined;
-  /** The totals of all links and periods. */
+  /** The totals over all links for the whole run. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
-  /** For each link, the number of dropped frames that have already explained its resends. */
+  /**
+   * For each link, the receiver's count of dropped frames when excess resends were last excused.
+   */
   readonly #excusedDrops = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
-  /** `droppedFramesOf` counts the frames that a replica has dropped because its log was behind. */
+  /**
+   * Starts checking. `droppedFramesOf` returns how many frames a replica has dropped because its
+   * log or log queue was full.
+   */
   start(droppedFramesOf: (id: ReplicaId) => number): void {
     this.#droppedFramesOf = droppedFramesOf;
     this.#excusedDrops.clear();
@@ -42,16 +50,19 @@ export class WastedBytesChecker {
     this.#links = undefined;
   }
 
-  /** A replica that restarts has lost what it received, so counting starts again. */
+  /** Resets the counts, because a restarted replica may need the same values again. */
   onRestart(): void {
     this.#links?.clear();
   }
 
-  /** Takes the frames of the bulk lane. Those of the other lane are repeated on purpose. */
+  /**
+   * Counts and checks a sent frame. Pass only frames of the `bulk` lane, the stream for large
+   * messages. Frames of the `votes` lane are repeated on purpose.
+   */
   onFrame(from: ReplicaId, to: ReplicaId, bytes: Uint8Array): void {
     if (this.#links === undefined) return;
     const message = readMessage(readFrame(bytes));
-    // A new leader has to collect the undecided values, and to propose them again.
+    // Reset the counts, because a new leader must collect undecided values and propose them again.
     if (message?.kind === '1b') return this.#links.clear();
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
@@ -68,13 +79,15 @@ export class WastedBytesChecker {
       for (const [i, value] of message.values.entries())
         this.#count(link, `slot ${message.fromSlot + i}`, value.bytes.length);
     } else {
-      // The head of a forward or a chunk identifies its bytes, and is the same when it is resent.
+      // Identify forwarded commands and snapshot chunks by the checksum of the frame's head (the
+      // part before the values), which does not change on a resend.
       this.#count(link, `head ${u32At(bytes, headChecksumOffset)}`, valueBytes);
     }
     link.largestFrameBytes = Math.max(link.largestFrameBytes, valueBytes);
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
-    if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
-    // A frame that the receiver has dropped is lost as well.
+    if (sentBytes <= sentToDistinctRatioMax * distinctBytes + spareFrames * largestFrameBytes)
+      return;
+    // Excuse the resends if the receiver has dropped more frames, since those had to be resent.
     const dropped = this.#droppedFramesOf(to);
     if (dropped > (this.#excusedDrops.get(name) ?? 0)) {
       this.#excusedDrops.set(name, dropped);

@@ -1,4 +1,4 @@
-/** Gives the links between replicas a finite bandwidth, and lowers it further for a while. */
+/** Limits the bandwidth between replicas, and injects temporary drops in that bandwidth. */
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import { SimulatedLinks } from '../../testing/simulated-links.ts';
 import type { SimProcess } from '../process.ts';
@@ -13,7 +13,9 @@ export class BandwidthFaults {
   readonly #random: SeededRandom;
   /** Undefined if the bandwidth is unlimited. */
   readonly #links: SimulatedLinks | undefined;
-  /** Whether all links of a sender share its bandwidth, or each link has that bandwidth. */
+  /**
+   * True if a sender's links share one bandwidth limit. False if the limit applies to each link.
+   */
   readonly #isShared: boolean;
   readonly #normalBytesPerSecond: number;
   /** The bandwidth wherever no fault has lowered it. */
@@ -69,9 +71,9 @@ export class BandwidthFaults {
   }
 
   /**
-   * Returns how long one replica needs to transmit all that is outstanding now, with half of its
-   * bandwidth: the queued frames, each pending command to every peer, and the slots that each
-   * replica has not executed. Frames that are sent later, such as resends, add nothing.
+   * Estimates how long one replica would need to send all outstanding data at half its bandwidth.
+   * That data consists of the queued frames, a copy of each pending command for every peer, and the
+   * slots that each replica has not executed. Future frames, such as resends, are not included.
    */
   outstandingTransferMs(): number {
     const links = this.#links;

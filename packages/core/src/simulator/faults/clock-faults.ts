@@ -1,6 +1,7 @@
 /**
- * Sets wall clocks years ahead or behind. After the faults it acts as an operator: it corrects the
- * clocks, and calls `resetTime` if a quorum of wrong clocks has moved replicated time.
+ * Sets wall clocks years ahead or behind, and corrects them when the faults end. If a quorum of
+ * wrong clocks has moved replicated time (the clock that state machines see) into the future, calls
+ * `resetTime` as an operator would.
  */
 import type { Timings } from '../../limits.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
@@ -23,8 +24,9 @@ export class ClockFaults {
     this.#context = context;
     this.#checker = checker;
     this.#random = context.random.fork('wrong clocks');
-    // A leader extrapolates a reading for ten intervals. Its own clock may differ from the reading
-    // by `clockSkewMsMax`, and may be set by as much again before the leader discards the reading.
+    // A leader extrapolates a peer's clock reading for ten intervals. The leader's clock may differ
+    // from that reading by `clockSkewMsMax`, and may jump by another `clockSkewMsMax` before the
+    // leader discards the reading.
     const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
     this.#toleranceMs = 10 * intervalMs + 2 * timings.clockSkewMsMax + 2;
     checker.timeMsMaxOf = (id) =>
@@ -36,26 +38,28 @@ export class ClockFaults {
     const random = this.#random;
     if (!context.shouldInject('wrongClock', random)) return;
     const errorMs = random.pick([-1, 1, 1]) * 365 * dayMs * (1 + random.nextInt(20));
-    // A wrong time server misleads most of the machines at once.
-    const isCommon = random.chance(20);
-    const victims = isCommon
+    // Sometimes simulate a faulty time server, which affects most of the machines at once.
+    const isWidespread = random.chance(20);
+    const victims = isWidespread
       ? context.processes.filter(() => random.chance(80))
       : [context.pickVictim()];
     const forMs = random.pick([100, 1_000, 5_000]);
     for (const victim of victims) {
       context.recordFault('wrongClock', victim.id);
-      this.#setError(victim, errorMs);
+      this.#setClockError(victim, errorMs);
       context.world.schedule(forMs, () => {
-        if (victim.machineClock.wallErrorMs === errorMs) this.#setError(victim, 0);
+        if (victim.machineClock.wallErrorMs === errorMs) this.#setClockError(victim, 0);
       });
     }
   }
 
   heal(): void {
-    for (const process of this.#context.allProcesses) this.#setError(process, 0);
+    for (const process of this.#context.allProcesses) this.#setClockError(process, 0);
   }
 
-  /** Waits until replicated time is neither far ahead of the corrected clocks nor behind them. */
+  /**
+   * Waits for replicated time to catch up with the corrected clocks. Resets it if it is far ahead.
+   */
   async recover(runUntil: RunUntil): Promise<void> {
     const checker = this.#checker;
     const wallsMs = this.#context.processes.map(({ machineClock }) => machineClock.wallMs());
@@ -76,13 +80,14 @@ export class ClockFaults {
       if (this.#checker.timeMs < wallMs + dayMs) return true;
       if (world.nowMs < retryAtMs) return false;
       retryAtMs = world.nowMs + resetTimeoutMs;
-      // The call fails on a replica that is stopping, or that has not seen the corrected clocks.
+      // Ignore errors and retry: the replica may be stopping, or may not have seen the corrected
+      // clocks yet.
       const { replica } = this.#random.pick(processes);
       replica?.resetTime({ timeoutMs: resetTimeoutMs }).catch(() => undefined);
       return false;
     });
     this.timeResets += 1;
-    // From here on, the readings of the wrong clocks no longer justify a timestamp.
+    // Forget the wrong readings, so that the checker bounds time by the corrected clocks.
     for (const { machineClock } of this.#context.allProcesses)
       machineClock.highestWallMs = machineClock.wallMs();
   }
@@ -99,10 +104,11 @@ export class ClockFaults {
   }
 
   /**
-   * With leases, a replica detects a suspension from its wall clock, and setting that clock back
-   * could hide the suspension. If suspensions are possible, the machine is therefore rebooted.
+   * Makes the machine's wall clock wrong by `errorMs`. If this sets the clock back in a run with
+   * leases and machine suspensions, also crashes the process. A replica with leases detects a
+   * suspension from its wall clock, and setting that clock back could hide the suspension.
    */
-  #setError(process: SimProcess, errorMs: number): void {
+  #setClockError(process: SimProcess, errorMs: number): void {
     const { clocks, faultProfile } = this.#context;
     const { machineClock } = process;
     const canBeSuspended = clocks.lease !== undefined && faultProfile.clockJump > 0;

@@ -106,8 +106,9 @@ export class DiskFaults {
   }
 
   /**
-   * Gives one replica, or all of them, disks that are barely larger than their contents and the
-   * log's reserve. The replicas must then save snapshots, truncate and delete to keep going.
+   * Shrinks the disks of one replica or all replicas. A log disk then barely fits its contents plus
+   * the space reserved for elections. To keep going, the replicas must save snapshots, truncate
+   * their logs and delete old snapshots.
    */
   #limitCapacity(victim: SimProcess, durationMs: number): void {
     const { processes, world } = this.#context;

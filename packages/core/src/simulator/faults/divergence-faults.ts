@@ -1,8 +1,8 @@
 /**
- * Makes some replicas *deviate*: they get another result, error or decided value than the correct
+ * Makes some replicas *deviate*: a result, error or decided value differs from that of the correct
  * replicas. Then checks that no two replicas keep serving different states, and that a correct
- * replica stops only if a quorum shares one deviation. The group may be unusable afterwards, so
- * these faults have a round of their own at the end of a run.
+ * replica stops only if a quorum has the same deviation. The group may be unusable afterwards, so
+ * these faults are injected in a separate round at the end of a run.
  */
 import { sealValue } from '../../codec/checksum.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -24,7 +24,7 @@ export interface DivergenceFaultsOptions {
   readonly safetyOnly: boolean;
   readonly statusIntervalMs: number;
   readonly isMember: (process: SimProcess) => boolean;
-  /** Runs one client turn on a replica. */
+  /** Runs `workload` once against a replica. */
   readonly takeTurn: (process: SimProcess, workload: Workload) => void;
   readonly advance: (forMs: number) => Promise<void>;
   readonly runUntil: RunUntil;
@@ -33,16 +33,20 @@ export interface DivergenceFaultsOptions {
 
 /** What happened in the round in which replicas were made to diverge. */
 export interface DivergenceCounts {
-  /** The replicas that differed from the correct ones, by the kind of their first difference. */
+  /**
+   * The number of replicas that first deviated in a result. The next two fields count the replicas
+   * that first deviated in an error or in a decided value.
+   */
   readonly results: number;
   readonly errors: number;
   readonly values: number;
-  /** The replicas that had stopped with RSL_DIVERGED, or were refusing reads, at the end. */
+  /** The number of replicas that had stopped with RSL_DIVERGED by the end of the run. */
   readonly stopped: number;
+  /** The number of replicas that were refusing reads at the end of the run. */
   readonly refusing: number;
 }
 
-/** Once the faults have ended, differing replicas have this many status intervals to react. */
+/** The number of status intervals within which replicas must detect divergence after faults end. */
 const detectionIntervalsMax = 16;
 
 const keyOf = (deviation: Deviation | undefined): string =>
@@ -56,11 +60,11 @@ export class DivergenceFaults {
   readonly #options: DivergenceFaultsOptions;
   readonly #random: SeededRandom;
   /** For each deviation, the replicas that have had it at some time. */
-  readonly #holders = new Map<string, Set<ReplicaId>>();
+  readonly #replicasByDeviation = new Map<string, Set<ReplicaId>>();
   readonly #firstKinds = new Map<ReplicaId, Deviation['kind']>();
   /** The replicas that stopped with RSL_DIVERGED after the faults. They are not restarted. */
   readonly stopped = new Set<SimProcess>();
-  /** True from the start of the round until the end of the run. */
+  /** True once the divergence round has started. */
   hasStarted = false;
 
   constructor(options: DivergenceFaultsOptions) {
@@ -80,7 +84,10 @@ export class DivergenceFaults {
     };
   }
 
-  /** Called when a command makes a replica deviate. Until then, every alarm is a false alarm. */
+  /**
+   * Records that a command made a replica deviate. From now on, RSL_DIVERGED is an expected error
+   * on every replica.
+   */
   onDeviation(id: ReplicaId, { kind }: Deviation): void {
     const { faultContext } = this.#options;
     faultContext.recordFault('divergence', id);
@@ -88,21 +95,25 @@ export class DivergenceFaults {
     for (const process of faultContext.allProcesses) process.expectedErrorCodes.add('RSL_DIVERGED');
   }
 
-  /** Notes which deviation a replica has. It may have received it in a snapshot. */
+  /** Records a replica's current deviation, which may have come from a peer's snapshot. */
   observe({ id, stateMachine }: SimProcess): void {
     const key = keyOf(deviationOf(stateMachine));
-    if (key !== '') this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(id));
+    if (key !== '')
+      this.#replicasByDeviation.set(key, (this.#replicasByDeviation.get(key) ?? new Set()).add(id));
   }
 
-  /** Returns false if a replica that has stopped with RSL_DIVERGED had no reason to stop. */
+  /**
+   * Handles a replica that stopped with RSL_DIVERGED. Returns false if it had no reason to stop.
+   */
   handleStop(process: SimProcess): boolean {
     const { checkers, faultContext } = this.#options;
     for (const other of faultContext.processes) this.observe(other);
-    const isOutvoted = [...this.#holders.values()].some((ids) =>
+    const isOutvoted = [...this.#replicasByDeviation.values()].some((ids) =>
       checkers.decisions.configurations.some((membership) => new Quorum(membership).isMetBy(ids)),
     );
     if (deviationOf(process.stateMachine) === undefined && !isOutvoted) return false;
-    // The replica quarantines its snapshots, although it may have truncated its log.
+    // A diverged replica stops using its snapshots even if its log is truncated. Tell the snapshot
+    // checker to allow the resulting gap.
     process.snapshotDisk.isLossExpected = true;
     if (!faultContext.isFaultPhase) this.stopped.add(process);
     return true;
@@ -154,7 +165,7 @@ export class DivergenceFaults {
     this.#options.takeTurn(origin, async (turn) => void (await turn.propose(command)));
   }
 
-  /** Restarts the victims with another value, whose checksum is valid, in a decided slot. */
+  /** Crashes the victims and alters a decided value in their logs, keeping its checksum valid. */
   async #changeDecidedValue(victims: readonly SimProcess[]): Promise<void> {
     const { checkers, faultContext, runUntil, takeTurn } = this.#options;
     const command = encodeInstruction({ kind: 'value', copy: 0 });
@@ -164,7 +175,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, 20);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // The changed command must have the same length, so the ID must have one digit.
+      // Keep `copy` to one digit, so that the command's length does not change.
       const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));
@@ -174,7 +185,10 @@ export class DivergenceFaults {
     }
   }
 
-  /** Names two members that serve reads, although both executed a slot in which they differ. */
+  /**
+   * Looks for two members that both serve reads although they executed some slot differently.
+   * Returns their IDs as text.
+   */
   #findDivergentPair(): string | undefined {
     const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
     for (const a of serving) {
@@ -189,7 +203,7 @@ export class DivergenceFaults {
     return undefined;
   }
 
-  /** A replica whose alarm says that it refuses reads must refuse even a local one. */
+  /** Checks that a replica with a `diverged` alarm about itself refuses even local reads. */
   async #checkRefusals(): Promise<void> {
     for (const { id, replica } of this.#members.filter(refusesReads)) {
       const slot = await replica?.barrier('local').catch(() => undefined);
@@ -197,11 +211,11 @@ export class DivergenceFaults {
     }
   }
 
-  /** A quorum of voters that have never deviated, nor lost data, must keep the group running. */
+  /** Checks that the group makes progress if a quorum of voters has never deviated or lost data. */
   async #checkProgress(): Promise<void> {
     const { checkers, faultContext, runUntil, safetyOnly } = this.#options;
     const { decisions, outcomes } = checkers;
-    const deviating = [...this.#holders.values()].flatMap((ids) => [...ids]);
+    const deviating = [...this.#replicasByDeviation.values()].flatMap((ids) => [...ids]);
     const correct = this.#members
       .filter((process) => !deviating.includes(process.id) && !this.stopped.has(process))
       .filter((process) => !this.#needsDisputedSnapshot(process))
@@ -213,15 +227,16 @@ export class DivergenceFaults {
   }
 
   /**
-   * A replica whose state is in dispute serves no snapshots. A member that is too far behind for
-   * the logs of such replicas cannot catch up, and so cannot settle the dispute.
+   * Returns true if the replica could catch up only from the snapshot of a member that may have
+   * diverged. Such members serve no snapshots, so the replica stays behind and cannot help to
+   * decide which state is correct.
    */
   #needsDisputedSnapshot({ replica }: SimProcess): boolean {
     const executedThrough = replica?.executedThrough ?? Infinity;
     const ahead = this.#members.filter((p) => (p.replica?.executedThrough ?? 0) > executedThrough);
-    const isUseless = (p: SimProcess): boolean =>
+    const cannotSupplySlots = (p: SimProcess): boolean =>
       refusesReads(p) && p.disk.firstSlot > executedThrough + 1;
-    return ahead.length > 0 && ahead.every(isUseless);
+    return ahead.length > 0 && ahead.every(cannotSupplySlots);
   }
 }
 

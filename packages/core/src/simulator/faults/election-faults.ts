@@ -1,6 +1,12 @@
 /**
- * Changes who may lead: vetoes, priorities, withheld votes and election timeouts. Also loses one
- * leader's 2a or 2b messages while its heartbeats pass. Checks the frames of the affected replicas.
+ * Injects faults that affect who leads:
+ *
+ * - vetoes, which forbid a replica to lead;
+ * - evictions, in which replicas withhold their votes from one member;
+ * - changes of priorities and election timeouts;
+ * - the loss of a leader's 2a or 2b messages, while its heartbeats still arrive.
+ *
+ * Also checks that the frames sent by replicas respect the vetoes and evictions.
  */
 import type { Replica } from '../../api.ts';
 import { readFrame } from '../../codec/frame.ts';
@@ -13,10 +19,10 @@ import { check } from '../checkers/check.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** A veto or an eviction that was set on one run of a process. */
+/** A veto or an eviction on one process. It lasts at most until the process restarts. */
 interface Refusal {
   readonly startCount: number;
-  /** The member that gets no votes. A replica that refuses itself is vetoed. */
+  /** The member from which votes are withheld. For a veto, the replica's own ID. */
   readonly target: ReplicaId;
   /** False until the replica has confirmed the setting. */
   isInEffect: boolean;
@@ -33,7 +39,9 @@ export class ElectionFaults {
   readonly #onFailure: (error: unknown) => void;
   readonly #vetoes = new Map<SimProcess, Refusal>();
   readonly #evictions = new Map<SimProcess, Refusal>();
-  /** The processes whose `canLead` hook says no, and how often each had started by then. */
+  /**
+   * The processes whose `canLead` hook returns false, each with its `startCount` when that began.
+   */
   readonly #hookVetoes = new Map<SimProcess, number>();
   readonly #changedTimeouts = new Set<SimProcess>();
   #stuck: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
@@ -63,7 +71,9 @@ export class ElectionFaults {
     if (context.shouldInject('stuckSlot', random)) this.#loseVotes();
   }
 
-  /** Priorities stay, as they must not keep a group from working. */
+  /**
+   * Ends all faults except for changed priorities, because a group must work with any priorities.
+   */
   heal(): void {
     this.#stuck = undefined;
     for (const process of this.#context.allProcesses) {
@@ -80,7 +90,10 @@ export class ElectionFaults {
     return (stuck.lost === '2a' ? from : to) === stuck.id && hasKind(frame, stuck.lost);
   }
 
-  /** Checks only messages that wait for no write, since the others may predate the setting. */
+  /**
+   * Checks that a frame respects its sender's veto and eviction settings. Skips messages that wait
+   * for a log write, because they may have been created before the setting took effect.
+   */
   checkFrame(sender: SimProcess, to: ReplicaId, frame: Uint8Array): void {
     const { id, startCount } = sender;
     const refuses = (refusal: Refusal | undefined, target: ReplicaId): boolean =>
@@ -117,7 +130,10 @@ export class ElectionFaults {
     if (this.#vetoes.delete(process)) this.#call(process, (r) => r.setCanLead(true));
   }
 
-  /** Either a minority or a majority withholds its votes, possibly including the target. */
+  /**
+   * Makes a random subset of the replicas withhold their votes from one member. The subset may
+   * include that member.
+   */
   #evict(): void {
     const random = this.#random;
     const { id } = this.#pickVictim();

@@ -13,7 +13,10 @@ export const faultIntervalMs = 50;
 /** The probability of a fault per interval, in thousandths, indexed by `FaultLevel` (0 to 3). */
 const faultChancePerMille = [0, 3, 10, 30] as const;
 
-/** Advances time until `isDone()`. A timeout fails the run, or returns if `giveUpMs` is given. */
+/**
+ * Advances time until `isDone()` is true, and fails the run on a timeout. If `giveUpMs` is given,
+ * returns normally after that time instead.
+ */
 export type RunUntil = (goal: string, isDone: () => boolean, giveUpMs?: number) => Promise<void>;
 
 export interface FaultContextOptions {
@@ -72,7 +75,7 @@ export class FaultContext {
     this.#recordTrace(`${kind} ${id} ${this.world.nowMs}`);
   }
 
-  /** Favors leaders, because their failures are the most likely to expose bugs. */
+  /** Picks a random process. Favors leaders, whose failures are the most likely to expose bugs. */
   pickVictim(): SimProcess {
     const leaders = this.leaders();
     if (leaders.length > 0 && this.random.chance(50)) return this.random.pick(leaders);

@@ -75,10 +75,10 @@ export type FaultProfile = Readonly<Record<FaultKind, FaultLevel>>;
 /** These faults destroy durable data, so `LossBudget` limits how many replicas they affect. */
 const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback', 'lostTail'];
 
-/** These need spare replicas and a protocol extension (layer) that changes membership. */
+/** These faults need spare replicas and a protocol extension that changes the membership. */
 const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];
 
-/** These need the simulator's own state machine and workload. */
+/** These faults need the simulator's default state machine and workload. */
 const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'throwingCommand',
@@ -92,7 +92,7 @@ export const hasDataLossFaults = (profile: FaultProfile): boolean =>
 /** The faults that affect individual frames. Every other kind is a discrete event. */
 export const frameFaultKinds: readonly FaultKind[] = ['loss', 'duplicate', 'delay', 'heavyTail'];
 
-/** These have an effect only if the replicas save snapshots. */
+/** These faults have an effect only if the replicas save snapshots. */
 export const snapshotFaultKinds: readonly FaultKind[] = [
   'snapshotCorruption',
   'snapshotLoss',
@@ -110,13 +110,17 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
   kinds.map((kind) => [kind, 0]),
 ) as FaultProfile;
 
-/** Enables a random subset of faults, which reaches rarer states (swarm testing, Groce et al.). */
+/**
+ * Enables a random subset of the faults. This reaches rarer states than enabling all faults at once
+ * (swarm testing, Groce et al.).
+ */
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every seed needs frequent faults, but the excluded kinds may never cause one. So add crashes.
+  // Every run needs frequent fault events, which the kinds in `excluded` do not guarantee. Enable
+  // crashes if no other kind is enabled.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
   excluded.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));

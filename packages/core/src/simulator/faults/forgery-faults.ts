@@ -1,7 +1,8 @@
 /**
- * Lets a stranger, or a removed member with its true store ID, send well-formed messages to a
- * replica. The attacker knows the group's ID and configuration, and has recorded its traffic. The
- * usual checkers notice if a forged value takes effect. This file checks what the attacker is told.
+ * Simulates an attacker that sends well-formed messages to a replica. The attacker is either an
+ * unknown peer (a *stranger*) or a removed member that uses its real identity. It knows the group's
+ * ID and configuration, and has recorded the group's traffic. This file checks that the replies
+ * leak no data. The usual checkers detect a forged value that takes effect.
  */
 import {
   type EngineMessage,
@@ -26,7 +27,7 @@ import type { FaultContext } from './fault-context.ts';
 const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
 /** How long the attacker waits for replies. */
 const attackMs = 30;
-/** No frame is this large unless it carries values or a part of a snapshot. */
+/** The size limit for a frame that carries neither values nor part of a snapshot. */
 const controlBytesMax = 64;
 
 interface Attack {
@@ -39,7 +40,7 @@ export class ForgeryFaults {
   readonly #context: FaultContext;
   readonly #configurations: () => readonly Membership[];
   readonly #random: SeededRandom;
-  /** The latest frame of each kind, on every channel, including those of layers. */
+  /** The latest frame of each message kind, including the kinds of protocol extensions. */
   readonly #recorded = new Map<number, Uint8Array>();
   #attack: Attack | undefined;
 
@@ -55,10 +56,10 @@ export class ForgeryFaults {
     const attack = this.#attack;
     if (attack?.attacker.id !== to || attack.victim.local.id !== from)
       return void this.#recorded.set(wireCodeOf(frame), frame);
-    if (attack.attacker === stranger) return checkToldNothing(from, frame);
-    // The removed member may have been added again meanwhile.
+    if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
+    // Skip the check if the removed member may have been added again since the attack began.
     if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)
-      checkToldOnlyThePast(from, frame, attack.membership);
+      checkFrameToRemovedMember(from, frame, attack.membership);
   }
 
   tick(): void {
@@ -67,7 +68,7 @@ export class ForgeryFaults {
     const process = this.#random.pick(processes);
     const [victim] = network.transports.get(memoryAddress(process.id))?.endpoints.values() ?? [];
     const membership = this.#configurations().at(-1);
-    // A replica without peers trusts the first group that contacts it.
+    // Do not attack a replica without peers, because it trusts the first group that contacts it.
     if (!victim || !membership || !process.replica || process.peers.length === 0) return;
     const removed = this.#removedMembers(process, victim, membership);
     const attacker = this.#random.pick([stranger, ...removed]);
@@ -75,7 +76,10 @@ export class ForgeryFaults {
     this.#run({ attacker, victim, membership }, process.replica.executedThrough + 1);
   }
 
-  /** The stopped former members, except those that the victim has reason to trust or await. */
+  /**
+   * Returns the former members that the attacker may impersonate. They are not running, the victim
+   * knows of their removal, and the victim no longer dials them.
+   */
   #removedMembers(process: SimProcess, victim: MemoryEndpoint, latest: Membership): PeerIdentity[] {
     if (process.replica?.status().configuration !== latest.number) return [];
     return this.#configurations()
@@ -88,17 +92,23 @@ export class ForgeryFaults {
   #run(attack: Attack, nextSlot: number): void {
     const { attacker, victim } = attack;
     const { network, world } = this.#context;
-    const home = network.transports.get(memoryAddress(victim.local.id));
-    if (home === undefined) return;
-    const transport = new MemoryTransport(network, 'attacker', home.clock, home.limits);
+    const victimTransport = network.transports.get(memoryAddress(victim.local.id));
+    if (victimTransport === undefined) return;
+    const transport = new MemoryTransport(
+      network,
+      'attacker',
+      victimTransport.clock,
+      victimTransport.limits,
+    );
     const local = { ...attacker, group: victim.local.group, instance: 0 };
     const endpoint = transport.open(local, { frame() {}, peer() {}, drain() {} }) as MemoryEndpoint;
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // A removed member may lie about its own store, which harms only itself if it is added again.
-    const ownVersion = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
-    const replayed = [...this.#recorded].filter(([code]) => code !== ownVersion);
+    // Do not replay `store-version` as a removed member. A member is trusted to report on its own
+    // storage, and a false report harms only that member, if it is added again.
+    const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
+    const replayed = [...this.#recorded].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
       victim.receive(attacker.id, frame);
     world.schedule(attackMs, () => {
@@ -107,7 +117,7 @@ export class ForgeryFaults {
     });
   }
 
-  /** The messages that would do the most harm, with fields that fit the victim's state. */
+  /** Builds the most harmful messages, with fields that match the victim's state. */
   #forge({ attacker, membership }: Attack, fromSlot: number): Uint8Array[] {
     const { group, number, members } = membership;
     const envelope = { group, configuration: number, fingerprint: fingerprintOf(membership) };
@@ -131,7 +141,9 @@ export class ForgeryFaults {
     return messages.map((message) => encode(message, envelope));
   }
 
-  /** A valid value, which was proposed for another slot. */
+  /**
+   * Returns the value of the last recorded 2a, if any. It is valid, but belongs to another slot.
+   */
   #recordedValues(): Value[] {
     const frame = this.#recorded.get(codeOf(messageKinds['2a']));
     const message = frame === undefined ? undefined : readMessage(readFrame(frame));
@@ -165,7 +177,7 @@ function encode(message: Message | EngineMessage, envelope: Envelope): Uint8Arra
   );
 }
 
-function checkToldNothing(from: ReplicaId, bytes: Uint8Array): void {
+function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
   const frame = readFrame(bytes);
   const kind = readEngineMessage(frame)?.kind;
   check(
@@ -174,19 +186,23 @@ function checkToldNothing(from: ReplicaId, bytes: Uint8Array): void {
   );
 }
 
-/** A removed member may learn the configuration that removed it, and the slots before that. */
-function checkToldOnlyThePast(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
+/**
+ * Checks a frame sent to a removed member. The member may learn only the configuration that removed
+ * it and the slots before that configuration.
+ */
+function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent a removed member frame ${frame.channel}/${frame.kind}`;
   if (frame.channel === channels.bootstrap) return;
-  // The member probes the link while it fetches those slots. An echo holds only its own timestamp.
+  // Allow replies to connection probes, which the member sends while it fetches those slots. A
+  // reply only echoes the probe's timestamp.
   if (readEngineMessage(frame)?.kind === 'link-echo') return;
   const message = readMessage(frame);
   if (message?.kind === 'learn-reply') {
     const end = message.fromSlot + message.values.length;
     return check(end <= latest.firstSlot, () => `${problem}, with slots up to ${end - 1}`);
   }
-  // Of the layers' messages, only the announcement of that configuration may be large.
+  // A message of a protocol extension must be small, unless it announces the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
   const isSmall = bytes.length <= controlBytesMax;
   check(frame.channel > channels.clients && (isSmall || isAnnouncement), () => problem);

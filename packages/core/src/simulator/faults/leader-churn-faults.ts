@@ -1,6 +1,7 @@
 /**
  * Blocks a leader's outbound traffic, then its inbound traffic too. Soon after a successor is
- * elected, crashes the successor and reconnects the old leader, which has votes that no peer has.
+ * elected, crashes the successor and reconnects the old leader. The old leader then holds votes for
+ * values that no peer has seen.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';

@@ -14,7 +14,7 @@ export interface LossBudgetOptions {
   /** Returns the ID of the replica's current store (its durable data). A wipe changes the ID. */
   readonly storeOf: (id: ReplicaId) => StoreId;
   readonly configurations: () => Iterable<Membership>;
-  /** The member list of each proposed configuration that may still be decided. */
+  /** Returns the member list of each proposed configuration that may still be decided. */
   readonly possibleNextMembers: () => readonly (readonly Member[])[];
   readonly nowMs: () => number;
   /** Lets a majority lose data, for simulations that check only safety. */
@@ -63,14 +63,16 @@ export class LossBudget {
     return this.#options.isUnlimited || lost.length <= Math.floor((keys.length - 1) / 2);
   }
 
-  /** Returns true if the replica's current store is a voter in the latest configuration. */
+  /**
+   * Returns true if the latest configuration lists the replica, with its current store, as a voter.
+   */
   isVoter(id: ReplicaId): boolean {
     const latest = [...this.#options.configurations()].at(-1);
     const key = this.#currentKeyOf(id);
     return latest !== undefined && votersOf(latest).map(storeKeyOf).includes(key);
   }
 
-  /** Returns true if the replica is the only voter of any configuration. */
+  /** Returns true if some configuration, past or current, has this replica as its only voter. */
   isOnlyVoter(id: ReplicaId): boolean {
     return [...this.#options.configurations()]
       .map(votersOf)
@@ -88,9 +90,10 @@ export class LossBudget {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }
 
+  /** Returns true if a fault may destroy data on this replica now. */
   canLose(id: ReplicaId): boolean {
     if (!this.#isEnabled || this.#isChanging) return false;
-    // A wiped replica's new store may become a voter at any time, so that store must stay intact.
+    // A wiped replica may become a voter again at any time, so its new store must stay intact.
     if (this.isWiped(id) && !this.#options.isUnlimited) return false;
     const key = this.#currentKeyOf(id);
     const { configurations, isUnlimited, possibleNextMembers } = this.#options;
@@ -115,7 +118,10 @@ export class LossBudget {
     this.#lastLossMs = this.#options.nowMs();
   }
 
-  /** Records that the replica has a new store, which cannot vote until a configuration adds it. */
+  /**
+   * Records that the replica has a new store. It cannot vote until a configuration lists that
+   * store.
+   */
   recordWipe(id: ReplicaId): void {
     this.#wiped.add(id);
   }

@@ -1,6 +1,8 @@
 /**
  * Changes the membership at random, and destroys replicas permanently. A removed replica *retires*
- * (stops with a `RetiredError`) once no member needs its *store* (its log, which has a random ID).
+ * (stops with a `RetiredError`) once no member needs its log. A member is identified by its replica
+ * ID and by the random ID of its *store* (its durable data), which changes when its disks are
+ * wiped.
  */
 import type { Alarm } from '../../api.ts';
 import type { RetiredError } from '../../errors/errors.ts';
@@ -35,9 +37,11 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** `onNewConfiguration` destroys a replica with this chance times the `replicaLoss` rate. */
+/**
+ * The chance that `onNewConfiguration` destroys a replica, per level of the `replicaLoss` fault.
+ */
 const immediateLossPercent = 20;
-/** Just long enough for a replica to announce a new configuration before it is lost. */
+/** The delay before a replica is destroyed: just long enough to announce a new configuration. */
 const announceMs = 0.15;
 
 export class MembershipFaults {
@@ -94,8 +98,9 @@ export class MembershipFaults {
   }
 
   /**
-   * Returns false if the retirement is a bug: the configuration named in the error did not remove
-   * the replica. A replica that has since been added again stays active and is restarted.
+   * Deactivates a replica that has retired. If it has since been added again, it stays active and
+   * is restarted. Returns false if the retirement is a bug, because the configuration in the error
+   * did not remove the replica.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
@@ -115,8 +120,9 @@ export class MembershipFaults {
   }
 
   /**
-   * Returns true if every process with the ID of a member has executed `slot`. It then kills those
-   * that are still behind, as an operator would, because the group does not admit them.
+   * Returns true if every active process whose ID is in the latest configuration has executed
+   * `slot`. In that case, also kills any non-members that are still behind, as an operator would.
+   * They cannot catch up, because the group does not serve them.
    */
   haveAllExecuted(slot: Slot): boolean {
     const { activeProcesses, configurations } = this.#options;
@@ -130,7 +136,9 @@ export class MembershipFaults {
     return true;
   }
 
-  /** Follows the advice of an `unknown-members` alarm: restarts with the current members. */
+  /**
+   * On an `unknown-members` alarm, restarts the replica with the current members as its `peers`.
+   */
   handleAlarms(process: SimProcess, alarms: readonly Alarm[]): void {
     if (!alarms.some(({ kind }) => kind === 'unknown-members')) return;
     const peers = this.#currentPeersOf(process);

@@ -63,9 +63,11 @@ export class ProcessFaults {
   }
 
   /**
-   * Makes a clock jump. Leases assume that the monotonic clock never jumps, so with leases the
-   * machine is suspended instead. A replica detects a suspension from its wall clock. Setting that
-   * clock back could hide the suspension, so with leases a paused or suspended victim is skipped.
+   * Makes the victim's monotonic clock or wall clock jump. Runs with leases have two exceptions:
+   *
+   * - Leases assume that the monotonic clock never jumps, so the machine is suspended instead.
+   * - A paused or suspended victim is skipped. A replica detects a suspension from its wall clock,
+   *   and setting that clock back could hide the suspension.
    */
   #jumpClock(victim: SimProcess): void {
     const { clocks, random } = this.#context;

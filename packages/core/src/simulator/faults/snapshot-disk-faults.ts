@@ -59,7 +59,9 @@ export class SnapshotDiskFaults {
     }
   }
 
-  /** Favors replicas that are reading a snapshot, typically to send it to a peer. */
+  /**
+   * Picks a random process. Favors those that are reading a snapshot, typically to send to a peer.
+   */
   #pickVictim(): SimProcess {
     const { processes } = this.#context;
     const readers = processes.filter(({ snapshotDisk }) => snapshotDisk.openSlots.length > 0);
@@ -76,7 +78,10 @@ export class SnapshotDiskFaults {
     });
   }
 
-  /** Corrupts one snapshot, unless the replica could then not rebuild its state locally. */
+  /**
+   * Corrupts one snapshot, provided that the replica can still rebuild its state from its own
+   * disks.
+   */
   #corruptOne(victim: SimProcess): void {
     const random = this.#random;
     const { disk, id, snapshotDisk } = victim;
@@ -132,7 +137,8 @@ export class SnapshotDiskFaults {
     this.#context.recordFault('snapshotReadError', id);
     expectedErrorCodes.add('RSL_STORAGE_FAILED').add('RSL_LOAD_FAILED');
     // If a replica crashes after installing a snapshot but before truncating its log, some decided
-    // slots exist only in the snapshot. While that is unreadable, startup reports a corrupt log.
+    // slots exist only in the snapshot. While the snapshot is unreadable, startup reports a corrupt
+    // log.
     expectedErrorCodes.add('RSL_LOG_CORRUPT');
     snapshotDisk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'simulated read failure');
     this.#schedule(50 + this.#random.nextInt(3_000), () => {

@@ -15,7 +15,7 @@ export class TransferFaults {
   readonly #context: FaultContext;
   readonly #checkers: CheckerSet;
   readonly #random: SeededRandom;
-  /** The calls of `transferLeadership` and `campaign` that succeeded. */
+  /** The number of successful calls to `transferLeadership` and `campaign`. */
   completedCount = 0;
 
   constructor(context: FaultContext, checkers: CheckerSet, random: SeededRandom) {
@@ -28,7 +28,7 @@ export class TransferFaults {
     const context = this.#context;
     const random = this.#random;
     if (context.shouldInject('leadershipTransfer', random)) {
-      // Two calls at once compete for the same leader.
+      // Sometimes make two calls at once, to test competing transfers.
       for (let calls = random.pick([1, 1, 2]); calls > 0; calls -= 1)
         this.#transfer(random.pick(context.processes));
     }
@@ -49,7 +49,7 @@ export class TransferFaults {
     const end = this.#track(caller, `a transfer to ${to}`, timeoutMs);
     const onLeader = (leader: number): void => {
       check(leader === (to ?? leader), () => `a transfer to ${to} resolved with ${leader}`);
-      // A leader that is the only member has no one to send heartbeats to.
+      // Require no heartbeat from the caller itself, which sends none if it is the only member.
       const hasLed = leader === id || this.#checkers.hasSentHeartbeat(leader);
       check(hasLed, () => `a transfer resolved with ${leader}, which has never led`);
       this.completedCount += 1;
@@ -75,7 +75,9 @@ export class TransferFaults {
     void victim.close({ transfer: true }).then(end);
   }
 
-  /** Registers a call, so that the checkers detect a hang. Returns a function that ends it. */
+  /**
+   * Registers a call so that the checkers detect a hang. Returns a function that unregisters it.
+   */
   #track(process: SimProcess, description: string, timeoutMs: number): () => void {
     const { calls } = this.#checkers;
     const deadlineMs = this.#context.world.nowMs + callDeadlineMs(timeoutMs);

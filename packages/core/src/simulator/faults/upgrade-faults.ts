@@ -1,6 +1,6 @@
 /**
- * Restarts replicas with other application versions and size limits, one replica or all in turn.
- * It also acts as the operator who upgrades a replica that has stopped with RSL_INCOMPATIBLE.
+ * Restarts one replica, or all replicas in turn, with a different application version or size
+ * limit. Also upgrades a replica that has stopped with RSL_INCOMPATIBLE, as an operator would.
  */
 import { frameOverheadBytes, type Limits, payloadBytesMaxOf } from '../../limits.ts';
 import { Quorum } from '../../paxos/quorum.ts';
@@ -12,7 +12,7 @@ import type { FaultContext, RunUntil } from './fault-context.ts';
 const KiB = 1024;
 export const largeCommandBytesMax = 128 * KiB;
 const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
-/** As in production, all replicas have the same frames, which fit the largest value. */
+/** As in production, all replicas have the same frame size limit, which fits the largest value. */
 const frameBytesMax = 2 * largeCommandBytesMax + frameOverheadBytes;
 
 function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
@@ -28,7 +28,7 @@ export class UpgradeFaults {
   readonly #context: FaultContext;
   readonly #checkers: CheckerSet;
   readonly #random: SeededRandom;
-  /** How often a replica has rightly stopped with RSL_INCOMPATIBLE. */
+  /** The number of times that a replica stopped with RSL_INCOMPATIBLE for a valid reason. */
   incompatibleStops = 0;
 
   constructor(context: FaultContext, checkers: CheckerSet) {
@@ -36,16 +36,17 @@ export class UpgradeFaults {
     this.#checkers = checkers;
     this.#random = context.random.fork('upgrades');
     if (context.faultProfile.limitsChange === 0) return;
-    const isHigh = this.#random.chance(70);
+    const startsWithLargeLimit = this.#random.chance(70);
     for (const process of context.allProcesses)
-      this.#setLimits(process, isHigh ? largeCommandBytesMax : undefined);
+      this.#setLimits(process, startsWithLargeLimit ? largeCommandBytesMax : undefined);
   }
 
   tick(): void {
     const context = this.#context;
     const random = this.#random;
     if (context.shouldInject('versionChange', random)) {
-      // These are a rollback that is too late, a rollback that is in time, and an upgrade.
+      // Relative to the group's version, -1 is a downgrade that comes too late, 0 is a downgrade
+      // that is still allowed, and 1 is an upgrade.
       const version = Math.max(1, this.#checkers.versions.version + random.pick([-1, 0, 1, 1]));
       this.#restartSome('versionChange', (process) => (process.nextVersion = version));
     }
@@ -55,11 +56,15 @@ export class UpgradeFaults {
     }
   }
 
-  /** Repairs a replica that stopped with RSL_INCOMPATIBLE. False if it had no reason to stop. */
+  /**
+   * Upgrades a replica that stopped with RSL_INCOMPATIBLE. Returns false if it had no reason to
+   * stop.
+   */
   handleIncompatible(process: SimProcess, { message }: Error): boolean {
     const { decisions, versions } = this.#checkers;
     if (!message.includes('application version')) return false;
-    // The replica may be the first to reach the slot that raises the group's version.
+    // Compare with the highest version that the group could have. `versions.version` may be stale,
+    // because this replica may be the first to reach the slot that raises the version.
     const possible = decisions.configurations.map((m) => versions.versionMaxOf(new Quorum(m)));
     const version = process.stateMachine?.version ?? 1;
     if (version >= Math.max(...possible)) return false;

@@ -1,7 +1,7 @@
 /**
- * Draws the primary limits of a replica at their boundaries. Commands of 16 MiB would make a run
- * too slow, so a run may be a scale model: each of its bytes then stands for `scale` real bytes, in
- * the limits, in the limits derived from them, and in the bounds of the log.
+ * Picks extreme values for a replica's configurable (primary) limits. Commands of 16 MiB would make
+ * a run too slow, so a run may be scaled down: one simulated byte then represents `scale` real
+ * bytes. Scaling applies to the primary limits, the limits derived from them, and the log's bounds.
  */
 import {
   defaultPrimaryLimits,
@@ -18,7 +18,7 @@ const MiB = 1024 * KiB;
 
 /** The sizes that all replicas of a group share. */
 export interface GroupSizes {
-  /** In simulated bytes. */
+  /** The size limit of a command, in simulated bytes. */
   readonly commandBytesMax: number;
   readonly scale: number;
 }
@@ -29,10 +29,11 @@ const scaledDown = (commandBytesMax: number, realBytes: number): GroupSizes => (
 });
 
 const groupSizes: readonly GroupSizes[] = [
-  // The simulator's own commands, which carry an ID and an instruction, need this much.
+  // Just enough for the simulator's own commands, which carry an ID and an instruction.
   { commandBytesMax: 128, scale: 1 },
   { commandBytesMax: 1_000, scale: 1 },
-  // A frame's allowance for headers cannot hide a miscalculation with commands of this size.
+  // Larger than the space that a frame reserves for headers, so that this spare space cannot hide a
+  // miscalculated size.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
   scaledDown(4 * KiB, defaultPrimaryLimits.commandBytesMax),
   scaledDown(4 * KiB, highestLimits.commandBytesMax / 4),
@@ -42,13 +43,16 @@ const groupSizes: readonly GroupSizes[] = [
 
 export const randomGroupSizes = (random: SeededRandom): GroupSizes => random.pick(groupSizes);
 
-/** The bounds of `fileLog`, `sharedFileLog` and `nvmLog` with their default options. */
+/** Returns the default bounds of `fileLog`, `sharedFileLog` and `nvmLog`, in simulated bytes. */
 export const logBoundsAt = (scale: number): LogBounds => ({
   appendBytesMax: (128 * MiB) / scale,
   waitingBytesMax: (256 * MiB) / scale,
 });
 
-/** Each limit is the lowest, the highest, the default, or just about the size of a command. */
+/**
+ * Returns limits that are each at or near their minimum, maximum, default, or the size of the
+ * largest command.
+ */
 export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): Limits {
   const { scale } = sizes;
   const commandBytesMax = sizes.commandBytesMax * scale;
@@ -72,7 +76,7 @@ export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): L
 function scaleDown(real: Limits, scale: number): Limits {
   const entries = Object.entries(real).map(([name, value]: [string, number]) => {
     if (!name.includes('Bytes')) return [name, value];
-    // Headers do not shrink with the values.
+    // Do not scale the space for frame headers, which keep their real size.
     const isForFrames = name === 'frameBytesMax' || name === 'sendQueueBytesMax';
     const fixedBytes = isForFrames ? frameOverheadBytes : 0;
     return [name, fixedBytes + Math.ceil((value - fixedBytes) / scale)];

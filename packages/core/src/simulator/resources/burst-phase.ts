@@ -1,7 +1,8 @@
 /**
- * A phase without faults in which the leader and a follower each receive a burst of the largest
- * commands. The bursts must complete, and the replicas must not resend what is still in transit. In
- * half of the runs, another follower misses the bursts and must then catch up in the same way.
+ * A fault-free simulation phase in which the leader and a follower each receive a burst of
+ * maximum-size commands. The bursts must complete, and replicas must not resend data that is still
+ * in transit. In half of the runs, another follower is down during the bursts. It must then catch
+ * up, also without needless resends.
  */
 import { RslError } from '../../errors/errors.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
@@ -24,23 +25,29 @@ export interface BurstPhaseOptions {
   readonly awaitCatchUp: () => Promise<void>;
 }
 
-/** The links are slowed until one burst takes this long, which is many resend intervals. */
+/**
+ * The target duration of a burst, which spans many resend intervals. Bandwidth is lowered to match.
+ */
 const burstMs = 1_500;
-/** The commands never time out, so only the liveness check ends the wait for them. */
+/** Effectively no timeout, so that a stuck command fails the liveness check. */
 const timeoutMs = 2 ** 31 - 1;
 
 export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const { faultContext, bandwidth, wastedBytes, clients, random, runUntil } = options;
   const { allProcesses } = faultContext;
   const droppedBefore = allProcesses.map(droppedFramesOf);
-  // A slot that is in flight now may have been lost, which would justify resending all later ones.
-  const inFlight = Math.max(0, ...faultContext.leaders().map(({ disk }) => disk.lastSlot));
-  await runUntil('the slots in flight to execute', () => options.lastExecutedSlot() > inFlight);
+  // Let the slots in flight finish first. An earlier fault may have lost the messages for one of
+  // them, and the leader could then legitimately resend all later slots.
+  const lastSlotInFlight = Math.max(0, ...faultContext.leaders().map(({ disk }) => disk.lastSlot));
+  await runUntil(
+    'the slots in flight to execute',
+    () => options.lastExecutedSlot() > lastSlotInFlight,
+  );
   await options.awaitCatchUp();
   const running = faultContext.processes.filter(({ replica }) => replica !== undefined);
   const followers = running.filter(({ isLeader }) => !isLeader);
   const laggard = random.chance(50) ? followers.find(({ id }) => canStop(options, id)) : undefined;
-  const forwarders = followers.filter((process) => process !== laggard && isMember(process));
+  const forwarders = followers.filter((process) => process !== laggard && isFollower(process));
   const origins = [...faultContext.leaders().slice(0, 1), ...forwarders.slice(-1)];
   const bytes = Math.min(...running.map(({ limits }) => limits.commandBytesMax));
   const count = Math.ceil(burstCommandsMax(bytes) / 2);
@@ -69,11 +76,11 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = false;
 }
 
-/** True if a quorum remains without this replica and those that have lost data. */
+/** Returns true if a quorum remains without this replica and the replicas that have lost data. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
 
 const droppedFramesOf = (process: SimProcess | undefined): number =>
   process?.replica?.status().counters['framesDroppedLogFull'] ?? 0;
 
-const isMember = ({ replica }: SimProcess): boolean => replica?.status().state === 'follower';
+const isFollower = ({ replica }: SimProcess): boolean => replica?.status().state === 'follower';

@@ -5,7 +5,10 @@ import type { ClientTurn } from '../client-turn.ts';
 
 const KiB = 1024;
 
-/** Returns enough commands to fill a pipeline or a log queue, within what a run can afford. */
+/**
+ * Returns the maximum number of commands in a burst: enough to fill a pipeline or a log queue, but
+ * few enough to keep the run fast.
+ */
 export const burstCommandsMax = (commandBytesMax: number): number =>
   Math.max(3, Math.min(70, Math.floor((192 * KiB) / commandBytesMax)));
 
@@ -17,8 +20,9 @@ export function randomBurst({ random }: ClientTurn, limit: number): number[] {
 }
 
 /**
- * Resolves once every command has ended. Checks that a command is rejected for its size if and only
- * if it exceeds `limit`, which must be the `commandBytesMax` of every replica.
+ * Proposes one command of each size and waits for all calls to settle. Checks that no command above
+ * `limit` succeeds, and that no other command is rejected as too large. `limit` must be the
+ * `commandBytesMax` of every replica.
  */
 export async function proposeBurst(
   turn: ClientTurn,
@@ -33,9 +37,14 @@ export async function proposeBurst(
       if (!(error instanceof RslError)) throw error;
       code = error.code;
     }
-    // A replica that has stopped or is overloaded may reject a command before it looks at its size.
-    const isWrong = bytes > limit ? code === 'a result' : code === 'RSL_COMMAND_TOO_LARGE';
-    check(!isWrong, () => `a command of ${bytes} bytes got ${code}, with a limit of ${limit}`);
+    // Accept any error for an oversized command. A stopped or overloaded replica may reject the
+    // command before checking its size.
+    const isUnexpectedOutcome =
+      bytes > limit ? code === 'a result' : code === 'RSL_COMMAND_TOO_LARGE';
+    check(
+      !isUnexpectedOutcome,
+      () => `a command of ${bytes} bytes got ${code}, with a limit of ${limit}`,
+    );
   };
   await Promise.all(sizes.map(propose));
 }

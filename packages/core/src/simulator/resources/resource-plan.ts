@@ -1,4 +1,6 @@
-/** Decides whether a run has boundary limits and finite bandwidth, and draws their values. */
+/**
+ * Decides whether a run has extreme (boundary) limits and finite bandwidth, and picks the limits.
+ */
 import { InvalidOptionError } from '../../errors/errors.ts';
 import type { Limits } from '../../limits.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
@@ -15,16 +17,17 @@ import {
 /** The options of a `Simulation` that concern scarce resources. */
 export interface ResourceOptions {
   /**
-   * Sets the primary limits to their extremes, and proposes bursts of commands with sizes around
-   * the limit. Needs the default state machine and workload. On in a fifth of such seeds.
+   * Sets the configurable limits to extreme values, and proposes bursts of commands with sizes
+   * around `commandBytesMax`. Needs the default state machine and workload. By default, enabled for
+   * a fifth of the runs that use them.
    */
   readonly boundaryLimits?: boolean;
   /**
    * Limits the bandwidth between replicas, and checks for needless resends. Needs the default state
-   * machine and workload. On in a fifth of such seeds.
+   * machine and workload. By default, enabled for a fifth of the runs that use them.
    */
   readonly finiteBandwidth?: boolean;
-  /** Overrides limits on every replica, including derived ones. */
+  /** Overrides limits on every replica, including limits that are normally computed from others. */
   readonly limits?: Partial<Limits>;
 }
 
@@ -32,12 +35,15 @@ const enabledPercent = 20;
 
 export class ResourcePlan {
   readonly #overrides: Partial<Limits> | undefined;
-  /** Undefined unless the run has boundary limits. */
+  /** The group's command size limit and scale. Undefined unless the run has boundary limits. */
   readonly sizes: GroupSizes | undefined;
   readonly finiteBandwidth: boolean;
   readonly logBounds: LogBounds;
 
-  /** Throws RSL_INVALID_OPTION if the options ask for something that this run cannot have. */
+  /**
+   * Throws RSL_INVALID_OPTION if `boundaryLimits` or `finiteBandwidth` is requested with a custom
+   * state machine or workload.
+   */
   constructor(
     options: ResourceOptions & { readonly faults?: Partial<FaultProfile> | 'none' },
     hasBuiltInMachine: boolean,
@@ -72,7 +78,8 @@ export class ResourcePlan {
     const { sizes } = this;
     if (sizes !== undefined) return { ...randomBoundaryLimits(random, sizes), ...this.#overrides };
     const drawn = randomLimits(random);
-    // A log queue that is smaller than any real one drops all but one frame of a staggered burst.
+    // With finite bandwidth, make the log queue fit four commands. The frames of a burst then
+    // arrive one by one, and an unrealistically small queue would drop all but one of them.
     const bytesMin = this.finiteBandwidth ? 4 * (drawn.commandBytesMax ?? 0) : 0;
     const logQueueBytesMax = Math.max(bytesMin, drawn.logQueueBytesMax ?? 0);
     return { ...drawn, logQueueBytesMax, ...this.#overrides };

@@ -1,4 +1,7 @@
-/** The state machine of one simulated replica: passes every call through a `MachineChecker`. */
+/**
+ * Wraps the user's state machine on one simulated replica, and passes every call through a
+ * `MachineChecker`. A *step* is one batch of commands or one call of a hook.
+ */
 import type { MachineInstance } from '../../machine/define-machine.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../../ports/state-machine.ts';
@@ -81,19 +84,23 @@ export class CheckedMachine implements StateMachine, Subject {
     this.#stepsInSlot = slot === this.#slot ? this.#stepsInSlot + 1 : 1;
     this.#slot = slot;
     const key = `${slot} ${this.#stepsInSlot}`;
-    const [record, results] = this.#report(() => this.#checker.takeStep(this, key, step, live));
+    const [record, results] = this.#reportErrors(() =>
+      this.#checker.takeStep(this, key, step, live),
+    );
     this.#lastStep = record;
     return results;
   }
 
   wakeAtMs(): number | undefined {
-    return this.#report(() => readWakeTime(this.instance));
+    return this.#reportErrors(() => readWakeTime(this.instance));
   }
 
-  /** Commands execute between the chunks, and must not affect them. */
+  /**
+   * Saves the state. Checks that commands executed between the chunks do not affect the snapshot.
+   */
   *save(): Iterable<Uint8Array> {
     const slot = this.#slot;
-    const expected = this.#report(() =>
+    const expected = this.#reportErrors(() =>
       this.#lastStep === undefined
         ? SavedState.of(this.instance)
         : this.#checker.compareState(this, this.#lastStep),
@@ -108,7 +115,7 @@ export class CheckedMachine implements StateMachine, Subject {
       this.#onFinding(unsavedStateFinding(cause));
       throw cause;
     }
-    this.#report(() => {
+    this.#reportErrors(() => {
       if (saved.equals(expected)) return;
       const difference = expected.describeDifference(saved, ['in the state', 'in the snapshot']);
       const message = `The snapshot of slot ${slot} is not the state at that slot: ${difference}.`;
@@ -117,7 +124,7 @@ export class CheckedMachine implements StateMachine, Subject {
   }
 
   async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
-    // Reading all chunks first separates the injected disk faults from the machine's exceptions.
+    // Read all chunks first, so that an injected disk fault is not blamed on the machine's `load`.
     const received: Uint8Array[] = [];
     for await (const chunk of chunks) received.push(new Uint8Array(chunk));
     const loaded = new SavedState();
@@ -130,16 +137,20 @@ export class CheckedMachine implements StateMachine, Subject {
     this.#stateVersion = version;
     this.#lastStep = undefined;
     this.#slot = this.#checker.slotOf(loaded) ?? 0;
-    this.#report(() => {
+    this.#reportErrors(() => {
       if (failure !== undefined) throw failure;
       this.#checker.checkRestore(this, loaded);
     });
-    // The same state can occur in several slots, so the slot above serves only for messages.
+    // Forget the slot from `slotOf`, which is only good enough for error messages. The same state
+    // can occur in several slots.
     this.#slot = 0;
   }
 
-  /** Reports a failure before the replica can handle it, and then lets it stop the replica. */
-  #report<T>(run: () => T): T {
+  /**
+   * Calls `run`. If it throws, reports the error to the simulation before the replica can handle
+   * it. Then rethrows the error to stop the replica.
+   */
+  #reportErrors<T>(run: () => T): T {
     try {
       return run();
     } catch (error) {

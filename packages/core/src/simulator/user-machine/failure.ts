@@ -24,7 +24,7 @@ export type MachineFailureKind =
   | 'vacuous'
   | 'replication';
 
-/** A failure before the seed and the last commands are added to it. */
+/** A failed check. `SimulationFailedError` later adds the seed and the most recent commands. */
 export class Finding extends Error {
   override readonly name = 'Finding';
   readonly kind: MachineFailureKind;
@@ -65,7 +65,7 @@ export function show(value: unknown): string {
   return text.length > shownCharactersMax ? `${text.slice(0, shownCharactersMax)}…` : text;
 }
 
-/** Formats an exception without its stack, which `cause` has. */
+/** Formats an exception without its stack trace. */
 export const showError = (error: unknown): string =>
   error instanceof Error ? `${error.name}: ${error.message}` : show(error);
 

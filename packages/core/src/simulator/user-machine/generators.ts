@@ -15,7 +15,10 @@ type Kind = 'command' | 'query';
 /** If the schemas reject this many commands in a row, the generator is considered useless. */
 const attemptsMax = 1_000;
 
-/** The functions that are listed here are never called, so they need no replica. */
+/**
+ * Returns the names of the machine's commands or queries. An empty object stands in for the
+ * replica, because the listed functions are never called.
+ */
 export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
   Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
 
@@ -47,12 +50,15 @@ function generate(
   );
 }
 
-const unsendable = (call: Invocation, cause: unknown): Finding =>
+const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
   new Finding('test', `The generated ${showCall(call)} cannot be sent: ${showError(cause)}`, {
     cause,
   });
 
-/** Returns a command that its schema accepts. Throws a `Finding`. */
+/**
+ * Generates and encodes a command, retrying until its schema accepts it. Throws a `Finding` on
+ * failure.
+ */
 export function generateCommand(
   generator: Generate,
   random: SeededRandom,
@@ -67,7 +73,7 @@ export function generateCommand(
       if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
       throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
     } catch (error) {
-      if (!(error instanceof InvalidArgumentError)) throw unsendable(call, error);
+      if (!(error instanceof InvalidArgumentError)) throw unsendableFinding(call, error);
       cause = error;
     }
   }
@@ -75,7 +81,7 @@ export function generateCommand(
   throw new Finding('vacuous', `No command can execute: ${reason}. ${showError(cause)}`, { cause });
 }
 
-/** Throws a `Finding`. */
+/** Generates and encodes a query. Throws a `Finding` on failure. */
 export function generateQuery(
   generator: Generate,
   random: SeededRandom,
@@ -85,6 +91,6 @@ export function generateQuery(
   try {
     return instance.codec.encodeQuery?.(call) as Uint8Array;
   } catch (error) {
-    throw unsendable(call, error);
+    throw unsendableFinding(call, error);
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Checks a machine from `defineMachine` during one seed. The first replica to take a step (a slot's
- * commands, or a hook) records what it did, and every other replica must then do the same.
+ * Checks a machine from `defineMachine` during one simulation. A *step* executes one slot's
+ * commands or calls one hook. The checker records the outcome on the first replica that runs a
+ * step, and requires the same outcome on every other replica. A failed check throws a `Finding`.
  */
 import { UnsupportedValueError } from '../../errors/errors.ts';
 import type { MachineInstance } from '../../machine/define-machine.ts';
@@ -21,13 +22,13 @@ import {
   type Step,
 } from './step.ts';
 
-/** One instance of the machine. A replica gets a new one at every start. */
+/** An instance of the machine under test. A replica gets a new instance at every start. */
 export interface Subject {
   readonly instance: MachineInstance;
   readonly replica: number;
   /** True if the state comes from a snapshot. */
   readonly isRestored: boolean;
-  /** False until the state has had every migration. */
+  /** True once the state has been migrated to the machine's latest version. */
   readonly isMigrated: boolean;
 }
 
@@ -48,7 +49,7 @@ export interface StepRecord {
   query?: { readonly call: Uint8Array; readonly answer: Observed<Uint8Array> };
 }
 
-/** The bytes of state compared per slot, on average. A larger state skips some comparisons. */
+/** The average budget per slot for comparing states. Larger states are compared less often. */
 const comparedBytesPerSlot = 1_024;
 const queryPercent = 50;
 const shownCommandsMax = 10;
@@ -57,11 +58,13 @@ export class MachineChecker {
   readonly options: AnyOptions;
   readonly #machine: AnyMachine;
   readonly #random: SeededRandom;
-  /** In the order of execution. A key is a slot and the number of the step within that slot. */
+  /** The steps in execution order, keyed by slot and by the step's number within that slot. */
   readonly #records = new Map<string, StepRecord>();
-  /** The bytes of state that may still be compared. The first slots are always compared. */
+  /**
+   * The remaining budget for comparing states. It starts high, so that early slots are compared.
+   */
   #creditBytes = 64 * comparedBytesPerSlot;
-  /** The messages of the development checks that do not fail a run. */
+  /** Warnings from the machine's development checks. They do not fail the run. */
   readonly warnings = new Set<string>();
   queryCount = 0;
 
@@ -81,14 +84,14 @@ export class MachineChecker {
     }
   }
 
-  /** Takes a step on one replica, and returns its record and results. Throws a `Finding`. */
+  /** Runs and checks a step on one replica. Returns the step's record and results. */
   takeStep(subject: Subject, key: string, step: Step, live: boolean): [StepRecord, Result[]] {
     const isFirst = !this.#records.has(key);
     const record = this.#records.get(key) ?? { step };
     this.#records.set(key, record);
     const results = runStep(step, subject.instance, live);
     this.#compareResults(subject, record, results);
-    // Neither a query nor a snapshot can see the state in the middle of a slot.
+    // Check the state only at the end of a slot, because queries and snapshots see it only then.
     if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirst);
     return [record, results];
   }
@@ -136,19 +139,22 @@ export class MachineChecker {
     const { instance } = subject;
     const { value: expected = new Uint8Array(0) } = first;
     if (Buffer.compare(expected, result) === 0) return;
-    throw this.#explain(subject, record, first, ([there, here]) => {
+    throw this.#mismatchFinding(subject, record, first, ([there, here]) => {
       const [value, other] = [expected, result].map((bytes) => showResult(instance, bytes));
       const source = showEncodedCall(instance, call);
       return `the result of ${source} is ${value} ${there}, but ${other} ${here}`;
     });
   }
 
-  /** Compares the replica's state, which is that after the record's step, and returns it. */
+  /**
+   * Saves and returns the state of a replica whose latest step is `record`. Checks that it equals
+   * the state that other replicas had after that step.
+   */
   compareState(subject: Subject, record: StepRecord): SavedState {
     const saved = SavedState.of(subject.instance);
     const first = (record.state ??= observe(subject, saved));
     if (first.value.equals(saved)) return saved;
-    throw this.#explain(subject, record, first, (labels) =>
+    throw this.#mismatchFinding(subject, record, first, (labels) =>
       first.value.describeDifference(saved, labels),
     );
   }
@@ -157,14 +163,15 @@ export class MachineChecker {
     const wakeAtMs = readWakeTime(subject.instance);
     const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
     if (Object.is(first.value, wakeAtMs)) return;
-    throw this.#explain(subject, record, first, ([there, here]) => {
+    throw this.#mismatchFinding(subject, record, first, ([there, here]) => {
       return `wakeAtMs returns ${show(first.value)} ${there}, but ${show(wakeAtMs)} ${here}`;
     });
   }
 
-  /** With `before`, also checks that the invariant leaves the state unchanged. */
+  /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Renamed, because the check of production builds would take the call for a contract.
+    // Use another name, because the production build check would mistake a call to `invariant` for
+    // a leftover development assertion.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const failed = `The invariant failed on replica ${replica} ${when}`;
@@ -202,7 +209,10 @@ export class MachineChecker {
     this.#compareBytes(subject, record, call, answer, runQuery(subject.instance, call));
   }
 
-  /** Checks a replica that has just restored `loaded`. Throws a `Finding`. */
+  /**
+   * Checks that a replica that has just restored `loaded` has that state and satisfies the
+   * invariant.
+   */
   checkRestore(subject: Subject, loaded: SavedState): void {
     const restored = SavedState.of(subject.instance);
     if (!restored.equals(loaded)) {
@@ -219,14 +229,14 @@ export class MachineChecker {
     }
   }
 
-  /** The last slot after which a replica had this state. */
+  /** Returns the last slot after which a replica had this state. */
   slotOf(saved: SavedState): Slot | undefined {
     const records = [...this.#records.values()];
     return records.findLast(({ state }) => state?.value.equals(saved))?.step.context.slot;
   }
 
-  /** Decides whether a difference between two replicas is due to a restore. */
-  #explain(
+  /** Returns a `Finding` that attributes a mismatch to either a snapshot or nondeterminism. */
+  #mismatchFinding(
     subject: Subject,
     record: StepRecord,
     first: Observed<unknown>,
@@ -246,7 +256,10 @@ export class MachineChecker {
     );
   }
 
-  /** True if two new instances, one of them `live`, behave alike in all steps through `last`. */
+  /**
+   * Replays all steps through `last` on two new instances, one with `context.live` set and one
+   * without. Returns true if they behave identically.
+   */
   #isRepeatable(last: StepRecord): boolean {
     const replay = (live: boolean): number => {
       const instance = this.createInstance();
@@ -276,7 +289,7 @@ export class MachineChecker {
       }
   }
 
-  /** Describes the last commands and hooks through a slot, one per line. */
+  /** Describes the most recent commands and hooks up to slot `through`, one per line. */
   lastCommands(instance: MachineInstance, through: Slot = Infinity): string[] {
     const lines: string[] = [];
     for (const { step, results } of [...this.#records.values()].reverse()) {
@@ -327,7 +340,7 @@ export function readWakeTime(instance: MachineInstance): number | undefined {
   }
 }
 
-/** With `before`, also checks that the query leaves the state unchanged. */
+/** Runs a query. If `before` is given, also checks that the state did not change. */
 function runQuery(instance: MachineInstance, call: Uint8Array, before?: SavedState): Uint8Array {
   let answer: Uint8Array | undefined;
   let cause: unknown;

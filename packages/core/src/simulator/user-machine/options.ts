@@ -16,14 +16,15 @@ export type GeneratedCall<Calls> = {
 }[keyof Calls];
 
 /**
- * Options for `simulateMachine`. Its functions must be synchronous and must not change the state.
- * They see only states of the machine's own `version`, that is, after every migration. For a seed
- * to repeat a run, the generators must depend only on their arguments.
+ * Options for `simulateMachine`. `command`, `query` and `invariant` must be synchronous and must
+ * not change the state. They see only states that have been migrated to the machine's `version`.
+ * For a seed to reproduce a run, `command` and `query` must depend only on their arguments.
  */
 export interface SimulateMachineOptions<M> {
   /**
-   * Returns a random command. `state` is that of the replica which receives the command, and may be
-   * out of date by the time the command executes. A command that its schema rejects is not sent.
+   * Returns a random command. `state` is the state of the replica that receives the command, and
+   * may be out of date by the time the command executes. Commands that fail schema validation are
+   * not sent.
    */
   readonly command: (random: SeededRandom, state: State<M>) => GeneratedCall<Commands<M>>;
   /** Returns a random query, which every replica then runs after the same slot. */
@@ -33,28 +34,34 @@ export interface SimulateMachineOptions<M> {
    * of commands and its hooks), and after each restore from a snapshot.
    */
   readonly invariant?: (state: State<M>) => unknown;
-  /** Runs the seeds from 1 to this number. Defaults to 3. `RSL_SEEDS` in the environment wins. */
+  /**
+   * Runs the seeds from 1 to this number. Defaults to 3. The environment variable `RSL_SEEDS`
+   * overrides this option.
+   */
   readonly seeds?: number;
-  /** Runs only this seed, whatever `seeds` says. `RSL_SEED` in the environment wins. */
+  /**
+   * Runs only this seed, ignoring `seeds`. The environment variable `RSL_SEED` overrides this
+   * option.
+   */
   readonly seed?: number;
   /** The minimum simulated time per seed, in milliseconds. Defaults to 3,000. */
   readonly durationMs?: number;
   /** The number of replicas, from 3 to 9. Defaults to 3. */
   readonly replicas?: number;
   /**
-   * Sets the level (0 to 3) of individual kinds of fault; `'none'` disables all. By default, every
-   * seed has crashes and isolated replicas, and chooses its other faults. `wrongClock` is off.
+   * Sets the level (0 to 3) of individual kinds of fault; `'none'` disables all. By default,
+   * `crash` and `isolate` are on, `wrongClock` is off, and the seed determines the other faults.
    */
   readonly faults?: Partial<FaultProfile> | 'none';
 }
 
-/** How often a command executed. `rejected` counts those that threw an ApplicationError. */
+/** How many times a command executed. `rejected` counts the times it threw an ApplicationError. */
 export interface CommandCounts {
   readonly succeeded: number;
   readonly rejected: number;
 }
 
-/** What a simulation that passed has covered, summed over its seeds. */
+/** Statistics of a successful simulation, summed over its seeds. */
 export interface MachineReport<M = Machine> {
   readonly seeds: readonly number[];
   readonly simulatedMs: number;
@@ -67,7 +74,10 @@ export interface MachineReport<M = Machine> {
   readonly transfers: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
-  /** Likely mistakes that fail no run, such as a command that changes the state and then throws. */
+  /**
+   * Likely mistakes that do not fail the run, such as a command that changes the state and then
+   * throws.
+   */
   readonly warnings: readonly string[];
 }
 
@@ -90,7 +100,9 @@ const optionNames: OptionNames<AnyOptions> = {
 const seedMax = 2 ** 32 - 1;
 const seedsMax = 1_000_000;
 
-/** Throws RSL_INVALID_OPTION. The `Simulation` checks the kinds and levels in `faults`. */
+/**
+ * Throws RSL_INVALID_OPTION for an invalid option. `Simulation` validates the entries of `faults`.
+ */
 export function checkOptions(machine: AnyMachine, options: AnyOptions): void {
   if (typeof machine?.create !== 'function')
     throw new InvalidOptionError('machine', 'expected the value that defineMachine returned');

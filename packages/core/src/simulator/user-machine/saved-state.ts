@@ -1,4 +1,4 @@
-/** The saved form of a machine's state, by which the simulator compares states. */
+/** The serialized form of a machine's state, which the simulator uses to compare states. */
 import { crc32 } from 'node:zlib';
 import type { MachineInstance } from '../../machine/define-machine.ts';
 import { ClassTable } from '../../values/class-table.ts';
@@ -6,7 +6,9 @@ import { propertyPath } from '../../values/contents.ts';
 import { StateLoader } from '../../values/state-codec.ts';
 import { Finding, show, showError } from './failure.ts';
 
-/** A larger state is remembered by its checksum only. */
+/**
+ * The size of the largest state whose bytes are kept. Larger states keep only a checksum and size.
+ */
 const keptBytesMax = 1024 * 1024;
 
 export class SavedState {
@@ -35,7 +37,7 @@ export class SavedState {
     return this.checksum === other.checksum && this.byteLength === other.byteLength;
   }
 
-  /** Says where this state differs from `other`. The labels name the origin of each state. */
+  /** Describes where this state differs from `other`. The labels say where each state came from. */
   describeDifference(other: SavedState, [label, otherLabel]: readonly [string, string]): string {
     if (this.#chunks === undefined || other.#chunks === undefined)
       return 'the states differ (they are too large to show where)';
@@ -49,7 +51,7 @@ export class SavedState {
 export const unsavedStateFinding = (cause: unknown): Finding =>
   new Finding('snapshot', `The state does not survive a snapshot: ${showError(cause)}`, { cause });
 
-/** A machine from `defineMachine` saves synchronously. */
+/** Saves the state. The cast is safe because a machine from `defineMachine` saves synchronously. */
 export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>
   instance.save(instance.version ?? 1) as Iterable<Uint8Array>;
 
@@ -91,7 +93,7 @@ function findDifference(state: unknown, otherState: unknown): Pair | undefined {
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 const typeOf = (object: object): string => Object.prototype.toString.call(object);
 
-/** The expression that leads from an object to something that it holds, and the held value. */
+/** A value inside an object, and the expression that accesses it, such as `.name` or `[0]`. */
 type Part = readonly [step: string, value: unknown];
 
 function partsOf(object: object): Part[] {

@@ -20,8 +20,8 @@ import {
 } from './options.ts';
 
 /**
- * Does the work of `simulateMachine` in `@rsl/node/testing`, which most tests should call instead.
- * `layers` creates the snapshot layer of each replica, which this package does not contain.
+ * Implements `simulateMachine` of `@rsl/node/testing`, which most tests should call instead.
+ * `layers` must add snapshot support to each replica, because this package does not include it.
  */
 export function simulateMachineWithLayers<M extends Machine>(
   machine: M,
@@ -72,7 +72,7 @@ export async function simulateMachineWithLayers(
   };
 }
 
-/** Throws SimulationFailedError, with the seed, if the machine's initial state is invalid. */
+/** Creates an instance. Throws SimulationFailedError if the machine's initial state is invalid. */
 function createFirstInstance(
   machine: AnyMachine,
   options: AnyOptions,
@@ -85,7 +85,9 @@ function createFirstInstance(
   }
 }
 
-/** `instance` serves only to decode commands and results for messages. */
+/**
+ * Simulates one seed. `instance` is used only to decode commands and results for error messages.
+ */
 async function runSeed(
   seed: number,
   checker: MachineChecker,
@@ -108,7 +110,10 @@ async function runSeed(
   }
 }
 
-/** A run in which no command executes always fails, because it waits for acknowledgements. */
+/**
+ * Converts the error of a failed run to a `Finding`. A run in which no command executes always ends
+ * up here, because it times out waiting for acknowledgements.
+ */
 function toFinding(cause: unknown, executedCount: number): Finding {
   if (cause instanceof Finding) return cause;
   if (executedCount === 0) {
@@ -121,7 +126,7 @@ function toFinding(cause: unknown, executedCount: number): Finding {
   return new Finding('replication', message, { cause });
 }
 
-/** Rounds of faults are added, up to this total, until the run has covered enough. */
+/** The maximum number of rounds of faults that a run uses to satisfy `isCovered`. */
 const roundsMax = 10;
 
 const isCovered = ({ executed, snapshots }: SimulationReport): boolean =>
@@ -136,7 +141,8 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     replicas,
     faultPhaseMs: 3_000,
     safetyOnly: false,
-    // `wrongClock` moves replicated time by years, which stalls a machine with a periodic timer.
+    // Disable `wrongClock`. It moves the machine's time by years, which stalls a machine that has a
+    // periodic timer.
     faults: faults === 'none' ? faults : { crash: 2, isolate: 3, wrongClock: 0, ...faults },
     limits: {
       batchCommandsMax,
@@ -145,7 +151,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       frameBytesMax,
       sendQueueBytesMax,
     },
-    // Frequent ticks and heartbeats cost real time, and do not exercise the machine.
+    // Use slow ticks and heartbeats, since they cost real time and do not exercise the machine.
     timings: {
       tickMs: 50,
       heartbeatMs: 100,
@@ -163,7 +169,7 @@ function createWorkload(generator: AnyOptions['command']): Workload {
     if (!isMigrated) return;
     const next = (): Uint8Array => generateCommand(generator, random, instance);
     const roll = random.nextInt(100);
-    // The short lifetime makes sessions expire.
+    // Use short TTLs, so that some sessions expire.
     if (roll < 30) await turn.proposeInSession(next(), random.pick([1_000, 1_000, 5_000]));
     else if (roll < 60) await turn.propose(next());
     else await turn.proposeMany(Array.from({ length: 2 + random.nextInt(6) }, next));

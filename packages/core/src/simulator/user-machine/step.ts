@@ -16,16 +16,21 @@ export interface Step {
   readonly commands: readonly Uint8Array[];
   /** The hook that the step calls, if it executes no commands. */
   readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
-  /** Can be called again later, on any instance of the machine. */
+  /** Runs the step. May be called again later, on any instance of the machine. */
   readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
 }
 
-/** A step may be repeated outside its slot, so its requests for a snapshot are ignored. */
+/**
+ * Copies a slot's context. `requestSnapshot` does nothing, because the step may be replayed later.
+ */
 export const contextOf = ({ slot, timeMs, version }: SlotContext): Step['context'] => {
   return { slot, timeMs, version, requestSnapshot: () => {} };
 };
 
-/** Copies what it needs, because a `Batch` is valid only during the call that received it. */
+/**
+ * Returns the step that executes `batch`. Copies the batch's fields, because a `Batch` is valid
+ * only during the call that received it.
+ */
 export function stepOfBatch(batch: Batch): Step {
   const { bytes, count } = batch;
   const context = contextOf(batch);
@@ -53,7 +58,10 @@ export interface Result {
   readonly errorCode: string | undefined;
 }
 
-/** Takes a step and returns the results of all of its commands. Throws a `Finding`. */
+/**
+ * Runs a step and returns the results of its commands. Throws a `Finding` on an unexpected
+ * exception.
+ */
 export function runStep(step: Step, instance: MachineInstance, live: boolean): Result[] {
   const results: Result[] = [];
   let errorCode: string | undefined;
