@@ -28,8 +28,7 @@ export class ChecksumStateMachine implements StateMachine {
 
   /** A query also starts with an ID, and returns the same result as a command with that ID. */
   query(query: Uint8Array): Uint8Array {
-    // Decode the ID by hand, because creating a DataView would cost more than the rest of the
-    // query.
+    // Decode the ID by hand: creating a DataView would cost more than the rest of the query.
     let commandId = 0;
     for (let i = 3; i >= 0; i -= 1) commandId = (commandId << 8) | (query[i] ?? 0);
     return this.#resultOf(commandId);

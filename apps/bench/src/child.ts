@@ -46,8 +46,7 @@ export class ChildRpc<F extends object> {
       {
         post: (message: object) => {
           if (this.#exitError !== undefined) throw this.#exitError;
-          // Ignore send errors. They mean that the child has exited, and the exit handler rejects
-          // the call.
+          // Ignore send errors: the child has exited, so the exit handler rejects the call.
           child.send(message, () => {});
         },
         on: (receive) => void child.on('message', receive),

@@ -116,7 +116,7 @@ export function createProgram(actions: CliActions): Command {
   addWorkloadOptions(bench.command('compare'))
     .description('Measures a group and another benchmark program in turn, and compares them.')
     .argument('<program...>', 'command that prints a JSON line with ops_per_s, p50_us and p99_us')
-    .option('--rounds <n>', 'how many times to measure the two', integerParser(1, 101), 3)
+    .option('--rounds <n>', 'how many times to measure each', integerParser(1, 101), 3)
     .passThroughOptions()
     .action((program: string[], flags: Flags & { rounds: number }, command: Command) => {
       const { directory, workload } = toRunOptions(flags, command);

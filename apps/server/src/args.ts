@@ -1,7 +1,7 @@
 /** Zero-copy access to the arguments of a command. */
 
 const noBytes = Buffer.alloc(0);
-const initialCount = 64; // The number of arguments that `#spans` initially has space for.
+const initialCapacity = 64; // The number of arguments that `#spans` initially has space for.
 
 /**
  * The arguments after a command's name, as ranges of a borrowed buffer. Nothing is copied until a
@@ -11,13 +11,14 @@ export class Args {
   bytes: Buffer = noBytes;
   count = 0;
   /** The start and end offset of each argument, in pairs. */
-  #spans = new Int32Array(2 * initialCount);
+  #spans = new Int32Array(2 * initialCapacity);
 
   /** Removes all arguments. Arguments added afterwards are ranges of `bytes`. */
   clear(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;
-    if (this.#spans.length > 16 * initialCount) this.#spans = new Int32Array(2 * initialCount);
+    if (this.#spans.length > 16 * initialCapacity)
+      this.#spans = new Int32Array(2 * initialCapacity);
   }
 
   add(start: number, end: number): void {

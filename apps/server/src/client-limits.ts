@@ -14,7 +14,7 @@ export const defaultClientLimits = {
    * A surplus connection is refused unless it sends an admin or `RSL.*` command within this time.
    */
   surplusMsMax: 250,
-  surplusMax: 32,
+  surplusMax: 32, // The maximum number of surplus connections that are within `surplusMsMax`.
   /**
    * The maximum number of surplus connections that stay open because they sent an admin or `RSL.*`
    * command. At the limit, a new connection evicts an old one.
@@ -40,10 +40,9 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. If
-   * more than eight connections are busy, each gets an equal share of eight times these limits. A
-   * connection executes one bundle at a time, so parsing further ahead gains nothing, and is wasted
-   * if the client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. If n >
+   * 8 connections are busy, each gets 8/n of these limits. A connection executes one bundle at a
+   * time, so parsing further ahead gains nothing, and is wasted if the client gives up.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,
@@ -64,8 +63,8 @@ export const defaultClientLimits = {
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
   /**
-   * A closing connection is destroyed this long after its last reply was sent, or after ten times
-   * as long if the client reads nothing.
+   * How long a closing connection stays open after its last reply was sent. If the client reads
+   * nothing, the connection is destroyed after ten times this period.
    */
   lingerMs: 500,
   /** How long the server retries a command, including across leader changes. */

@@ -6,19 +6,19 @@
 
 /** Tests `text` against `glob`. Backtracks only to the last `*`, so the time is O(glob × text). */
 export function matchesGlob(glob: string, text: string): boolean {
-  let [globIndex, textIndex, afterStar, starEnd] = [0, 0, -1, 0];
+  let [globIndex, textIndex, globIndexAfterStar, starMatchEnd] = [0, 0, -1, 0];
   while (textIndex < text.length) {
     if (glob[globIndex] === '*') {
-      afterStar = ++globIndex;
-      starEnd = textIndex;
-      if (afterStar === glob.length) return true;
+      globIndexAfterStar = ++globIndex;
+      starMatchEnd = textIndex;
+      if (globIndexAfterStar === glob.length) return true;
       continue;
     }
     globIndex = matchCharacter(glob, globIndex, text[textIndex++] as string);
     if (globIndex >= 0) continue;
-    if (afterStar < 0) return false;
-    globIndex = afterStar;
-    textIndex = ++starEnd;
+    if (globIndexAfterStar < 0) return false;
+    globIndex = globIndexAfterStar;
+    textIndex = ++starMatchEnd;
   }
   while (glob[globIndex] === '*') globIndex++;
   return globIndex === glob.length;
@@ -32,11 +32,11 @@ const comparisonsPerStep = 16;
  */
 export function globSteps(glob: string, textCount: number, textBytes: number): number {
   const firstStar = glob.indexOf('*');
-  const retriedLength = firstStar < 0 ? 0 : glob.length - firstStar - 1;
-  return Math.ceil((textCount * glob.length + textBytes * retriedLength) / comparisonsPerStep);
+  const lengthAfterStar = firstStar < 0 ? 0 : glob.length - firstStar - 1;
+  return Math.ceil((textCount * glob.length + textBytes * lengthAfterStar) / comparisonsPerStep);
 }
 
-/** Matches `character` against the glob element at `index`. Returns the next index, or −1. */
+/** Returns the index after the glob element at `index` if it matches `character`, or else −1. */
 function matchCharacter(glob: string, index: number, character: string): number {
   if (glob[index] === '?') return index + 1;
   if (glob[index] === '[') return matchClass(glob, index + 1, character);

@@ -41,7 +41,9 @@ const resultBytesMax = 64 * 1024 * 1024;
  */
 const queryStepsPerIdleMs = 10_000;
 
-/** Returned if no client on this replica needs the result, or if it exceeds `resultBytesMax`. */
+/**
+ * The empty result, used if this replica does not need the replies or they exceed `resultBytesMax`.
+ */
 const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
@@ -131,7 +133,10 @@ export class KeyValueMachine implements StateMachine {
     this.keyspace.resetTime(previousTimeMs, timeMs);
   }
 
-  /** Estimates the steps that the next `read` will spend on items, without moving the cursor. */
+  /**
+   * Estimates the steps that the next `read` will spend on collection items, without moving the
+   * cursor. Returns 0 if the read exceeds the work limit, because it will be refused.
+   */
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;
     const id = enterCommand(cursor);

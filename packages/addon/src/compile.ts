@@ -14,7 +14,7 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** No `-march`: the binary must run on any CPU, so it detects CPU features at run time instead. */
+/** These omit `-march`, so that the binary runs on any CPU. It detects CPU features at run time. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**

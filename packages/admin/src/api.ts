@@ -62,6 +62,8 @@ export interface AdminHandler {
    * into yours. The registry omits the process metrics, which `/metrics` serves in addition.
    */
   readonly registry: Registry;
-  /** Resolves with the document that `/status` serves. Takes about a second without a quorum. */
+  /**
+   * Resolves with the document that `/status` serves. If there is no quorum, this takes about 1 s.
+   */
   overview(): Promise<GroupOverview>;
 }

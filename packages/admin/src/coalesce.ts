@@ -1,11 +1,11 @@
-/** Bounds the cost of a flood of requests, without ever serving a cached result. */
+/** Lets requests share one call of a costly function, without ever serving a cached result. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const intervalMsMin = 100;
 
 /**
- * Starts `run` at most once per 100 ms. Callers that arrive in between share the next run, so every
- * caller gets the result of a run that began after its call.
+ * Returns a function that calls `run` at most once per 100 ms. Callers that arrive in between share
+ * the next run, so every caller gets the result of a run that began after its call.
  */
 export function coalesce<T>(run: () => Promise<T>): () => Promise<T> {
   let next: Promise<T> | undefined;

@@ -26,7 +26,7 @@ export interface GroupOverview {
   readonly configuration: number;
   /** How many voters there are, how many a decision needs, and how many `self` reaches. */
   readonly quorum: { readonly voters: number; readonly needed: number; readonly reachable: number };
-  /** The members by ascending ID. Before the group exists, the replicas that `self` waits for. */
+  /** The members, by ascending ID. Before bootstrap, the replicas that `self` is waiting for. */
   readonly members: readonly MemberOverview[];
 }
 
@@ -63,11 +63,9 @@ export interface MemberOverview {
    * several seconds behind.
    */
   readonly catchUp?: { readonly fromSlot: number; readonly targetSlot: number } | undefined;
-  /**
-   * The member's latest report. Absent if the member has never replied, or runs no admin handler.
-   */
+  /** The member's latest report. Absent if it has never replied or does not use @rsl/admin. */
   readonly report?: MemberReport | undefined;
-  /** The time since `report` arrived, and whether that is too long to rely on the report. */
+  /** The time since `report` arrived. `isStale` is true if the report is too old to rely on. */
   readonly reportAgeMs?: number | undefined;
   readonly isStale: boolean;
 }
@@ -152,12 +150,12 @@ export interface DashboardData {
   readonly samples: readonly Sample[];
   /** Up to 100 events, newest first. */
   readonly events: readonly TimelineEvent[];
-  /** The caller, and the actions that the caller's role allows and this member supports. */
+  /** The user who made the request. `actions` lists what that user may do on this member. */
   readonly user: { readonly name: string; readonly role: string };
   readonly actions: readonly ActionName[];
 }
 
-/** The JSON body of `POST /api/NAME`, by name. Every response is `{ message }`. */
+/** Maps each action NAME to the JSON body of `POST /api/NAME`. All respond with `{ message }`. */
 export interface ActionBodies {
   /** Without `to`, the leader picks another voter. */
   readonly 'transfer-leadership': { readonly to?: number | undefined };

@@ -53,10 +53,11 @@ export interface ChangeResult {
   /** The new configuration. */
   readonly membership: Membership;
   /**
-   * Members that still lack slots of earlier configurations; usually none. Until they catch up,
-   * keep the removed members running, because those may hold the missing slots. A change that
-   * removes a member waits, up to its timeout, for every member to catch up. Any other change waits
-   * only for the members that are up.
+   * The members that still lack slots of earlier configurations; usually none. Until they catch up,
+   * do not shut down removed members, which may hold the missing slots.
+   *
+   * If a change removes a member, the call waits until every member has caught up or the timeout
+   * expires. Otherwise the call waits only for the members that are up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }

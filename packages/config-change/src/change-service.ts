@@ -48,7 +48,7 @@ interface DeferredCall {
 }
 
 const defaultTimeoutMs = 60_000;
-/** How long a `change` call waits for a replica that started without a group to join one. */
+/** If the replica is not in a group yet, how long a `change` call waits for it to join one. */
 const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
@@ -138,6 +138,7 @@ export class ChangeService implements ApplicationLayer {
     this.#replica = replica;
   }
 
+  /** Handles a notification from the engine. */
   onRequest(request: LayerRequest): void {
     const event = request as ChangeNotification;
     switch (event.kind) {

@@ -16,7 +16,7 @@ export type ChangeRequestId = number;
 /** The sender is in configuration `number` and has every slot up to `through`. */
 export interface ReplicaPosition {
   readonly number: number;
-  readonly store: StoreId; // The random ID of this incarnation of the sender's log.
+  readonly store: StoreId; // The random ID of the sender's durable store.
   readonly through: Slot;
 }
 
@@ -31,7 +31,7 @@ type ChangeReply = { readonly requestId: ChangeRequestId } & (
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
-  /** The requested configuration. Its number is one higher than that of its predecessor. */
+  /** The requested configuration. Its number is one higher than that of the one it replaces. */
   readonly target: Membership;
   readonly isForced: boolean; // If true, the leader does not wait for new members to catch up.
 }
@@ -43,11 +43,14 @@ export type ConfigMessage =
    * configuration replies with `announce`. A receiver in an earlier one replies with `status`.
    */
   | ({ readonly kind: 'status' } & ReplicaPosition)
-  /** Announces a configuration, decided in the slot before `firstSlot`. The reply is `status`. */
+  /**
+   * Announces a configuration, which was decided in the slot before `membership.firstSlot`. The
+   * reply is `status`.
+   */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
-   * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
-   * `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
+   * Asks which slots are decided. Non-members send it because they get no heartbeats. Members reply
+   * with `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
    */
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
@@ -74,7 +77,7 @@ export interface ActiveChange {
 /** One replica's point-in-time view of the group. */
 export interface GroupView {
   readonly membership: Membership;
-  readonly peers: readonly PeerStatus[]; // Includes non-members that poll with `poll`.
+  readonly peers: readonly PeerStatus[]; // Includes non-members that send `poll`.
   /** The members that have yet to confirm that they have all slots of earlier configurations. */
   readonly waitingFor: readonly ReplicaId[];
   readonly change: ActiveChange | undefined;

@@ -37,9 +37,9 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * it has no configuration or cannot reach the members that it knows. A new replica with no
    * `peers` trusts the first group that contacts it. This list never changes the membership.
    *
-   * If a member is not at its stored address, the replica also tries the address listed here, so a
-   * group can restart after its addresses have changed. To store the new addresses, use
-   * `change({ move })` from @rsl/config-change.
+   * If a member is unreachable at the address stored in the configuration, the replica also tries
+   * the address listed here, so a group can restart after its addresses have changed. To store the
+   * new addresses, use `change({ move })` from @rsl/config-change.
    */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<PrimaryLimits>;
@@ -47,16 +47,16 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;
   /**
-   * Slots whose commands are not executed, at most 1,024: a last resort for a command that crashes
-   * every replica. List only slots that no replica has executed, and list them on every replica.
-   * Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
+   * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
+   * crashes every replica. List only slots that no replica has executed, and list them on every
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
    *
-   * The replica records the slots in its log, so later starts skip them without this option. It
-   * does not remember a slot that is more than `slotsInFlightMax` past the end of the log. A slot
-   * that the replica's snapshot shows as executed is refused with RSL_INVALID_OPTION.
+   * The replica records the slots in its log, so it still skips them after a restart without this
+   * option. Slots more than `slotsInFlightMax` past the end of the log are not remembered. Listing
+   * a slot that the replica's snapshot shows as executed fails with RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
-  /** Slots to remove from the recorded skipped slots, to correct a mistake in `skip`. */
+  /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
    * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each layer wraps the layers
@@ -91,14 +91,16 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 }
 
 /**
- * Leader leases. They are safe only if no clock drifts by more than `drift`, and wall clocks
- * include any time that a machine was paused. Read docs/decisions/0013-leases.md before use.
+ * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if
+ * wall clocks account for any time that a machine was paused. Read docs/decisions/0013-leases.md
+ * before use.
  */
 export interface LeaseOptions {
   /**
-   * How long a member that grants the lease refuses to help elect another leader. At most 4,000 ms,
-   * less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. A member with
-   * a shorter election timeout grants no lease, so reads may then need a quorum round trip.
+   * How long a member refuses to help elect another leader after granting a lease. Must be at most
+   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. A
+   * member grants no lease if its own election timeout is shorter than this duration. Reads may
+   * then need a quorum round trip.
    */
   readonly durationMs: number;
   /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
@@ -176,8 +178,8 @@ export interface MemberStatus extends PeerStatus {
 }
 
 /**
- * How well a member keeps up, as the leader sees it. The leader's own entry has only
- * `executedThrough` and `votePayload`; its counts are 0.
+ * How well a member keeps up, as the leader sees it. In the leader's own entry, only
+ * `executedThrough` and `votePayload` are meaningful, and the counts are 0.
  */
 export interface MemberHealth {
   /**
@@ -191,7 +193,7 @@ export interface MemberHealth {
   readonly queuedBytes: number;
   /** The number of slots that the leader has sent to this voter and that still await its vote. */
   readonly slotsOutstanding: number;
-  /** The highest slot that the leader sent to the member, and the age of the last proposal sent. */
+  /** The highest slot sent to the member, and how long ago the leader last sent it a proposal. */
   readonly lastSend: { readonly slot: Slot; readonly ageMs: number } | undefined;
   /** The highest slot that the member acknowledged to the leader, and how long ago it did so. */
   readonly lastVote: { readonly slot: Slot; readonly ageMs: number } | undefined;
@@ -206,7 +208,7 @@ export interface PeerReport {
   readonly id: ReplicaId;
   /** The time since the reply arrived. An idle group may suspend requests; see `quiesceAfterMs`. */
   readonly ageMs: number;
-  /** How long a later request has been waiting for its reply, or 0 if no request is waiting. */
+  /** How long the peer has left a newer request unanswered, or 0 if no request is pending. */
   readonly unansweredMs: number;
   readonly executedThrough: Slot;
   /** The text that the peer passed to `setMetadata`. Only members receive it. */
@@ -217,9 +219,11 @@ export interface PeerReport {
 export interface Alarm {
   /**
    * - `diverged`: the results or state of `member` differ from a quorum's. If `member` is this
-   *   replica, no quorum agrees, and the replica rejects reads and new commands with RSL_DIVERGED.
+   *   replica, the replicas differ and no quorum agrees on one state. This replica then rejects
+   *   reads and new commands with RSL_DIVERGED.
    * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
-   * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
+   * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
+   *   machine sees) follows one of the slower clocks.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `layers-differ`: `member` and this replica have different `layers`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
@@ -250,13 +254,15 @@ export interface Alarm {
 export interface ReplicaStatus {
   readonly group: string;
   readonly self: ReplicaId;
-  /** The random ID of this replica's log. To vote, the replica needs this ID in the membership. */
+  /**
+   * The random ID of this replica's log. The replica votes only if the membership lists this ID.
+   */
   readonly store: StoreId;
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
    *   members that its log has not been replaced by an older copy.
-   * - `non-voter`: replicates without voting, because the configuration does not list its store ID
-   *   or because the replica has lost its state and is fetching a copy from its peers.
+   * - `non-voter`: replicates without voting. Either the configuration has no voter with this
+   *   replica's `store`, or the replica has lost its state and is fetching a copy from its peers.
    * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
@@ -355,8 +361,8 @@ export interface HistogramTotals {
   readonly count: number;
   readonly sum: number;
   /**
-   * The buckets that have samples, in ascending order. The counts are not cumulative. The bounds
-   * are inclusive: every power of two, and three evenly spaced integers between two powers.
+   * The buckets that have samples, in ascending order. The counts are not cumulative. Upper bounds
+   * are inclusive, and there are four per power of two: …, 8, 10, 12, 14, 16, 20, 24, …
    */
   readonly buckets: readonly (readonly [upperBound: number, count: number])[];
 }
@@ -500,11 +506,11 @@ export interface SessionRelay {
    */
   lookUp(session: SessionId): SessionLookup;
   /**
-   * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
-   * the codec's `admitCommand` or `decodeCommand`. `role` defaults to `admin`, and is checked
-   * against `StateMachine.commandRole`.
+   * Like `Replica.proposeMany`, but takes ownership of the bytes, and validates each command with
+   * the codec's `admitCommand` or `decodeCommand`. `role` is the client's role. It defaults to
+   * `admin`, and is checked against `StateMachine.commandRole`.
    *
-   * Throws only for an invalid range or timeout. `results` receives all other errors, possibly
+   * Throws only if `range` or `timeoutMs` is invalid. `results` receives all other errors, possibly
    * before this method returns. A rejected command does not affect the other commands. The outcome
    * `not-executed` applies only to this attempt: another copy of a resent command may execute.
    */
@@ -588,19 +594,20 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Creates the group unless it exists. It is safe to call at every start, on any or all members.
-   * Waits until all `members` are up and have agreed on the configuration, and resolves with
-   * `bootstrapped` once a quorum has stored it durably. Resolves with `already-bootstrapped` if the
-   * group exists, and either has these members or has changed its members since it was created. A
+   * Creates the group unless it exists. It is safe to call at every start, on any or all members. A
    * replica that is not among `members` never creates the group, but waits to learn of it.
    *
-   * Rejects with RSL_ALREADY_BOOTSTRAPPED if the group still has its first configuration and
-   * `members` contradicts it, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   * For a new group, waits until all `members` are up and have agreed on the configuration, and
+   * resolves with `bootstrapped` once a quorum has stored it durably. Rejects with
+   * RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   *
+   * For an existing group, resolves with `already-bootstrapped`. However, if the group still has
+   * its first configuration and `members` contradicts it, rejects with RSL_ALREADY_BOOTSTRAPPED.
    *
    * If `members` or `peers` lists any other replica, a replica with an empty log trusts only the
-   * listed replicas. If all their logs are empty and no other replica answers, they create a new
-   * group. Once a group has grown, therefore, list at least one member whose log would survive the
-   * loss of this replica's log.
+   * listed replicas. If all of them have lost their logs and no other replica answers, they create
+   * a second group. To prevent this after adding members, list at least one member that would not
+   * lose its log together with this replica.
    */
   bootstrap(
     members: readonly PeerAddress[],
@@ -638,8 +645,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   /**
    * Sets an application-defined number from 0 to 2^64 − 1, such as this member's load. The leader
    * shows the number in this member's `health`. The number is 0 after each start. A voter sends it
-   * with every vote and heartbeat reply, and an observer every `statusIntervalMs`. Throws
-   * RSL_INVALID_OPTION.
+   * with every vote and heartbeat reply, and an observer sends it every `statusIntervalMs`. Throws
+   * RSL_INVALID_OPTION for an invalid number.
    */
   setVotePayload(payload: bigint | number): void;
   /**
@@ -668,8 +675,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
    * takes a few round trips. It gives up after two election timeouts or one second, whichever is
    * shorter. The replica then fails pending calls, flushes the log, and closes the log and
-   * transport. Idempotent, except that `transfer: false` ends an earlier call's wait for a
-   * transfer.
+   * transport. Idempotent, but a second call with `transfer: false` stops waiting for the transfer.
    */
   close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */

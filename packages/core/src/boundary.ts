@@ -58,7 +58,7 @@ export interface CommandSource {
   requeueFromOlderBallots(ballot: Ballot): void;
 }
 
-/** Is notified when this replica becomes the leader and when it stops leading. */
+/** Receives a call when this replica becomes the leader and when it stops leading. */
 export interface LeadershipListener {
   begin(ballot: Ballot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
@@ -85,7 +85,7 @@ export interface Application {
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
-  /** Rejects reads and new commands with `error`, until it is called again with undefined. */
+  /** Makes reads and new commands fail with `error`. Pass undefined to accept them again. */
   setDivergence(error: RslError | undefined): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
@@ -130,9 +130,9 @@ export interface EngineCalls {
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
-   * Resolves when a leader asks this replica to take over. So that the caller can update the
-   * election policy first, the engine delays the leader's request until `awaitHandover` is called
-   * again, but for at most one heartbeat interval.
+   * Resolves when a leader asks this replica to take over. The engine holds back the leader's
+   * request so that the caller can first update the election policy. The request proceeds when
+   * `awaitHandover` is called again, or after one heartbeat interval.
    */
   awaitHandover(): Promise<void>;
 }
@@ -151,9 +151,9 @@ export interface Engine {
   /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
   /**
-   * Records in the log that a layer has found a divergence or, if `finding` is undefined, that the
-   * divergence is resolved. If this replica is the one at fault, the engine stops once the record
-   * is durable.
+   * Records in the log that a layer has found a divergence (replicas whose states differ). If
+   * `finding` is undefined, records that the divergence is resolved. If this replica is the one at
+   * fault, the engine stops once the record is durable.
    */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
   status(): EngineStatus;

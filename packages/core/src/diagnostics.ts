@@ -48,7 +48,7 @@ export interface SlotMessage extends DiagnosticSource {
   readonly durationMs: number;
 }
 
-/** A message on `rsl:leadership`. `state` is the name of the replica's corresponding event. */
+/** A message on `rsl:leadership`: the replica has emitted the event whose name is in `state`. */
 export interface LeadershipMessage extends DiagnosticSource {
   readonly state: 'leading' | 'recovered' | 'following';
   /** Undefined if no leader is known. */
@@ -64,7 +64,7 @@ export interface MembershipMessage extends DiagnosticSource {
   readonly membership: Membership;
 }
 
-/** A message on `rsl:alarm`: an alarm of the replica's status began or ended. */
+/** A message on `rsl:alarm`: one of the replica's alarms was raised or cleared. */
 export interface AlarmMessage extends DiagnosticSource {
   readonly alarm: Alarm;
   readonly isActive: boolean;
@@ -100,7 +100,10 @@ export const isSameAlarm = (a: Alarm, b: Alarm): boolean =>
 const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
   alarms.filter((alarm) => !others.some((other) => isSameAlarm(alarm, other)));
 
-/** Publishes a replica's events. Subscribers run after the protocol step that caused the event. */
+/**
+ * Publishes a replica's events on the channels. `prepare` returns a function that publishes an
+ * event, so that subscribers run only after the protocol has finished handling its current input.
+ */
 export class ReplicaDiagnostics implements EventObserver {
   readonly #source: DiagnosticSource;
   readonly #alarms = { application: [] as readonly Alarm[], engine: [] as readonly Alarm[] };
@@ -114,21 +117,25 @@ export class ReplicaDiagnostics implements EventObserver {
     switch (kind) {
       case 'leading':
       case 'recovered':
-        return this.#prepare(leadershipChannel, [{ state: kind, leader, ballot: payload.ballot }]);
+        return this.#createPublisher(leadershipChannel, [
+          { state: kind, leader, ballot: payload.ballot },
+        ]);
       case 'following':
-        return this.#prepare(leadershipChannel, [{ state: kind, ...payload, ballot: undefined }]);
+        return this.#createPublisher(leadershipChannel, [
+          { state: kind, ...payload, ballot: undefined },
+        ]);
       case 'configuration':
-        return this.#prepare(membershipChannel, [payload]);
+        return this.#createPublisher(membershipChannel, [payload]);
       case 'alarms':
-        return this.#prepare(alarmChannel, this.#updateAlarms(payload));
+        return this.#createPublisher(alarmChannel, this.#updateAlarms(payload));
       case 'stopped':
-        return this.#prepare(stopChannel, [payload]);
+        return this.#createPublisher(stopChannel, [payload]);
       default:
         return undefined;
     }
   }
 
-  #prepare(target: Channel, messages: readonly object[]): (() => void) | undefined {
+  #createPublisher(target: Channel, messages: readonly object[]): (() => void) | undefined {
     if (!target.hasSubscribers || messages.length === 0) return undefined;
     return () => {
       for (const message of messages) target.publish({ ...this.#source, ...message });
@@ -136,8 +143,9 @@ export class ReplicaDiagnostics implements EventObserver {
   }
 
   /**
-   * Returns the alarms that began or ended. The engine and the application report their alarms
-   * separately, and an alarm stays active as long as either of them reports it.
+   * Returns the alarms that began or ended. The replica's protocol side (`engine`) and state
+   * machine side (`application`) report alarms separately. An alarm is active while either side
+   * reports it.
    */
   #updateAlarms({ alarms, side }: EventPayload<'alarms'>): readonly object[] {
     const previous = this.#alarms[side];

@@ -6,13 +6,13 @@ import type { Timings } from './limits.ts';
 import { type ElectionPolicy, priorityMax } from './paxos/election/policy.ts';
 import type { ReplicaId } from './paxos/membership.ts';
 
-const withheldMax = 1_024;
+const withheldIdsMax = 1_024;
 const timeoutMsMax = 2 ** 31;
 
 const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
   typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max;
 
-/** Returns the initial policy. If `canLead` is a hook, it counts as false until it answers. */
+/** Returns the initial policy. A `canLead` function is treated as false until its first result. */
 export function resolveElectionPolicy(options: ElectionOptions, timings: Timings): ElectionPolicy {
   const { acceptLeader, canLead = true, priority = 0 } = options;
   if (typeof canLead !== 'function' && typeof canLead !== 'boolean')
@@ -44,9 +44,9 @@ export function checkFlag(name: string, value: unknown): boolean {
 /** Validates the argument of `withholdVotes`. Returns a copy that the caller cannot modify. */
 export function checkWithheld(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
-  const isList = Array.isArray(from) && from.length <= withheldMax;
+  const isList = Array.isArray(from) && from.length <= withheldIdsMax;
   if (isList && from.every((id) => isIntegerIn(id, 1, 65_535))) return [...(from as ReplicaId[])];
-  const reason = `expected 'all' or an array of at most ${withheldMax} replica IDs (1 to 65535)`;
+  const reason = `expected 'all' or an array of at most ${withheldIdsMax} replica IDs (1 to 65535)`;
   throw new InvalidOptionError('from', reason);
 }
 

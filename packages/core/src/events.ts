@@ -14,7 +14,7 @@ import type { Logger } from './ports/logger.ts';
  * application, which runs the state machine. `error` is derived from `stopped`.
  */
 export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
-  /** All active alarms of one side. This event is published only on a diagnostics channel. */
+  /** All active alarms of one side. Published through `node:diagnostics_channel` only. */
   alarms: [event: { readonly side: 'application' | 'engine'; readonly alarms: readonly Alarm[] }];
 }
 
@@ -38,7 +38,7 @@ type Listener = Parameters<EventEmitter['on']>[1];
 /** How long a replica may take to close before its unhandled error ends the process anyway. */
 const closeMsMax = 5_000;
 
-/** A replica that was removed from its group stops with an error, but nothing has gone wrong. */
+/** True if the replica stopped because it was removed from its group, which is not a failure. */
 const isRemoval = (error: RslError): boolean => error.code === 'RSL_RETIRED';
 
 /** Logs the error with which a replica is about to stop. */
@@ -120,7 +120,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   // `once` and `prependOnceListener` need no overrides: they call `on` and `prependListener`.
   override on(event: unknown, listener: Listener): this {
     super.on(event as 'stopped', listener);
-    if (event === 'stopped') this.#repeatStop(listener);
+    if (event === 'stopped') this.#replayStopped(listener);
     return this;
   }
 
@@ -130,11 +130,11 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
 
   override prependListener(event: unknown, listener: Listener): this {
     super.prependListener(event as 'stopped', listener);
-    if (event === 'stopped') this.#repeatStop(listener);
+    if (event === 'stopped') this.#replayStopped(listener);
     return this;
   }
 
-  #repeatStop(listener: Listener): void {
+  #replayStopped(listener: Listener): void {
     const stop = this.#stop;
     if (stop === undefined) return;
     this.#isStopHandled = true;
@@ -146,7 +146,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
 
   #onStopped(stop: EventPayload<'stopped'>): void {
     const { error } = stop;
-    // A replica that stops on an error must still release its directory lock and listening port.
+    // Close even after a failure, to release the directory lock and the listening port.
     const closing = this.close();
     this.#ended.abort(error ?? new ClosedError('the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
@@ -159,9 +159,9 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   }
 
   /**
-   * Emits `error` once the replica has closed, or after `closeMsMax`. A replica whose state has
-   * diverged marks its snapshots as unusable while it closes. If the error ended the process first,
-   * every restart would load those snapshots and fail again.
+   * Emits `error`, which may end the process, once the replica has closed or `closeMsMax` has
+   * passed. The wait lets a replica whose state has diverged mark its snapshots as unusable.
+   * Otherwise every restart would load those snapshots and fail again.
    */
   #raiseOnceClosed(error: RslError, closing: Promise<void>): void {
     const raise = (): void => {

@@ -9,11 +9,14 @@ export const frameOverheadBytes = 64 * KiB;
 /** Every replica handles a command of this size, whatever its limits are. */
 export const alwaysFitsBytes = frameOverheadBytes / 2 - KiB;
 
-/** The limits that can be set with `limits: {…}`. Each is an integer from 1 to a stated maximum. */
+/** The limits that the `limits` option can set. Each is an integer from 1 to its stated maximum. */
 export interface PrimaryLimits {
   /** The size of one encoded command. Larger ones are rejected. Default: 1 MiB, at most 16 MiB. */
   readonly commandBytesMax: number;
-  /** The target size of a batch, which a command may exceed. Default: 256 KiB, at most 16 MiB. */
+  /**
+   * The target size of a batch. A batch with a large command can exceed it. Default: 256 KiB, at
+   * most 16 MiB.
+   */
   readonly batchBytesMax: number;
   /** The number of commands in one batch. Default: 8,192, at most 65,535. */
   readonly batchCommandsMax: number;
@@ -38,7 +41,10 @@ export interface PrimaryLimits {
    * of overhead per slot. Default: 16 MiB, at most 2 GiB.
    */
   readonly streamBytesMax: number;
-  /** `Replica.executed` streams that may wait for a slot at once. Default: 1,024, at most 2^20. */
+  /**
+   * The number of `Replica.executed` streams that may be waiting for their next slot at the same
+   * time. Default: 1,024, at most 2^20.
+   */
   readonly streamsMax: number;
   /** Members of one configuration. Default: 31, at most 255. */
   readonly membersMax: number;
@@ -71,8 +77,9 @@ export interface DerivedLimits {
    */
   readonly logReserveBytes: number;
   /**
-   * With `isolation: 'thread'`: the ring buffer that carries decided slots to the state machine.
-   * It is allocated at startup. Its size is rounded down to a power of two, and is at least 4 KiB.
+   * With `isolation: 'thread'`: the size of the ring buffer that carries decided slots to the state
+   * machine. It is rounded down to a power of two, and is at least 4 KiB. The buffer is allocated
+   * at startup.
    */
   readonly slotRingBytesMax: number;
   /**
@@ -101,8 +108,8 @@ export const defaultPrimaryLimits: PrimaryLimits = {
 
 /** The highest value of each primary limit. */
 export const highestLimits: PrimaryLimits = {
-  // A value is at most a batch plus a command. These two limits ensure that the largest value and a
-  // full log queue together fit into one log append.
+  // A Paxos value is no larger than the sum of these two limits. They are low enough that one log
+  // append can hold the largest value plus `logQueueBytesMax`.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
   // A batch stores its number of segments (runs of commands from one replica) in 16 bits. In the
@@ -136,7 +143,7 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   const { slotsInFlightMax } = primary;
   const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;
   const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, pipelineBytesMax);
-  // The leader may use the default pipeline depth even if this replica's depth is lower.
+  // Assume that the leader has at least the default pipeline depth, even if this replica has less.
   const leaderPipelineSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
   // A frame can hold the largest value that the highest limits allow. A replica can therefore
   // exchange values with members that have higher limits. It can also send values that it logged
@@ -145,27 +152,27 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   return {
     ...primary,
     undecidedBytesMax,
-    // Allow several pipelines. If a follower ignored new proposals while it fetched one missing
-    // slot, it would have to fetch those slots too.
+    // Several times the pipeline depth, so that a follower keeps voting while it fetches a missing
+    // slot. Otherwise it would miss the new proposals, and would have to fetch those slots too.
     voteAheadSlotsMax: 4 * leaderPipelineSlots,
     frameBytesMax,
     // An empty queue must accept any frame, with the transport's own headers.
     sendQueueBytesMax: frameBytesMax + frameOverheadBytes,
     // Several followers can each have a full pipeline of commands waiting.
     forwardedBytesMax: 4 * undecidedBytesMax,
-    // A frame holds up to one batch, so a single follower can fill the pipeline.
+    // Each frame holds up to one batch, so this many frames let one follower fill the pipeline.
     forwardsInFlightMax: slotsInFlightMax,
     // Large enough for a follower to catch up faster than the group advances, but capped because a
     // large reply delays the frames behind it.
     replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
-    // A leader sends a follower at most `sendQueueBytesMax` bytes that the follower has not made
-    // durable. The log queue holds that much, whatever limits the two replicas have. A slow disk
-    // therefore delays 2a messages, but does not cause them to be dropped.
+    // At least `sendQueueBytesMax`, whatever limits the replicas have. A leader never has more than
+    // that in flight to a follower, so a slow disk on the follower delays 2a messages but does not
+    // cause them to be dropped.
     logQueueBytesMax: 4 * pipelineBytesMax,
     // A new leader needs space to write new votes for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
-    // Holds a full pipeline, which can be decided all at once. The ring buffers between the threads
-    // split any record that is too large for them.
+    // Room for all undecided values, which may be decided at once. A single value need not fit,
+    // because the ring buffer splits large records.
     slotRingBytesMax: undecidedBytesMax,
     // Commands queued on the worker cannot be canceled, so queue just enough to keep the pipeline
     // busy.
@@ -184,7 +191,7 @@ export function clientConnectionLimitsOf({
   return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
 }
 
-/** The limits of a replica that sets none. Only the primary limits can be passed as options. */
+/** The default limits, including the derived limits, which cannot be passed as options. */
 export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The default timings, in milliseconds of a monotonic clock. */
@@ -200,7 +207,8 @@ export const defaultTimings = {
   learnStallMs: 2_000,
   /**
    * A leader transfers leadership after this long without progress in writing its log or in
-   * fetching decided slots. Keep it below `learnStallMs`, or the leader campaigns again first.
+   * fetching decided slots. Keep it below `learnStallMs`. Otherwise a leader that cannot fetch
+   * slots campaigns again instead of transferring leadership.
    */
   leaderStallMs: 1_000,
   /** How long to wait for the reply to a request for missing decided slots. */

@@ -33,7 +33,7 @@ import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** The maximum length of `skip`, a last resort for slots whose commands crash every replica. */
+/** The maximum length of the `skip` option, which lists slots that must not be executed. */
 export const skippedSlotsMax = 1_024;
 
 export interface SkipOptions {
@@ -294,7 +294,7 @@ const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax i
 const fixedSizeAdvice =
   'it fits every command and batch, so set only commandBytesMax or batchBytesMax';
 
-/** What to do instead of setting each derived limit. */
+/** The advice for a user who sets a derived limit, which is fixed or computed from others. */
 const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
   undecidedBytesMax: pipelineAdvice,
   voteAheadSlotsMax: 'set slotsInFlightMax instead',
@@ -314,7 +314,7 @@ export const derivedLimitsKey = Symbol.for('rsl.derivedLimits');
 
 /**
  * Returns the limits that a replica with this `limits` option uses, including the derived ones.
- * Throws RSL_INVALID_OPTION if a name is not a primary limit or a value is out of range.
+ * Throws RSL_INVALID_OPTION if `options` has an unknown or derived limit, or a value out of range.
  */
 export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
   for (const [name, advice] of Object.entries(adviceByDerivedLimit)) {

@@ -70,7 +70,7 @@ const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, sign
 export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;
-  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
+  readonly store: StoreId; // The random ID of the replica's log.
   /** Closes the layers (plug-ins), the log and the transport. Call it after stopping the engine. */
   readonly close: () => Promise<void>;
 }
@@ -177,6 +177,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     application.throwIfClosed();
     application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
+    // A snapshot is being loaded. Wait for the load to end, but not for any particular slot.
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
@@ -291,7 +292,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       self: this.id,
       store,
       ...status,
-      // An engine on a worker thread may report a stale value that is below `executedThrough`.
+      // The status of an engine on a worker thread can be stale. Never report these two slots as
+      // lower than `executedThrough`.
       proposedThrough: Math.max(status.proposedThrough, executedThrough),
       dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
@@ -317,10 +319,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return { ...application.metrics.totals(), ...engine.histograms() };
   }
 
-  #combineCounters(ofEngine: Readonly<Record<string, number>>): Record<string, number> {
+  #combineCounters(engineCounters: Readonly<Record<string, number>>): Record<string, number> {
     const { application, logger } = this.#context;
-    const logLinesDropped = (ofEngine.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
-    return { ...ofEngine, ...application.counters(), logLinesDropped };
+    const logLinesDropped = (engineCounters.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
+    return { ...engineCounters, ...application.counters(), logLinesDropped };
   }
 
   async close(options: CloseOptions = noOptions): Promise<void> {
@@ -336,12 +338,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, close, engine } = this.#context;
     this.#election.close();
     const { ballot, state } = engine.status();
-    // Hand over leadership. A candidate does so too, because its phase 1 has deposed the leader.
+    // Hand over leadership. A candidate also hands over, because its phase 1 has deposed the
+    // previous leader.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
       const handover = engine.call('handOver');
       application.beginClosing();
-      // Ignore errors: the call fails only if the engine stops first, which the `stopped` event
-      // reports.
+      // Ignore errors: the call fails only if the engine stops first, and `stopped` reports why.
       await handover.catch(() => {});
     }
     engine.stop();

@@ -1,4 +1,4 @@
-/** Finds misspelt names, for error messages. */
+/** Detects misspelled names, and suggests corrections for error messages. */
 import { closest, distance } from 'fastest-levenshtein';
 import { InvalidOptionError } from './errors/errors.ts';
 

@@ -19,7 +19,7 @@ import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planStoreIdChange } from './write/store-id-change.ts';
 import { buildWriteGroup } from './format/record.ts';
-import { findReplacements } from './read/recover.ts';
+import { findIntactCopies } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
 
 const modeDescriptions = {
@@ -32,7 +32,7 @@ const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
     // If any values are corrupt ("lost"), search the log for intact copies of them.
-    if (state.lost.size > 0) await findReplacements(state);
+    if (state.lost.size > 0) await findIntactCopies(state);
   },
 };
 
@@ -65,8 +65,8 @@ export class FileLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // Report the position from when the log was opened. Appends since then have advanced it, which
-    // could hide that the log was replaced by an older copy.
+    // Report the log position as of `open`. Peers detect a log restored from an old backup by its
+    // lower position, which later appends could hide.
     return { ...this.info(), position: this.#positionAtOpen };
   }
 

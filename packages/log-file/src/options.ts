@@ -10,11 +10,14 @@ const MiB = 1024 * KiB;
 /** Options for `fileLog` and `sharedFileLog`. */
 export interface FileLogOptions {
   /**
-   * How appends are written. `thread`, the default, uses a dedicated writer thread. `inline` blocks
-   * the calling thread until the data is on disk. `none` also writes on the calling thread, but
-   * syncs only on close. With `none`, data survives a process crash, but a machine crash can lose
-   * acknowledged writes: the log then fails to open with `RSL_LOG_UNSYNCED`. If a majority of the
-   * machines crash together, acknowledged commands are lost.
+   * How appends are written:
+   * - `thread`, the default, uses a dedicated writer thread.
+   * - `inline` blocks the calling thread until the data is on disk.
+   * - `none` writes on the calling thread, but syncs only on close.
+   *
+   * With `none`, data survives a process crash, but a machine crash can lose acknowledged writes:
+   * the log then fails to open with `RSL_LOG_UNSYNCED`. If a majority of the machines crash
+   * together, acknowledged commands are lost.
    */
   readonly sync?: 'thread' | 'inline' | 'none';
   /**
@@ -33,17 +36,17 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it stops the
-   * log, so `open` fails unless the limit is at least the amount that the replica can queue. That
-   * amount is at most 97 MiB.
+   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it would stop
+   * the log, so `open` fails if the replica could queue more than the limit. A replica queues at
+   * most 97 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
   /**
-   * After this much idle time, the log writes a marker to prove that its last write was synced. If
-   * that write is later corrupted, recovery then cannot mistake it for a write that a crash
-   * interrupted. 1 to 60,000 ms. Defaults to 100.
+   * After this much idle time, the log writes a marker to prove that its last write was synced. The
+   * marker lets recovery tell later corruption of that write from a write that a crash interrupted.
+   * 1 to 60,000 ms. Defaults to 100.
    */
   readonly syncMarkerDelayMs?: number;
   /**
@@ -70,6 +73,7 @@ export const defaultOptions: ResolvedOptions = {
 /** One segment is being written, the next is being prepared, and an old one is being reclaimed. */
 const segmentsMin = 3;
 
+/** The minimum, maximum and step of each numeric option. */
 const ranges = {
   segmentBytes: [64 * KiB, 1024 * MiB, blockBytes],
   writeBytesMax: [64 * KiB, 64 * MiB, blockBytes],
@@ -124,8 +128,8 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
 
 export function checkReserveFits(limits: Limits, options: ResolvedOptions): void {
   const { segmentBytes, storeBytesMax } = options;
-  // Require the reserve for elections, and as much again for commands. Add one segment, because the
-  // oldest segment may hold mostly truncated slots.
+  // Require `logReserveBytes`, which is kept free for elections, plus the same amount for commands.
+  // Add one segment, because the oldest segment may hold mostly truncated slots.
   const storeBytesMin = 2 * limits.logReserveBytes + segmentBytes;
   if (storeBytesMax < storeBytesMin) {
     const expected = `at least ${storeBytesMin} (a segment plus twice the reserve for elections)`;

@@ -26,7 +26,7 @@ const char* nameOf(Status status) {
   return "";
 }
 
-/** Runs an operation that stores to the mapping. Returns `truncated` if it raises SIGBUS. */
+/** Runs `run`, which writes to the mapped file. Returns `truncated` if a write raises SIGBUS. */
 template <class Run>
 Status guarded(Run run) {
   Status status = Status::truncated;
@@ -45,7 +45,7 @@ class CommitWorker : public Napi::AsyncWorker {
   CommitWorker(const Napi::Function& done, const Napi::Object& log, const Napi::Value& records,
                const Napi::Value& retained, Commit commit)
       : AsyncWorker(done, "rsl:log-nvm"), commit_(std::move(commit)) {
-    // Protect these from garbage collection while the worker runs.
+    // Protect the log and the buffers from garbage collection while the worker runs.
     Receiver().Set("log", log);
     Receiver().Set("records", records);
     Receiver().Set("retained", retained);
@@ -87,7 +87,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
  private:
-  /** Throws if the log is closed, instead of dereferencing a null pointer. */
+  /** Returns the log. Throws if it is closed. */
   rsl::Log<rsl::Mapping>& log() {
     if (log_ == nullptr) throw Napi::Error::New(Env(), "the log is closed");
     return *log_;
@@ -126,7 +126,10 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     return log().readRetained(area.Data()) ? area : info.Env().Undefined();
   }
 
-  /** Arguments: records, recordsBytes, head, firstSlot, retained?, retainedLength, done?. */
+  /**
+   * Commits a change, on the thread pool if the callback `done` is given. The arguments are
+   * records, recordsBytes, head, firstSlot, retained?, retainedLength and done?.
+   */
   Napi::Value commit(const Napi::CallbackInfo& info) {
     rsl::Change change;
     change.records = info[0].As<Napi::Uint8Array>().Data();
@@ -134,7 +137,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     change.head = toUint64(info[2]);
     change.firstSlot = toUint64(info[3]);
     if (!info[4].IsUndefined()) {
-      // The area is written in 8-byte words, so the array's length must be a multiple of 8.
+      // The retained area is written in 8-byte words, so this array must be padded to whole words.
       change.retained = info[4].As<Napi::Uint8Array>().Data();
       change.retainedLength = static_cast<std::uint32_t>(toUint64(info[5]));
     }
@@ -149,9 +152,9 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
   /**
-   * Copies whole records from [from, to), flags corrupt values, and returns the bytes copied. If
-   * the first record does not fit, returns its size as a negative number. If the first record's
-   * header is corrupt, returns 0.
+   * Copies whole records from the positions [from, to) into an array, and flags corrupt values.
+   * Returns the number of bytes copied. If the first record does not fit, returns its size as a
+   * negative number. If the first record's header is corrupt, returns 0.
    */
   Napi::Value scan(const Napi::CallbackInfo& info) {
     const std::uint64_t from = toUint64(info[0]), to = toUint64(info[1]);

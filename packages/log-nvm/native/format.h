@@ -1,4 +1,5 @@
-// The on-device structures. Each is little-endian and takes exactly one cache line.
+// The on-device structures. Each is little-endian and takes exactly one cache line. After its
+// headers, the file has two *retained* areas for the log's metadata, and then the ring of records.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -73,7 +74,10 @@ struct Header {
   bool verifies(std::uint64_t id) const {
     return checksum == checksumOf(*this, id) && head <= tail && retainedArea < 2;
   }
-  /** The commit word for this header: unique per sequence number, and robust against bit flips. */
+  /**
+   * Returns this header's commit word. It is a checksum of the sequence number, so that a bit flip
+   * does not turn it into the other header's word.
+   */
   std::uint64_t commitWord(std::uint64_t id) const {
     return Crc64::of(&sequence, sizeof sequence, id);
   }

@@ -18,7 +18,8 @@ class Guard {
     static std::once_flag once;
     std::call_once(once, install);
     sigjmp_buf target;
-    // SA_NODEFER leaves the signal mask unchanged, so skip the system call that would save it.
+    // Pass 0 to skip the system call that saves the signal mask. The handler is installed with
+    // SA_NODEFER, so the mask never needs restoring.
     if (sigsetjmp(target, 0) != 0) {
       jumpTarget = nullptr;
       return false;
@@ -39,8 +40,8 @@ class Guard {
 
   static void onBusError(int signal, siginfo_t* info, void* context) {
     if (jumpTarget != nullptr) siglongjmp(*jumpTarget, 1);
-    // The signal arose outside `tryRun`, so use the previous handler. The default handler kills the
-    // process.
+    // The signal arose outside `tryRun`, so pass it to the previous handler. If there was none,
+    // restore the previous action. The faulting instruction then runs again and kills the process.
     if ((previous.sa_flags & SA_SIGINFO) != 0)
       previous.sa_sigaction(signal, info, context);
     else if (previous.sa_handler == SIG_DFL || previous.sa_handler == SIG_IGN)

@@ -1,6 +1,9 @@
-// A crash-safe log on byte-addressable persistent memory. Data that recovery reads is never
-// overwritten: a commit writes after the tail and into the inactive header, makes that durable, and
-// then switches to the new header by storing one 8-byte commit word.
+// A crash-safe log on byte-addressable persistent memory. Records lie in a ring buffer, between the
+// positions `head` and `tail`. There are two headers. An 8-byte *commit word*, stored in two
+// copies, selects the active header.
+//
+// Data that recovery reads is never overwritten. A commit writes after the tail and into the
+// inactive header, makes those writes durable, and then stores the commit word for the new header.
 //
 // Based on the multilog in "PoWER Never Corrupts" (OSDI '25). See docs/reference/nvm-format.md.
 #pragma once
@@ -35,7 +38,7 @@ struct Change {
   std::uint64_t recordsBytes = 0;
   std::uint64_t head = 0;
   std::uint64_t firstSlot = 0;
-  /** The state that must outlive the records before `head`. Null leaves it unchanged. */
+  /** Metadata to keep after the records before `head` are freed. Null leaves it unchanged. */
   const std::uint8_t* retained = nullptr;
   std::uint32_t retainedLength = 0;
 };
@@ -79,9 +82,9 @@ class Log {
     const Status status = readSuperblock();
     if (status != Status::ok) return status;
     if (!readHeader()) return Status::corrupt;
-    // Rewrite the commit words, because a killed process may have left them only in the cache. The
-    // caller is about to rely on the header that they select. That header is already durable, but
-    // the words must be durable too.
+    // Rewrite the commit words to make them durable, before the caller relies on the header that
+    // they select. A killed process may have left them only in the cache. The header itself is
+    // already durable.
     writeCommitWords(current_);
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
     return device_.fence() ? Status::ok : fail();
@@ -241,7 +244,7 @@ class Log {
   /** Visits a range of the ring as one part of the device, or as two parts if it wraps around. */
   template <class Visit>
   bool forEachPart(std::uint64_t position, std::uint64_t length, Visit visit) const {
-    const std::uint64_t ringAt = retainedAt(2);
+    const std::uint64_t ringAt = retainedAt(2);  // The ring follows retained areas 0 and 1.
     const std::uint64_t from = position % superblock_.ringBytes;
     const std::uint64_t first = std::min(length, superblock_.ringBytes - from);
     if (first > 0 && !visit(ringAt + from, std::uint64_t{0}, first)) return false;

@@ -35,7 +35,7 @@ class Mapping {
       check(::flock(file_, LOCK_EX | LOCK_NB) == 0, "flock");
       struct stat info;
       check(::fstat(file_, &info) == 0, "fstat");
-      // The file may have been replaced between open and flock.
+      // Fail if the file was deleted or replaced between open and flock.
       if (info.st_nlink == 0) throw std::system_error(ESTALE, std::generic_category(), "open");
       bytes_ = static_cast<std::uint64_t>(info.st_size);
       if (bytes_ > 0) map(assumePersistent);
@@ -65,8 +65,8 @@ class Mapping {
     struct timespec time;
     ::clock_gettime(CLOCK_MONOTONIC_COARSE, &time);
     const std::int64_t tenths = time.tv_sec * 10 + time.tv_nsec / 100'000'000;
-    if (tenths == checkedAt_) return true;
-    checkedAt_ = tenths;
+    if (tenths == checkedAtTenths_) return true;
+    checkedAtTenths_ = tenths;
     struct stat info;
     return ::fstat(file_, &info) == 0 && static_cast<std::uint64_t>(info.st_size) >= bytes_ &&
            info.st_nlink > 0;
@@ -87,7 +87,7 @@ class Mapping {
     if (length == sizeof(std::uint64_t)) {
       std::uint64_t word;
       std::memcpy(&word, from, sizeof word);
-      // A single store instruction, so that a commit word is never torn.
+      // Use a single store instruction, so that the 8-byte word that commits a write is never torn.
       *reinterpret_cast<volatile std::uint64_t*>(memory_ + at) = word;
     } else {
       std::memcpy(memory_ + at, from, length);
@@ -120,11 +120,11 @@ class Mapping {
           ::mmap(nullptr, bytes_, PROT_READ | PROT_WRITE, MAP_SHARED_VALIDATE | MAP_SYNC, file_, 0);
       pmemErrno_ = memory == MAP_FAILED ? errno : 0;
     }
-    const bool isSynchronous = memory != MAP_FAILED;
-    if (!isSynchronous)
+    const bool hasMapSync = memory != MAP_FAILED;
+    if (!hasMapSync)
       memory = ::mmap(nullptr, bytes_, PROT_READ | PROT_WRITE, MAP_SHARED, file_, 0);
     check(memory != MAP_FAILED, "mmap");
-    if (isSynchronous || assumePersistent) flush_ = best;
+    if (hasMapSync || assumePersistent) flush_ = best;
     memory_ = static_cast<char*>(memory);
     // Child processes must not inherit the mapping.
     ::madvise(memory_, bytes_, MADV_DONTFORK);
@@ -135,7 +135,7 @@ class Mapping {
   std::uint64_t bytes_ = 0;
   Flush flush_ = Flush::none;
   int pmemErrno_ = 0;
-  std::int64_t checkedAt_ = 0;
+  std::int64_t checkedAtTenths_ = 0;
 };
 
 }  // namespace rsl

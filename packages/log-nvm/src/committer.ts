@@ -1,6 +1,7 @@
 /**
  * Makes appends to the NVM log's ring buffer durable, in one commit per event loop iteration. On
- * persistent memory, a commit is synchronous. On a disk, it runs on the thread pool.
+ * persistent memory, a commit is synchronous. On a disk, it runs on the thread pool. Records are
+ * added at the ring's tail, and advancing the head frees space.
  */
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
@@ -29,8 +30,8 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /**
-   * Returns an identity record to write, with a new store ID or end marker. Called once all earlier
-   * commits have finished.
+   * If set, this entry replaces the log's identity record, which holds the store ID and the end
+   * marker. Returns the new record. Called once all earlier commits have finished.
    */
   readonly newIdentity?: () => NvmIdentity;
 }
@@ -40,7 +41,7 @@ interface PendingAppend {
  * the latest metadata, kept outside the ring so that the log can be repaired if it loses its last
  * records.
  */
-const idleMs = 100;
+const endMarkerIdleMs = 100;
 
 /** A commit exceeds this size only if it consists of a single append. */
 const commitBytesMax = 8 * 1024 * 1024;
@@ -63,7 +64,7 @@ export class Committer {
   /** The durable truncation point, which lags behind `#state.firstSlot`. */
   #durableFirstSlot: number;
   #failure: RslError | undefined;
-  #idleWaiters: (() => void)[] = [];
+  #drainWaiters: (() => void)[] = [];
   #stopIdleTimer: (() => void) | undefined;
   #isClosing = false;
 
@@ -74,7 +75,7 @@ export class Committer {
     this.#clock = clock;
     this.#isPersistentMemory = native.flushInstruction !== '';
     this.#durableFirstSlot = state.firstSlot;
-    this.#markEndWhenIdle();
+    this.#queueEndMarkerWhenIdle();
   }
 
   /** Bytes appended but not yet durable. */
@@ -105,25 +106,25 @@ export class Committer {
     this.#isClosing = true;
     this.#stopIdleTimer?.();
     await this.#drain();
-    this.#markEnd();
+    this.#queueEndMarker();
     await this.#drain();
   }
 
-  #markEndWhenIdle(): void {
+  #queueEndMarkerWhenIdle(): void {
     if (this.#stopIdleTimer !== undefined || this.#isClosing || this.#state.isEndMarked) return;
     let { tail } = this.#state;
-    this.#stopIdleTimer = this.#clock.everyMs(idleMs, () => {
+    this.#stopIdleTimer = this.#clock.everyMs(endMarkerIdleMs, () => {
       const isIdle = tail === this.#state.tail && this.#pending.length === 0;
       tail = this.#state.tail;
       if (!isIdle) return;
       this.#stopIdleTimer?.();
       this.#stopIdleTimer = undefined;
-      this.#markEnd();
+      this.#queueEndMarker();
     });
   }
 
   /** Queues a commit that writes the end marker, unless the marker is already up to date. */
-  #markEnd(): void {
+  #queueEndMarker(): void {
     if (this.#state.isEndMarked || this.#failure !== undefined) return;
     const newIdentity = () => this.#state.identityWithEndMarker();
     // If the commit fails, the next append reports the failure.
@@ -134,7 +135,7 @@ export class Committer {
   /** Resolves once no commit is scheduled or running. */
   async #drain(): Promise<void> {
     while (this.#isScheduled || this.#isCommitting) {
-      await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+      await new Promise<void>((resolve) => this.#drainWaiters.push(resolve));
     }
   }
 
@@ -145,13 +146,13 @@ export class Committer {
     this.#clock.defer(() => {
       this.#isScheduled = false;
       this.#commitNext();
-      this.#notifyIfIdle();
+      this.#notifyIfDrained();
     });
   }
 
-  #notifyIfIdle(): void {
+  #notifyIfDrained(): void {
     if (this.#isScheduled || this.#isCommitting) return;
-    for (const resolve of this.#idleWaiters.splice(0)) resolve();
+    for (const resolve of this.#drainWaiters.splice(0)) resolve();
   }
 
   #commitNext(): void {
@@ -161,7 +162,8 @@ export class Committer {
     const count = this.#countAppendsThatFit();
     const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
-      // The ring is full. A commit cannot use space that it frees, so free it in an empty commit.
+      // The ring is full. A commit cannot write into space that it frees itself, so first advance
+      // the head in a commit without appends.
       if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
       return this.#complete(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
@@ -170,8 +172,8 @@ export class Committer {
     const shouldFreeSpace = isHalfFull && newHead.from > this.#state.head;
     if (bytes === 0 && !shouldFreeSpace && this.#durableFirstSlot === this.#state.firstSlot)
       this.#complete(count);
-    // Advancing the head moves freed metadata records, such as a promise, to the metadata area. If
-    // they do not fit there, commit without advancing the head.
+    // When the head advances past metadata records, such as a promise, they move to the fixed-size
+    // metadata area. If they do not fit there, commit without advancing the head.
     else if (!shouldFreeSpace || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
@@ -227,8 +229,9 @@ export class Committer {
   }
 
   /**
-   * Commits `count` appends and advances the head to `newHead`. Returns false, without committing,
-   * if the metadata is too large.
+   * Commits `count` appends, which are encoded in the first `bytes` bytes of `#buffer`, and
+   * advances the head to `newHead`. Returns false, without committing, if the metadata is too
+   * large.
    */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
@@ -241,7 +244,7 @@ export class Committer {
         this.#applyCommit(head, bytes);
         if (identity.store === this.#state.identity.store) this.#state.identity = identity;
         else this.#state.applyIdentity(identity);
-        this.#markEndWhenIdle();
+        this.#queueEndMarkerWhenIdle();
         this.#complete(count);
       } else {
         this.#failure = commitFailedError(this.#path, status);
@@ -255,7 +258,7 @@ export class Committer {
       this.#native.commit(...args, (status) => {
         this.#isCommitting = false;
         onCommitted(status);
-        this.#notifyIfIdle();
+        this.#notifyIfDrained();
       });
     }
     return true;

@@ -24,7 +24,8 @@ export async function createLog(
       fs.linkSync(tempPath, file);
     });
   } catch (error) {
-    // The process that wins a race deletes the loser's temporary file, so the loser fails here.
+    // Ignore the error if another process created the log first. That process may even have deleted
+    // our temporary file.
     if (fs.existsSync(file)) return undefined;
     throw error;
   }

@@ -1,6 +1,6 @@
 /**
- * Repairs a corrupt NVM log by discarding its *head*: everything up to the end of the last damaged
- * record. This is safe if both conditions hold:
+ * Repairs a corrupt NVM log by discarding its *head*: the oldest records, through the last damaged
+ * one. This is safe if both conditions hold:
  *
  * - Every slot is either included in a snapshot or has a record after the damage.
  * - The end marker, a separate copy of the promise and other metadata, was written after the
@@ -22,7 +22,7 @@ export async function discardDamagedHead(
   { findSnapshotSlot, logger }: OpenContext,
 ): Promise<boolean> {
   const { end, gaps } = identity;
-  const { damageEnd, highestSlot } = surveyRing(native, gaps);
+  const { damageEnd, highestSlot } = scanForDamage(native, gaps);
   if (end === undefined || end.position < damageEnd) return false;
   const records: LogRecord[] = [];
   forEachRestoredRecord({ records: end.records, to: end.position }, (memory, header) => {
@@ -49,14 +49,14 @@ export async function discardDamagedHead(
 }
 
 /**
- * Returns the position at which the last damage ends, ignoring corrupt slot values. Also returns
- * the highest slot that a readable record mentions.
+ * Returns the position at which the last damaged record ends, and the highest slot in any readable
+ * record. A slot's record does not count as damaged if only its value is corrupt.
  *
  * After damage, the scan searches for the next valid header. It cannot mistake part of a value for
  * a header, because a header's checksum includes its position and is seeded with the log's random
  * ID.
  */
-function surveyRing(
+function scanForDamage(
   native: NativeLog,
   gaps: readonly Gap[] | undefined,
 ): { readonly damageEnd: number; readonly highestSlot: Slot } {

@@ -3,15 +3,18 @@ import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol'
 import type { FileId } from '@rsl/storage';
 import type { Successor } from '@rsl/storage/inspect';
 
-/** A copy of the state that must survive if the log loses the records before `position`. */
+/** Records where the log ends, and the state to restore if the log loses its newest records. */
 export interface EndMarker {
   readonly position: number;
   readonly votes: VoteBounds;
-  /** The promise and the other metadata records, encoded as in the ring and then in base64. */
+  /** The promise and the other metadata records, in the log's record format, as base64. */
   readonly records: string;
 }
 
-/** A range of positions that was lost. Scans skip it, and visit `records` in its place. */
+/**
+ * A range of log positions whose records were lost. A scan of the log skips the range, and reads
+ * the saved metadata in `records` instead.
+ */
 export interface Gap extends Pick<EndMarker, 'records'> {
   readonly from: number;
   readonly to: number;
@@ -25,17 +28,17 @@ export interface NvmIdentity {
   /** The log position at which the store ID last changed. Earlier records belong to a former ID. */
   readonly lifeFrom: number;
   /**
-   * The last slot whose votes from a former store ID remain valid. The slots up to this one were
-   * already decided when the ID changed.
+   * The slot through which the log was decided when the store ID last changed. Votes cast under a
+   * former ID remain valid only up to this slot.
    */
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileId;
-  /** Written when the log is idle or closes. Usable only while its position is the log's tail. */
+  /** Written when the log is idle or closes. It becomes outdated with the next append. */
   readonly end?: EndMarker | undefined;
   /** The lost ranges, in ascending order. */
   readonly gaps?: readonly Gap[] | undefined;
-  /** See `LogInfo.lostTail`. */
+  /** Upper bounds on the votes that may have been lost. See `LogInfo.lostTail`. */
   readonly lostTail?: VoteBounds | undefined;
   /** The new group, if disaster recovery replaced this group. The log then cannot be opened. */
   readonly successor?: Successor;

@@ -1,6 +1,6 @@
 /**
- * Inspects an NVM log and produces the same kind of report as for a file log. The scan continues
- * past any damage.
+ * Inspects a persistent-memory (NVM) log, which is a ring buffer of records, and produces the same
+ * kind of report as for a file log. The scan continues past any damage.
  */
 import { checkOptionNames } from '@rsl/core/internal';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -56,6 +56,7 @@ class RingInspector {
     await this.#flush(head);
     for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#area.identity.gaps)) {
       if (gap !== undefined) {
+        // A gap is a range whose records were lost. Visit the metadata that replaces them.
         forEachRestoredRecord(gap, onRecord);
         await this.#flush(from);
         continue;
@@ -80,7 +81,8 @@ class RingInspector {
     if (isSlotRecord(header)) return this.#addValue(memory, header, position);
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
-    // Skip promises from before the store ID changed, which made the replica a new acceptor.
+    // Skip promises made before the log's ID last changed (at position `lifeFrom`). A new ID makes
+    // the replica a new acceptor.
     if (record.kind !== 'promise' || position >= this.#area.identity.lifeFrom)
       this.#addMetadata(record, position);
   }
@@ -95,7 +97,8 @@ class RingInspector {
     const { checksum, isValueCorrupt, length: bytes, slot } = header;
     const { formerThrough, lifeFrom } = this.#area.identity;
     const ballot = ballotOf(memory, header);
-    // A vote under an earlier store ID is valid only if it was decided, and implies no promise.
+    // A vote cast before the log's ID changed implies no promise. It remains valid only if its slot
+    // was decided by then, which is true of the slots up to `formerThrough`.
     const isFormerVote = ballot !== undefined && position < lifeFrom;
     if (!isFormerVote || slot <= formerThrough)
       this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
@@ -111,8 +114,8 @@ class RingInspector {
   }
 
   /**
-   * Passes the collected records to the visitor. They are grouped by the chunk that was read,
-   * because the ring does not record where an append ends.
+   * Passes the collected records to the visitor. Unlike a file log, the ring does not record where
+   * an append ends, so the visitor is called once per chunk read instead of once per append.
    */
   async #flush(offset: number): Promise<void> {
     const records = this.#batch;

@@ -7,7 +7,9 @@ export const layout = {
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // A commit word selects the current header. Each item has its own page, to isolate media errors.
+  // The file has two headers, and the 8-byte *commit word* says which one is current. The
+  // superblock and the commit word are stored twice (A and B). Each of the six has its own page, so
+  // that a media error affects only one.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
@@ -36,7 +38,7 @@ export const layout = {
 
   /** The `kind` value of a padding record, which fills the rest of a block and is ignored. */
   padKind: 0,
-  /** Marks a record whose value is corrupt ("lost"). Only the addon's `scan` output has it set. */
+  /** Flags a record whose value is corrupt. It appears only in the output of the addon's `scan`. */
   lostFlag: 1,
 } as const;
 

@@ -1,6 +1,7 @@
 /**
  * The metadata area of a persistent-memory log holds the log's identity and the records that must
- * survive truncation, such as the promise and the configuration. C++ calls it the "retained area".
+ * survive truncation, such as the promise and the configuration. The native addon calls it the
+ * "retained area".
  */
 import { CorruptionError } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -30,8 +31,8 @@ export function encodeMetadataArea(
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
   writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
-  // If the contents are too large, omit the end marker, which is used to repair a damaged log. This
-  // is safe: without the marker, a log that loses its last records fails to open.
+  // If the contents are too large, omit `identity.end`, which is used to repair a damaged log. This
+  // is safe: a log that then loses its last records fails to open instead of being repaired.
   if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
     return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;

@@ -83,7 +83,7 @@ export class NvmLogStore implements LogStore {
         return;
       }
       const record = readRecord(memory, header);
-      // A new store ID makes the replica a new acceptor, so promises before the change are void.
+      // Skip promises from before the last `changeStoreId`, which made this replica a new acceptor.
       const isObsoletePromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });

@@ -41,7 +41,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Factory<LogStore> =>
   nvmLog(path, options);
 
-/** Returns undefined if the file is missing or cannot be read. Opening the log reports why. */
+/** Like `statSync`, but returns undefined on any error. Opening the log reports real problems. */
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path);

@@ -86,9 +86,9 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
         const chunks = gap === undefined ? readChunks(log, from, to) : paddingChunks(from, to);
         copyRecords(path, chunks, newLog, state);
       }
-      // `origin` identifies the log's original file, and a mismatch shows that the log is a copy.
-      // Point it at the new file only if the log is not a copy. A copy must stay detectable,
-      // because another replica may be voting with the original.
+      // `origin` is the ID of the log's original file, so a log in any other file is a copy. Update
+      // `origin` only if this log is the original. A copy must stay detectable, because another
+      // replica may be voting with the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);

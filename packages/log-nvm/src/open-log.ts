@@ -34,7 +34,7 @@ export async function openLog(
 ): Promise<OpenLogResult> {
   const openFile = (file: string): NativeLog => {
     const native = openNative(file, options.assumePmem);
-    // `flushInstruction` is empty unless the file is on persistent memory.
+    // `flushInstruction` is set only if the file is on persistent memory.
     if (!options.requirePmem || native.flushInstruction !== '') return native;
     const reason = native.pmemUnavailableReason;
     native.close();
@@ -92,8 +92,8 @@ async function recoverState(
 }
 
 /**
- * Reads the ring buffer, repairing it if necessary. Throws and changes nothing if it is corrupt and
- * cannot be repaired safely.
+ * Reads the log's ring buffer, repairing it if necessary. Throws and changes nothing if the ring is
+ * corrupt and cannot be repaired safely.
  */
 async function readOrRepairRing(
   path: string,

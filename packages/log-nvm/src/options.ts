@@ -12,8 +12,8 @@ export interface NvmLogOptions {
    */
   readonly bytes?: number;
   /**
-   * Fails with `RSL_DEVICE_UNAVAILABLE` if the file is not on persistent memory. Defaults to false,
-   * in which case such a file is made durable with msync.
+   * If true, opening fails with `RSL_DEVICE_UNAVAILABLE` unless the file is on persistent memory.
+   * If false (the default), a file on other storage is made durable with msync.
    */
   readonly requirePmem?: boolean;
   /**
@@ -23,8 +23,8 @@ export interface NvmLogOptions {
   readonly assumePmem?: boolean;
   /**
    * Declares that the file was moved here rather than copied. A replica stops voting if its log
-   * appears to be a copy, and this option prevents that. Unsafe if a replica has since voted with
-   * the original or another copy. Defaults to false.
+   * appears to be a copy, and this option prevents that. Unsafe if a replica has voted using the
+   * original file, or another copy, since this file was made. Defaults to false.
    */
   readonly moved?: boolean;
 }

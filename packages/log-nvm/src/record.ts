@@ -12,7 +12,7 @@ import { layout } from './layout.ts';
 const { lineBytes } = layout;
 const twoPow32 = 2 ** 32;
 
-/** The order is part of the format: a kind is stored as its index plus 1. Kind 0 marks padding. */
+/** The record kinds. Do not reorder: each is stored as its index plus 1, and 0 marks padding. */
 const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'promise',
   'vote',

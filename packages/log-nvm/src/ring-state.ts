@@ -25,7 +25,7 @@ interface Span {
   metadata: readonly LogRecord[];
 }
 
-/** A position to which the head can move, with the metadata to save from the records before it. */
+/** A possible head (start) of the log, and the metadata to save from the records before it. */
 export type RingHead = Pick<Span, 'from' | 'metadata'>;
 
 export class RingState {
@@ -35,7 +35,7 @@ export class RingState {
   tail: number;
   firstSlot: Slot; // Lower slots have been truncated.
   readonly ringBytes: number;
-  readonly lostValues = new LostValues(); // Tracks the values that are corrupt ("lost").
+  readonly lostValues = new LostValues(); // Tracks corrupt values.
 
   readonly #index = new SlotIndex();
   readonly #metadata = new MetadataRecords();
@@ -75,7 +75,7 @@ export class RingState {
     return ballot === undefined || position >= idChangePosition || slot <= decidedAtIdChange;
   }
 
-  /** Returns false if the record is malformed. */
+  /** Updates the state with one record from the ring. Returns false if the record is malformed. */
   applyRecord(memory: ByteView, header: RecordHeader, position: number): boolean {
     const span = this.#getOrStartSpan(position);
     if (isSlotRecord(header)) {
@@ -115,7 +115,10 @@ export class RingState {
     this.#index.put({ slot, ballot, ...location, length, checksum, relocated: false });
   }
 
-  /** Records that a value is corrupt. Another intact record for the slot may still replace it. */
+  /**
+   * Records that the value at `position` is corrupt. If the index points to another record for the
+   * slot, that record is reported as intact, since it may make up for the loss.
+   */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
     this.lostValues.markLost(slot, ballot);
@@ -187,7 +190,10 @@ export class RingState {
     return { ...this.identity, end, gaps: this.identity.gaps?.filter(({ to }) => to > this.head) };
   }
 
-  /** Discards the promise and the undecided votes. Call once the new identity is durable. */
+  /**
+   * Switches to a new store ID, and discards the promise and the undecided votes. Call once
+   * `identity` is durable.
+   */
   applyIdentity(identity: NvmIdentity): void {
     const { formerThrough } = identity;
     this.identity = identity;

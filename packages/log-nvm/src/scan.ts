@@ -80,7 +80,7 @@ export function scanRing(
 
 /**
  * Visits the metadata records that replace a gap's lost records. They are reported at the gap's
- * last position. If the log's store ID changed within the gap, they then belong to the new ID.
+ * last position, so that if the log's ID changed within the gap, they belong to the new ID.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,
@@ -92,7 +92,7 @@ export function forEachRestoredRecord(
   );
 }
 
-/** Visits the records in the first `bytes` of `memory`, which holds the ring from `position`. */
+/** Visits the records in the first `bytes` of `memory`, which starts at `position` in the ring. */
 export function forEachRecord(
   memory: ByteView,
   bytes: number,

@@ -35,7 +35,7 @@ export async function createViaTempFile(
   }
 }
 
-/** Allocates every block up front, so that a commit never waits for the file system to do so. */
+/** Creates a zero-filled file, so that a commit never waits for blocks to be allocated. */
 async function writeZeros(file: string, bytes: number): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {

@@ -12,7 +12,7 @@ export type MemberAddress = string | Addresses;
 export type MemberAddresses = Readonly<Record<ReplicaId, MemberAddress>>;
 
 const idMax = 65_535;
-/** The most addresses that a configuration stores for one member. */
+/** The maximum number of addresses that a configuration can store for one member. */
 const addressesMax = 16;
 
 export const describe = (value: unknown): string =>

@@ -40,14 +40,14 @@ import type { Members } from './members.ts';
 /** What a node runs: the result of `defineMachine`, or a byte-level state machine. */
 export type NodeMachine = Machine | StateMachine;
 
-/** The type of the commands that the replica of machine `M` takes. */
+/** The command type of a replica that runs machine `M`. */
 export type CommandOf<M> = M extends Machine
   ? Invocation
   : M extends { readonly codec: CommandCodec<infer C, unknown> }
     ? C
     : Uint8Array;
 
-/** The type of the results that the replica of machine `M` returns. */
+/** The result type of a replica that runs machine `M`. */
 export type CommandResultOf<M> = M extends Machine
   ? unknown
   : M extends { readonly codec: CommandCodec<never, infer R> }
@@ -68,9 +68,9 @@ export interface NodeSnapshotOptions extends Omit<SnapshotsOptions, 'store'> {
 
 /** Where diagnostic reports are written, and how many are retained. */
 export interface ReportOptions {
-  /** Created when the first report is written. Defaults to `dataDir/reports`. */
+  /** The directory for reports, created with the first report. Defaults to `dataDir/reports`. */
   readonly directory?: string;
-  /** How many reports of this node are retained: 1 to 1,000, default 5. The oldest is deleted. */
+  /** How many of this node's most recent reports to keep: 1 to 1,000, default 5. */
   readonly keep?: number;
 }
 
@@ -115,8 +115,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly bootstrap?: boolean;
   /**
-   * Whether this node, while it leads, lets a member that has lost its data vote again once that
-   * member has caught up. Defaults to true. If false, call `members.renew` yourself.
+   * If true (the default), a member that has lost its data may vote again as soon as it has caught
+   * up. If false, you must call `members.renew` yourself. The leader's setting applies.
    */
   readonly renewsLostStores?: boolean;
   /**
@@ -149,8 +149,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
 }
 
 /**
- * Maps each event of a node to its arguments. A listener for `leading`, `recovered`, `retired` or
- * `stopped` that is added while that condition holds is still called, once and asynchronously.
+ * Maps each event of a node to its arguments. If you add a listener for `leading`, `recovered`,
+ * `retired` or `stopped` while the node is already in that state, the listener is still called,
+ * once and asynchronously.
  */
 export interface NodeEvents extends ReplicaEvents {
   /** This node was removed from the group, and no member needs it. It stops 5 s later. */
@@ -159,7 +160,7 @@ export interface NodeEvents extends ReplicaEvents {
 
 /** A session with the commands of machine `M`. */
 export interface NodeSession<M> extends Session<CommandOf<M>, CommandResultOf<M>> {
-  /** Like `RslNode.commands`, but the handlers also receive this session's ID. */
+  /** Like `RslNode.commands`, but the command handlers also receive this session's ID. */
   readonly commands: CommandsOf<M>;
 }
 
@@ -179,7 +180,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * for up to `timeoutMs`. It rejects with the handler's ApplicationError, or with an RslError.
    */
   readonly commands: CommandsOf<M>;
-  /** One function for each query. It runs on this node, and is linearizable by default. */
+  /** One function for each query. Queries run on this node, and are linearizable by default. */
   readonly queries: QueriesOf<M>;
   /** Lists and changes the members of the group. */
   readonly members: Members;

@@ -42,13 +42,13 @@ export interface ConnectOptions<M extends Machine = Machine>
    */
   readonly machine?: M;
   /**
-   * TLS options, as in `{ key, cert, ca }`. The client then connects only to members of `group`. If
-   * it authenticates with a password, `{ ca }` is enough.
+   * TLS options, as in `{ key, cert, ca }`. With TLS, the client connects only to members of
+   * `group`. A client that authenticates with a password needs only `{ ca }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a node's address to the address to connect to. By default, only DNS is used. */
   readonly resolve?: AddressResolver | undefined;
-  /** Options for the TCP connection, or another connector. */
+  /** Options for the TCP connection, or a custom connector to use instead. */
   readonly transport?: TcpClientOptions | ClientConnector;
 }
 
@@ -120,14 +120,14 @@ function resolveConnector(
   { addresses, logger, resolve, tls }: ConnectOptions,
   transport: ConnectOptions['transport'] = {},
 ): { readonly connector: ClientConnector; readonly tlsPorts: readonly TlsControl[] } {
-  const isReplaced = hasMethod(transport, 'connect');
+  const isCustomConnector = hasMethod(transport, 'connect');
   for (const [name, value] of Object.entries({ resolve, tls })) {
-    if (isReplaced && value !== undefined)
+    if (isCustomConnector && value !== undefined)
       throw new InvalidOptionError(name, 'cannot apply to a replaced `transport`; pass it there');
-    if (!isReplaced && isRecord(transport) && Object.hasOwn(transport, name))
+    if (!isCustomConnector && isRecord(transport) && Object.hasOwn(transport, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to connect`);
   }
-  if (isReplaced) return { connector: transport as ClientConnector, tlsPorts: [] };
+  if (isCustomConnector) return { connector: transport as ClientConnector, tlsPorts: [] };
   if (!isRecord(transport))
     throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);

@@ -25,8 +25,8 @@ const unreportedCodes = new Set([
 ]);
 
 /**
- * The errors whose messages a report may include, because only the library writes them. The message
- * of any other error may quote text from the application.
+ * The error codes whose messages a report may include, because those messages contain only the
+ * library's own text. Other messages may quote text from the application.
  */
 const safeMessageCodes = new Set([
   'RSL_CONTRACT_VIOLATION',
@@ -144,14 +144,15 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
 }
 
 /**
- * Describes an error and its causes, omitting messages that may contain application data. Once a
- * message is omitted, `mayBeSafe` is false for all of that error's causes.
+ * Describes an error and its causes, omitting messages that may contain application data. If an
+ * error's message is omitted, the messages of all its causes are omitted too.
  */
-function describeError(error: unknown, mayBeSafe: boolean, causesLeft: number): object {
+function describeError(error: unknown, mayIncludeMessage: boolean, causesLeft: number): object {
   if (!(error instanceof Error)) return { type: typeof error };
   const { cause, message, name } = error;
   const isRslError = error instanceof RslError;
-  const isSafe = mayBeSafe && (isRslError ? safeMessageCodes.has(error.code) : 'syscall' in error);
+  const isSafe =
+    mayIncludeMessage && (isRslError ? safeMessageCodes.has(error.code) : 'syscall' in error);
   const { code, slot } = error as { readonly code?: unknown; readonly slot?: unknown };
   return {
     name: /^\w{0,60}(Error|Violation)$/.test(name) ? name : undefined,
@@ -184,7 +185,7 @@ function describeReplica(replica: ReportedReplica): object {
   return { status, metrics, limits: replica.limits };
 }
 
-/** A JSON replacer that omits the status fields that the application sets, at any depth. */
+/** A JSON replacer that omits application-defined status fields, however deeply they are nested. */
 const omitUserData = (key: string, value: unknown): unknown =>
   key === 'leaderCookie' || key === 'votePayload' ? undefined : value;
 

@@ -1,8 +1,8 @@
 /**
  * Creates the group in the background at the first start, and logs what the node is waiting for.
  *
- * The replica joins an existing group by itself: it keeps asking the listed members for their
- * configuration, and they answer once a membership change is adding it.
+ * Joining an existing group needs no code here. The replica keeps asking the listed members for
+ * their configuration, and they answer once a membership change has begun to add the replica.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
@@ -43,11 +43,12 @@ export class GroupFinder {
     // Only one node proposes the group, because each node accepts only one proposal in its
     // lifetime. Competing proposals with different member lists, such as one from a fourth node
     // that starts early, could prevent the group from ever forming.
-    if (bootstrap ?? members[0]?.id === this.#replica.id) this.#run(this.#createGroup());
-    this.#run(this.#reportWhileWaiting());
+    if (bootstrap ?? members[0]?.id === this.#replica.id)
+      this.#runInBackground(this.#createGroup());
+    this.#runInBackground(this.#reportWhileWaiting());
   }
 
-  #run(task: Promise<void>): void {
+  #runInBackground(task: Promise<void>): void {
     task.catch((err: unknown) => {
       if (this.#replica.ended.aborted) return;
       this.#options.logger.error({ event: 'bootstrap', err }, 'failed to create the group');
@@ -66,8 +67,9 @@ export class GroupFinder {
 
   async #createGroup(): Promise<void> {
     const { bootstrap, logger, members } = this.#options;
-    // If the group has grown and all of the listed members have lost their data, only the unlisted
-    // members know that it exists. They keep dialing this node, so give them time to get through.
+    // Wait before creating the group, in case it already exists. If each node in `members` has lost
+    // its data, only members that were added later know of the group. They keep dialing this node,
+    // so give them time to connect.
     if (bootstrap === undefined && this.#needsGroup) await this.#sleep(contactWaitMs);
     while (this.#needsGroup) {
       try {

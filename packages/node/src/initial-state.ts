@@ -50,10 +50,10 @@ async function targetOf({
 }: NewNode): Promise<offline.RestoreTarget> {
   if (typeof dataDir !== 'string' || dataDir === '')
     throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
-  const used = await offline.findExistingFile(dataDir);
-  if (used === undefined) return { to: join(dataDir, 'snapshots'), group };
+  const existingFile = await offline.findExistingFile(dataDir);
+  if (existingFile === undefined) return { to: join(dataDir, 'snapshots'), group };
   throw new InvalidOptionError(
     'dataDir',
-    `${dataDir} already contains ${relative(dataDir, used)}; use a new directory`,
+    `${dataDir} already contains ${relative(dataDir, existingFile)}; use a new directory`,
   );
 }

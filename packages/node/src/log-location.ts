@@ -1,7 +1,6 @@
 /**
- * Records in `dataDir` where a node's log is, to detect a `log` option that was changed without a
- * migration. Without this check, the node would start with an empty log, as if it had lost its
- * disk.
+ * Records the location of a node's log in `dataDir`. This detects a `log` option that was changed
+ * without a migration, which would otherwise start the node with an empty log.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve, sep } from 'node:path';
@@ -12,7 +11,7 @@ import type { LogStore } from '@rsl/core/protocol';
 const defaultLocation = 'log';
 const unknownLocation = 'a custom store';
 
-const fileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
+const locationFileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
 
 /**
  * Returns the location to record. A path within `dataDir` is made relative, so that it stays valid
@@ -24,7 +23,8 @@ function locationOf(dataDir: string, { location = unknownLocation }: Factory<Log
 }
 
 function readLocation(dataDir: string): string | undefined {
-  if (existsSync(fileOf(dataDir))) return readFileSync(fileOf(dataDir), 'utf8').trimEnd();
+  if (existsSync(locationFileOf(dataDir)))
+    return readFileSync(locationFileOf(dataDir), 'utf8').trimEnd();
   return existsSync(join(dataDir, defaultLocation, 'identity')) ? defaultLocation : undefined;
 }
 
@@ -68,7 +68,7 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
 /** Records the location of `log`. Writes nothing if the node has only ever used the default log. */
 export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void {
   const location = locationOf(dataDir, log);
-  const file = fileOf(dataDir);
+  const file = locationFileOf(dataDir);
   try {
     // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
     if (!existsSync(dataDir) || readLocation(dataDir) === location) return;

@@ -31,7 +31,7 @@ export interface AddOptions extends ChangeCallOptions {
   readonly role?: MemberStatus['role'];
 }
 
-/** Changes that take effect together. They are applied in the order of the fields. */
+/** Changes that take effect together. They are applied in the order in which they are declared. */
 export interface MembersChange {
   readonly remove?: ReplicaId | readonly ReplicaId[];
   readonly add?: MemberAddresses;
@@ -55,16 +55,19 @@ export interface MembersChangeResult {
 
 /**
  * The members of the group. A change can be made on any member, and needs a majority of the voters.
- * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. It
- * rejects with RSL_INVALID_OPTION, with RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed, or
- * with RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
+ * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. A
+ * change rejects with:
+ * - RSL_INVALID_OPTION if an argument is invalid.
+ * - RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed.
+ * - RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
  */
 export interface Members {
   /** The members as this node knows them, in order of ID. Empty until it has found its group. */
   list(): readonly NodeMember[];
   /**
-   * Adds members, once they are running and have caught up. They may be started before or during
-   * the call. Skips those that are already members with the same address and role.
+   * Adds nodes as members, once they are running and have caught up. The nodes may be started
+   * before or during the call. Skips any node that is already a member with the same address and
+   * role.
    */
   add(members: MemberAddresses, options?: AddOptions): Promise<MembersChangeResult>;
   /** Removes members. A removed node that is running emits `retired`, and then stops. */
@@ -153,10 +156,11 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
 }
 
 /**
- * True if another change probably caused `error`, so that a retry may succeed. This includes a
- * change that has just timed out, which the leader drops shortly afterwards. `from-member` means
- * that this node is not a member. If its read barrier succeeded anyway, another change is usually
- * adding or renewing it.
+ * True if another change probably caused `error`, so that a retry may succeed. The other change may
+ * be one that has just timed out, which the leader drops shortly afterwards.
+ *
+ * The rule `from-member` fails if this node is not a member. But the node has just passed a read
+ * barrier, which usually means that another change is adding or renewing it.
  */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&
@@ -184,8 +188,8 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
 }
 
 /**
- * Applies `edit`, but skips additions and moves that have already taken effect. Every node may run
- * the same program and request the same change.
+ * Applies `edit`, but skips additions and moves that have already taken effect. This lets all nodes
+ * run the same program, and request the same change, without errors.
  */
 async function applyEdit(
   replica: MembersReplica,
@@ -195,7 +199,7 @@ async function applyEdit(
 ): Promise<MembersChangeResult> {
   const { add: requested = [], ...others } = edit;
   const isOnlyAdding = requested.length > 0 && Object.values(others).flat().length === 0;
-  const findMissing = (): typeof requested => {
+  const findNotYetAdded = (): typeof requested => {
     const kept = replica.status().members.filter(({ id }) => !edit.remove?.includes(id));
     return requested.filter(({ addresses, id, role }) => {
       const member = kept.find((other) => other.id === id);
@@ -207,10 +211,10 @@ async function applyEdit(
   const isMoved = ({ addresses, id }: PeerAddress): boolean =>
     replica.status().members.some((m) => m.id === id && haveSameAddresses(m.addresses, addresses));
   const isDone = (): boolean =>
-    isOnlyMoving ? move.every(isMoved) : isOnlyAdding && findMissing().length === 0;
+    isOnlyMoving ? move.every(isMoved) : isOnlyAdding && findNotYetAdded().length === 0;
   try {
     if (!isDone()) {
-      const result = await layer.change({ ...edit, add: findMissing() }, options);
+      const result = await layer.change({ ...edit, add: findNotYetAdded() }, options);
       return { configuration: result.membership.number, waitingFor: result.waitingFor };
     }
   } catch (error) {

@@ -2,14 +2,14 @@
 import type { EventEmitter } from 'node:events';
 import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 
-export interface ListedNode {
+export interface MembershipCheckOptions {
   /** Whether this node, if started without data, would create a group of only itself. */
   readonly bootstrapsAlone: boolean;
 }
 
 export function logMembershipProblems(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
-  { bootstrapsAlone }: ListedNode,
+  { bootstrapsAlone }: MembershipCheckOptions,
   logger: Logger,
 ): void {
   let checkedConfiguration = 0;
@@ -21,8 +21,8 @@ export function logMembershipProblems(
     const member = members.find(({ id }) => id === self);
     if (member === undefined) {
       if (wasMember) return; // The node was removed, and will stop.
-      // No warning is needed. If no change is adding this node, the group refuses it, and the
-      // replica raises an alarm.
+      // Log only at the info level, because a membership change may be adding this node. If not,
+      // the group refuses the node, and the replica raises an alarm.
       return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;
@@ -33,7 +33,7 @@ export function logMembershipProblems(
           'a second group after losing its data; list the other members, or pass bootstrap: false',
       );
     }
-    // A member can vote only with the store (the log on its disk) that the configuration lists.
+    // A member can vote only if its store ID (the ID of its log) matches the configuration.
     if (member.store !== store) {
       logger.warn(
         { event: 'non-voter', store, memberStore: member.store },
@@ -59,8 +59,8 @@ export async function learnConfiguration(replica: Pick<Replica, 'barrier'>): Pro
 }
 
 /**
- * Warns if this node is a member, and the `members` option lists different peers than the group's
- * configuration.
+ * Warns if this node is a member, but its `members` option disagrees with the group's configuration
+ * about the other members' IDs.
  */
 export async function warnOfMemberListMismatch(
   replica: Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>,
@@ -80,7 +80,7 @@ export async function warnOfMemberListMismatch(
   logger.warn(
     { event: 'ignored-option', option: 'members' },
     `the list of members has the IDs ${idsOf(listed)}, but the stored members are ` +
-      `${idsOf(replica.status().members)}; the list adds or removes nobody, so correct it, or ` +
+      `${idsOf(replica.status().members)}; the list cannot change them, so correct it, or ` +
       'use node.members or `rsl-server members`',
   );
 }

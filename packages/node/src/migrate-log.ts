@@ -7,7 +7,9 @@ import { recordLogLocation } from './log-location.ts';
 import { defaultGroup } from './options.ts';
 import { resolveLog } from './storage.ts';
 
-/** Options for `migrateLog`. `id`, `dataDir`, `group` and `limits` are those of `startNode`. */
+/**
+ * Options for `migrateLog`. Pass the same `id`, `dataDir`, `group` and `limits` as to `startNode`.
+ */
 export interface MigrateLogOptions
   extends Pick<core.MigrateLogOptions, 'limits' | 'logger' | 'onProgress'> {
   readonly id: number;
@@ -20,9 +22,9 @@ export interface MigrateLogOptions
 }
 
 /**
- * Moves the log of a stopped node to another store. Afterwards, start the node with `to` as its
- * `log` option; it is still a voter. If the migration is interrupted, call this function again.
- * See `migrateLog` in @rsl/core for the guarantees and errors.
+ * Moves the log of a stopped node to another store. The node keeps its right to vote. Afterwards,
+ * start the node with `to` as its `log` option. If the migration is interrupted, call this function
+ * again. See `migrateLog` in @rsl/core for the guarantees and errors.
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
   const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = options;

@@ -19,20 +19,20 @@ import { hasMethod, withOptionPrefix } from './options.ts';
 export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
-  /** True if clients share an address with a custom transport, which may bind it first. */
+  /** True if the client listener's address may already be bound by a custom transport. */
   readonly mayClientPortBeTaken?: boolean;
   /** The transports and listeners that use TLS. They all have the same TLS options. */
   readonly tlsPorts: readonly TlsControl[];
 }
 
 /**
- * Creates the transport and listener factories, without opening them. `own` is this node's entry in
- * `members`. Throws RSL_INVALID_OPTION.
+ * Creates the transport and listener factories, without opening them. `ownMember` is this node's
+ * entry in `members`. Throws RSL_INVALID_OPTION.
  */
-export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefined): Network {
+export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | undefined): Network {
   const { clients = {}, listen } = options;
-  const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
-  const hasOwnClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
+  const { client: clientAddress, tcp: peerAddress } = ownMember?.addresses ?? {};
+  const hasSeparateClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
   const given = resolveTls(options);
   // With `users`, a password can take the place of a client certificate.
   const hasPasswords = options.users !== undefined && isRecord(given);
@@ -54,18 +54,19 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   if (hasMethod(options.transport, 'open')) {
     return {
       transport: options.transport as Factory<Transport>,
-      clients: listenerAt(hasOwnClientPort ? clientAddress : (listen ?? clientAddress)),
-      mayClientPortBeTaken: needsDefaultListener && !hasOwnClientPort,
+      clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
+      mayClientPortBeTaken: needsDefaultListener && !hasSeparateClientPort,
       tlsPorts,
     };
   }
   const settings = resolveTcpOptions(options, tls, listen ?? peerAddress);
   const transport = withOptionPrefix('transport', () => tcp(settings));
   if (tls !== undefined) tlsPorts.push(transport);
-  // Create the listener even if peers and clients share a port and it goes unused. This validates
-  // its options, and reports errors under the name `clients`.
-  const listener = listenerAt(hasOwnClientPort ? clientAddress : settings.listen);
-  if (!needsDefaultListener || hasOwnClientPort) return { transport, clients: listener, tlsPorts };
+  // This listener is unused if peers and clients share a port. Create it anyway, so that invalid
+  // options are reported under the name `clients`.
+  const listener = listenerAt(hasSeparateClientPort ? clientAddress : settings.listen);
+  if (!needsDefaultListener || hasSeparateClientPort)
+    return { transport, clients: listener, tlsPorts };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
   return { ...endpoint, tlsPorts: tls === undefined ? [] : [endpoint] };
 }

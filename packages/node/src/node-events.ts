@@ -16,7 +16,7 @@ interface Condition {
   readonly args: unknown[];
   /** Aborts when the condition ends. Undefined if the condition is permanent. */
   readonly signal: AbortSignal | undefined;
-  /** The listeners that have received the event. Adding one again does not repeat the event. */
+  /** The listeners that have received the event. They do not receive it again if re-added. */
   readonly notified: WeakSet<object>;
   /** The listeners that were added late and have not been called yet. */
   readonly late: Set<Listener>;
@@ -38,7 +38,7 @@ export class NodeEventEmitter extends EventEmitter {
     },
   };
 
-  /** Passes on the events of `replica`, which must not have emitted any yet. */
+  /** Re-emits the events of `replica`, which must not have emitted any yet. */
   constructor(replica: EventEmitter<ReplicaEvents>, logger: Logger) {
     super();
     this.#logger = logger;
@@ -93,7 +93,7 @@ export class NodeEventEmitter extends EventEmitter {
     else callListener(this.#logger, this, event, listener, args);
   }
 
-  // `once` and `prependOnceListener` call these methods too.
+  // `once` and `prependOnceListener` need no override, because they call the methods below.
 
   override addListener(event: string | symbol, listener: Listener): this {
     return this.on(event, listener);
@@ -129,7 +129,8 @@ export class NodeEventEmitter extends EventEmitter {
     if (condition === undefined || condition.isEmitting) return this;
     if (condition.notified.has(listener.listener ?? listener)) return this;
     condition.late.add(listener);
-    // With a microtask here, a loop around `await once(node, 'leading')` could block all I/O.
+    // Use `setImmediate`, because with a microtask, a loop around `await once(node, 'leading')`
+    // could block all I/O.
     setImmediate(() => this.#notifyLateListeners());
     return this;
   }

@@ -12,7 +12,7 @@ import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import { checkId, describe, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';
 
-/** The name of the group, unless `startNode` or `connect` is given another. */
+/** The default group name for `startNode` and `connect`. */
 export const defaultGroup = 'default';
 
 const sharedOptionNames: OptionNames<SharedReplicaOptions> = {
@@ -55,7 +55,7 @@ const optionNames: OptionNames<NodeOptions> = {
   ...sharedOptionNames,
 };
 
-/** Returns the parsed `members`. Throws RSL_INVALID_OPTION. */
+/** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
 export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
   const { bootstrap, dataDir, id, limits, listen } = options;

@@ -1,8 +1,10 @@
 /**
- * Stores a node's new address in the group's configuration after the operator has corrected the
- * `members` option. An outdated `members` option must not undo a deliberate `members.move`. The
- * node therefore records its address options in `dataDir`, and acts only if they have changed since
- * the previous start.
+ * Updates a node's address in the group's configuration (the *stored* address) after the operator
+ * has changed it in the `members` option (the *listed* address).
+ *
+ * An outdated `members` option must not undo a call to `node.members.move()`. The node therefore
+ * records its address options in `dataDir`, and acts only if they have changed since the previous
+ * start.
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -33,9 +35,7 @@ export interface AddressHistory extends OwnAddress {
   readonly former: readonly string[];
 }
 
-/**
- * True if the node's entry in `members` corrects the `stored` address, rather than being outdated.
- */
+/** True if the listed address should replace the stored one. False if it is merely outdated. */
 function isCorrection(
   { listed, listen }: OwnAddress,
   stored: Addresses,
@@ -46,8 +46,9 @@ function isCorrection(
   const isSameEntry = !wasListed || haveSameAddresses(history.listed, listed);
   if (history !== undefined && isSameEntry && history.listen === listen) return false;
   if (listen === address || address === peerAddressOf(stored)) return true;
-  // The node does not bind the listed address, so it may be unreachable there. Treat the entry as
-  // outdated if the node binds the stored address, or if an earlier start listed the same address.
+  // The node does not listen on the listed address, so it may be unreachable there. Treat the entry
+  // as outdated if the node listens on the stored address, or if an earlier start listed the same
+  // address.
   return listen !== peerAddressOf(stored) && history?.former.includes(address) !== true;
 }
 
@@ -56,7 +57,11 @@ function isCorrection(
  * the previous `listen` option is replaced with the current one. Any other stored address, such as
  * a host name or a proxy, was chosen deliberately and is kept.
  */
-function followListen(stored: Addresses, listen: string, previous: string | undefined): Addresses {
+function replaceListenAddress(
+  stored: Addresses,
+  listen: string,
+  previous: string | undefined,
+): Addresses {
   const entries = Object.entries(stored).filter(([, address]) => address === previous);
   return { ...stored, ...Object.fromEntries(entries.map(([name]) => [name, listen])) };
 }
@@ -75,8 +80,9 @@ export function chooseOwnAddresses(
   if (isListed && !isCorrection(own, stored, history)) return undefined;
   const chosen = isListed
     ? { ...stored, ...own.listed }
-    : followListen(stored, own.listen, history?.listen);
+    : replaceListenAddress(stored, own.listen, history?.listen);
   if (haveSameAddresses(chosen, stored)) return undefined;
+  // Do not store an address that the other members could not connect to.
   const { host = '', port } = parseAddress(peerAddressOf(chosen)) ?? {};
   if (port === 0 || host === '0.0.0.0' || host === '::') return undefined;
   const isRemote = (addresses: Addresses): boolean =>
@@ -100,8 +106,8 @@ export class OwnAddressUpdater {
   readonly #own: OwnAddress;
   readonly #file: string | undefined;
   #history: AddressHistory | undefined;
-  /** The content of the file, once `#record` has run. */
-  #recorded: string | undefined;
+  /** The content of the file, once `#writeHistory` has run. */
+  #fileContent: string | undefined;
 
   constructor(
     replica: OwnReplica,
@@ -116,11 +122,11 @@ export class OwnAddressUpdater {
     this.#file = options.dataDir && resolve(options.dataDir, 'address.json');
   }
 
-  /** Starts to check this node's stored address, and to update it if needed, in the background. */
+  /** Checks this node's stored address in the background, and updates it if needed. */
   start(): void {
     this.#history = readHistory(this.#file);
     const isFirstStart = this.#history === undefined;
-    if (isFirstStart) this.#record();
+    if (isFirstStart) this.#writeHistory();
     this.#run(isFirstStart).catch((err: unknown) => {
       if (this.#replica.ended.aborted) return;
       this.#options.logger.warn({ event: 'address', err }, 'failed to store the new address');
@@ -130,17 +136,18 @@ export class OwnAddressUpdater {
   async #run(isFirstStart: boolean): Promise<void> {
     while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
     const { addresses: stored, store } = this.#member;
-    // At its first start, a new member keeps the address that `members.add` gave it. A member that
-    // has lost its data (its `store` differs) may be on a new machine, so it may need to move.
+    // At its first start, a new member keeps the address that `members.add` gave it. However, a
+    // member that has lost its data, and so has a new `store` ID, may be on a new machine.
     const mayHaveMoved = !isFirstStart || store !== this.#replica.status().store;
     if (mayHaveMoved && this.#file !== undefined) {
       const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
-    this.#record();
-    if (this.#isEntryIgnored) await learnConfiguration(this.#replica);
+    this.#writeHistory();
+    if (this.#listedDiffersFromStored) await learnConfiguration(this.#replica);
     const current = this.#member?.addresses;
-    if (current === undefined || !this.#isEntryIgnored || this.#replica.ended.aborted) return;
+    if (current === undefined || !this.#listedDiffersFromStored || this.#replica.ended.aborted)
+      return;
     const given = this.#own.listed;
     this.#options.logger.warn(
       { event: 'address', given, stored: current },
@@ -161,7 +168,7 @@ export class OwnAddressUpdater {
     return [...addressesById.values()];
   }
 
-  get #isEntryIgnored(): boolean {
+  get #listedDiffersFromStored(): boolean {
     const stored = this.#member?.addresses;
     return stored !== undefined && !haveSameAddresses(stored, { ...stored, ...this.#own.listed });
   }
@@ -180,8 +187,8 @@ export class OwnAddressUpdater {
         await this.#replica.barrier('linearizable');
         const member = this.#member;
         if (member === undefined || !haveSameAddresses(member.addresses, stored)) return;
-        // A member that has lost its data cannot request a change until the configuration lists its
-        // new `store`.
+        // A member that has lost its data cannot request a change until the configuration has its
+        // new `store` ID.
         if (member.store === this.#replica.status().store) {
           await this.#layer.change({ move: [{ id, addresses }] });
           return logger.info(fields, 'stored the new address of this member');
@@ -204,15 +211,16 @@ export class OwnAddressUpdater {
    * Writes `address.json` if its content has changed. The write is synchronous, so that it cannot
    * continue after the node has closed.
    */
-  #record(): void {
+  #writeHistory(): void {
     const addresses = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
     const text = JSON.stringify({
       ...this.#own,
       former: [...addresses].slice(-formerAddressesMax),
     });
-    this.#recorded ??= JSON.stringify(this.#history);
-    if (this.#file === undefined || text === this.#recorded || this.#replica.ended.aborted) return;
-    this.#recorded = text;
+    this.#fileContent ??= JSON.stringify(this.#history);
+    if (this.#file === undefined || text === this.#fileContent || this.#replica.ended.aborted)
+      return;
+    this.#fileContent = text;
     try {
       writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
       renameSync(`${this.#file}.new`, this.#file);

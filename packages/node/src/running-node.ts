@@ -54,7 +54,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly users: Users | undefined;
   readonly reloadTls: TlsControl['reloadTls'];
   readonly tlsStatus: TlsControl['tlsStatus'];
-  /** Set by `startNode`, before it resolves. */
+  /** The server for remote clients. Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
 
@@ -72,6 +72,7 @@ export class RunningNode extends NodeEventEmitter {
     this.users = users;
   }
 
+  /** Emits `retired`: this node was removed, and no member needs its log any more. */
   onRetired(): void {
     this.begin('retired', []);
   }

@@ -34,10 +34,10 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   checkSameCore({ ...options });
   const { bootstrap, dataDir, group = defaultGroup, id, limits, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
-  const own = members.find((member) => member.id === id);
+  const ownMember = members.find((member) => member.id === id);
   const users = resolveUsers(options.users);
   const { log, snapshots } = resolveStorage(options);
-  const network = resolveNetwork(options, own);
+  const network = resolveNetwork(options, ownMember);
   const { instance, stateMachine } = resolveMachine(options, logger);
   const reporter = new FailureReporter(options, group, logger);
   let onRetired = (): void => {};
@@ -56,7 +56,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     log,
     transport: network.transport,
     layers: [snapshots, changes],
-    peers: members.filter((member) => member !== own),
+    peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
     reporter.write(error);
     throw error;
@@ -67,7 +67,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
   const node = new RunningNode(parts);
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
-  const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
+  const bootstrapsAlone = bootstrap !== false && ownMember !== undefined && members.length === 1;
   logMembershipProblems(replica, { bootstrapsAlone }, logger);
   void warnOfMemberListMismatch(replica, members, logger);
   warnOfIgnoredOptions(options, network, logger);
@@ -82,8 +82,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
 }
 
 /**
- * Runs `finish`. If it fails, or the node emits `error` meanwhile, closes the node and rejects. The
- * caller of `startNode` cannot listen for `error` yet.
+ * Runs `finish`. If it fails, closes the node and rejects. An `error` event during `finish` is
+ * treated as a failure too, because the caller of `startNode` cannot listen for events yet.
  */
 async function finishStart(node: RunningNode, finish: () => Promise<void>): Promise<void> {
   let failure: RslError | undefined;
@@ -114,7 +114,7 @@ async function serve(
       throw err;
     options.logger.warn(
       { event: 'no-clients', error: err.message },
-      'serving no clients, because their address is in use, probably by the replaced transport; ' +
+      'serving no clients, because their address is in use, probably by the custom transport; ' +
         'list each member as { tcp, client } with two ports, or pass clients: false',
     );
     return undefined;

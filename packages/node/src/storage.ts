@@ -21,7 +21,7 @@ export function resolveStorage(options: NodeOptions): Storage {
 function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): string {
   // An absolute path stays valid if the process changes its working directory.
   if (dataDir !== undefined) return resolve(join(dataDir, name));
-  const reason = `is required, because this node stores its ${name} there; give each node its own`;
+  const reason = `is required to store this node's ${name}; give each node its own directory`;
   throw new InvalidOptionError('dataDir', reason);
 }
 
@@ -39,9 +39,10 @@ function resolveSnapshots(options: NodeOptions): Snapshots {
   if (hasMethod(options.snapshots, 'saveNow')) return options.snapshots as Snapshots;
   if (hasMethod(options.snapshots, 'open'))
     throw new InvalidOptionError('snapshots', 'this is a store; pass it as snapshots: { store }');
-  const { store: storeOption = {}, ...given } = (options.snapshots ?? {}) as NodeSnapshotOptions;
+  const { store: storeOption = {}, ...snapshotOptions } = (options.snapshots ??
+    {}) as NodeSnapshotOptions;
   const store = resolveStore(options, storeOption);
-  return withOptionPrefix('snapshots', () => snapshots({ ...given, store }));
+  return withOptionPrefix('snapshots', () => snapshots({ ...snapshotOptions, store }));
 }
 
 function resolveStore(options: NodeOptions, store: unknown): Factory<SnapshotStore> {

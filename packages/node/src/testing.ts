@@ -46,8 +46,7 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
   const layer = snapshots({
     store: memorySnapshots(snapshotDisk, ioDelay),
     keep,
-    // Save at different slots on each replica, so that their states diverge if a snapshot omits
-    // data.
+    // Save at different slots on each replica, so that an incomplete snapshot causes divergence.
     everySlots: 10 + 3 * id,
     retainSlots: 0,
     retainBytes: 0,

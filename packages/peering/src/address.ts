@@ -26,6 +26,6 @@ export function formatAddress({ host, port }: HostPort): string {
 /** True for a loopback IP address or `localhost`. Any other host name could resolve anywhere. */
 export function isLoopback(host: string): boolean {
   if (isIP(host) === 0) return host.toLowerCase() === 'localhost';
-  const v4 = host.toLowerCase().replace(/^::ffff:/, '');
-  return v4 === '::1' || (isIP(v4) === 4 && v4.startsWith('127.'));
+  const ip = host.toLowerCase().replace(/^::ffff:/, '');
+  return ip === '::1' || (isIP(ip) === 4 && ip.startsWith('127.'));
 }

@@ -9,13 +9,15 @@ import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import type { LookupFunction, Socket } from 'node:net';
 import { startHelperProcess } from '@rsl/core/internal';
 
-/** The helper is ended after this long without any answer, whether it is idle or stuck. */
+/** The helper is killed after this long without any answer, whether it is idle or stuck. */
 const silenceMsMax = 30_000;
 
 /**
- * The helper's source code. It exits with SIGKILL, because a normal exit would wait for pending
- * lookups. It signals that it is ready by sending an empty key once its thread pool has run a task.
- * A limit on processes or memory can keep that pool from starting.
+ * The helper's source code. The helper exits with SIGKILL, because a normal exit would wait for
+ * pending lookups.
+ *
+ * A limit on processes or memory can keep the helper's thread pool from starting. The helper
+ * therefore runs one task on the pool (`randomBytes`), then sends an empty key to report success.
  */
 const helperScript = `
 const dns = require('node:dns');
@@ -33,7 +35,7 @@ interface Answer {
   readonly addresses?: LookupAddress[];
 }
 
-/** Receives undefined if the helper has failed to start. */
+/** A callback for a lookup's answer. It receives undefined if the helper failed to start. */
 type Waiter = (answer: Answer | undefined) => void;
 
 class Resolver {
@@ -57,9 +59,7 @@ class Resolver {
     helper.once('disconnect', () => this.#close({ hasFailed: !this.#hasStarted }));
   }
 
-  /**
-   * Passes the result of the lookup `key` to `waiter`. Returns a function that cancels the call.
-   */
+  /** Looks up `key` and passes the answer to `waiter`. Returns a function that cancels the call. */
   resolve(key: string, waiter: Waiter): () => void {
     let waiters = this.#lookups.get(key);
     if (waiters === undefined) {
@@ -132,14 +132,14 @@ function openResolver(): Resolver | undefined {
 }
 
 /**
- * Ends this thread's helper, unless a lookup is in progress. A worker thread must do so before it
- * ends, because no other thread would collect the helper's exit status, and a zombie would remain.
+ * Kills this thread's helper, unless a caller is waiting for a lookup. A worker thread must call
+ * this before it exits. No other thread can reap the helper, which would become a zombie.
  */
 export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.closeIfUnused();
 
 /**
- * True if the application has replaced `dns.lookup`. This inspects the function's source, because
- * it may have been replaced before this module was loaded.
+ * True if the application has replaced `dns.lookup`. Looks for a Node internal in the function's
+ * source, because the replacement may have happened before this module was loaded.
  */
 const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 
@@ -150,15 +150,15 @@ export function lookUpHost(
   callback: Parameters<LookupFunction>[2],
 ): () => void {
   // Skip the helper for `localhost`, which needs no name server.
-  const isDirect = host.toLowerCase() === 'localhost' || isLookupReplaced();
-  const active = isDirect ? undefined : openResolver();
-  if (active === undefined) {
+  const skipsHelper = host.toLowerCase() === 'localhost' || isLookupReplaced();
+  const activeResolver = skipsHelper ? undefined : openResolver();
+  if (activeResolver === undefined) {
     dns.lookup(host, options, callback);
     return () => {};
   }
   const { all, family, hints } = options;
   const key = JSON.stringify([host, { family, hints, order: dns.getDefaultResultOrder() }]);
-  return active.resolve(key, (answer) => {
+  return activeResolver.resolve(key, (answer) => {
     if (answer === undefined) return dns.lookup(host, options, callback);
     const { addresses = [], code = 'ENOTFOUND' } = answer;
     const [first] = addresses;
@@ -170,7 +170,7 @@ export function lookUpHost(
   });
 }
 
-/** Passes `connect` a `lookup` option for its socket. Closing the socket cancels the lookup. */
+/** Calls `connect` with a `lookup` function. Closing the returned socket cancels the lookup. */
 export function withHostLookup<S extends Socket>(connect: (lookup: LookupFunction) => S): S {
   let cancel: (() => void) | undefined;
   const socket = connect((host, options, callback) => {

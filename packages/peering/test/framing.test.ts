@@ -12,7 +12,7 @@ import {
 } from '../src/connection/framing.ts';
 import { WriteScheduler } from '../src/connection/write-scheduler.ts';
 import {
-  firstSlabBytes,
+  smallSlabBytes,
   zeroCopyBytesMin,
   ChunkQueue,
   SlabPool,
@@ -255,7 +255,7 @@ test('takeFrames returns whole frames of about the requested size', () => {
   const frame = fc.array(fc.constantFrom(...sizes), { minLength: 1, maxLength: 12 });
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 40 }), fc.nat(100_000), (sent, targetBytes) => {
-      const queue = new ChunkQueue(new SlabPool(), firstSlabBytes);
+      const queue = new ChunkQueue(new SlabPool(), smallSlabBytes);
       for (const parts of sent) {
         const filled = parts.map((size) => new Uint8Array(size).fill(size));
         queue.pushFrame(1, filled, Buffer.concat(filled).length);

@@ -23,6 +23,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
 export const toError = (cause: unknown): Error =>
   cause instanceof Error ? cause : new Error(String(cause));
 
-/** Returns the code to send in place of an error, in a response that goes to another thread. */
+/** Returns the error's code. Responses to another thread carry the code instead of the error. */
 export const errorCodeOf = (cause: unknown): string =>
   cause instanceof RslError ? cause.code : 'RSL_INTERNAL';

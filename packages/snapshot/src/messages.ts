@@ -37,8 +37,8 @@ export interface StateDifference {
 }
 
 /**
- * Announces the sender's digests. The receiver replaces the digests that it stored for the sender,
- * because a restart may have changed the sender's state.
+ * Announces the sender's digests. They replace all earlier digests from that sender, because a
+ * restart may have changed the sender's state.
  */
 export interface DigestsMessage {
   readonly kind: 'digests';
@@ -83,7 +83,10 @@ export type SnapshotMessage =
   | { readonly kind: 'done'; readonly digest: string }
   | DigestsMessage;
 
-/** The result of `fetchNow`. `none` means that no peer has a newer snapshot. */
+/**
+ * The result of `fetchNow`. `none` means that no peer has a newer snapshot, and `no-source` that no
+ * peer served one within `giveUpMs`.
+ */
 export type FetchOutcome =
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }
   | { readonly kind: 'none' }
@@ -101,7 +104,7 @@ export type SnapshotRequest =
       readonly fromSlot: Slot;
       readonly membership: Membership;
     }
-  /** Sent when this replica, initially a follower, gains or loses leadership. No response. */
+  /** Sent when this replica gains or loses leadership. It starts as a follower. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
   /** Reads a chunk for a peer, and leaves the snapshot open. Response: `read` or `read-failed`. */
   | {
@@ -135,7 +138,7 @@ export type SnapshotRequest =
     }
   /**
    * Verifies the newest snapshot before a log truncation that would make the older snapshots
-   * unusable. Response: `verified`, or none.
+   * unusable. Response: `verified` on success, and otherwise none.
    */
   | { readonly kind: 'verify-newest' }
   /** Reports that states differ between members. Sent again if the details change. No response. */
@@ -162,7 +165,7 @@ export type SnapshotResponse =
     }
   /**
    * Sent during log replay at startup, so that the protocol can track the log's size. `bytes` is
-   * the amount replayed since the previous report. The last 1 MiB or less may go unreported.
+   * the amount replayed since the previous report. Up to 1 MiB at the end may go unreported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** This snapshot was just read and found intact. */
@@ -172,7 +175,7 @@ export type SnapshotResponse =
    * the amount that the current save has written.
    */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
-  /** A `saveNow` call has succeeded, in a store that may share its volume with the log. */
+  /** A `saveNow` call has succeeded. Sent only if the store may share its volume with the log. */
   | { readonly kind: 'saved-on-request' }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }
@@ -184,7 +187,7 @@ export type SnapshotResponse =
   | ({ readonly kind: 'state-digest' } & StateDigest)
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }
-  /** `bytes` are already on disk and verified, so the copy continues from that offset. */
+  /** The first `bytes` bytes are already on disk and verified, so the copy continues from there. */
   | { readonly kind: 'copying'; readonly bytes: number; readonly requestId: number }
   /** `bytes` is the total written so far. */
   | { readonly kind: 'written'; readonly bytes: number; readonly requestId: number }

@@ -42,9 +42,11 @@ export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<Snapshot
 export interface Snapshots extends Layer {
   /**
    * Saves the state as of the last executed slot, even while saving is paused, and resolves once
-   * the snapshot is durable. Rejects with RSL_CLOSED if the replica is not running, RSL_OVERLOADED
-   * if 1,024 calls are pending, RSL_DIVERGED while the replica's state may be wrong, or
-   * RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A failed save is not fatal.
+   * the snapshot is durable. Rejects with:
+   * - RSL_CLOSED if the replica is not running.
+   * - RSL_OVERLOADED if 1,024 calls are pending.
+   * - RSL_DIVERGED while the replica's state may be wrong.
+   * - RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A failed save is not fatal.
    */
   saveNow(): Promise<SavedSnapshot>;
   /**
@@ -65,8 +67,8 @@ export interface Snapshots extends Layer {
   readonly operations: readonly SnapshotOperation[];
   /**
    * Opens a snapshot, for example to back it up while the replica runs. The reader works until it
-   * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE, RSL_CLOSED, or
-   * RSL_DIVERGED while the replica's state may be wrong.
+   * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE if the snapshot does
+   * not exist, RSL_CLOSED if the replica is not running, or RSL_DIVERGED if its state may be wrong.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }

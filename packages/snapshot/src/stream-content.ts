@@ -4,7 +4,7 @@ import type { SnapshotReader } from '@rsl/core/protocol';
 /** Matches the file store's default chunk size, so that reads need no copy. */
 const chunkBytes = 1024 * 1024;
 
-/** Yields the content in chunks. Before each read, passes the bytes read so far to `onProgress`. */
+/** Yields the content in chunks. Calls `onProgress` with the current offset before each read. */
 export async function* streamContent(
   reader: SnapshotReader,
   onProgress?: (bytes: number) => void,

@@ -1,6 +1,6 @@
 /** Collects the problems found while inspecting a log or snapshot directory. */
 
-const listedMax = 1_000;
+const listedProblemsMax = 1_000;
 
 /** Lists the first 1,000 problems and only counts the rest. */
 export class DamageList {
@@ -8,12 +8,12 @@ export class DamageList {
   count = 0;
 
   get isFull(): boolean {
-    return this.count >= listedMax;
+    return this.count >= listedProblemsMax;
   }
 
   add(file: string, offset: number, problem: string): void {
     this.count += 1;
-    if (this.list.length < listedMax) this.list.push({ file, offset, problem });
+    if (this.list.length < listedProblemsMax) this.list.push({ file, offset, problem });
   }
 
   /** Retains only the first `count` problems. */

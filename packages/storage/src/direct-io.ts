@@ -16,8 +16,9 @@ type GrowableBufferConstructor = new (
 ) => SharedArrayBuffer;
 
 /**
- * Allocates a zeroed, page-aligned buffer. It is growable only because V8 page-aligns such buffers.
- * Create typed arrays on it with an explicit length, because length-tracking arrays are slower.
+ * Allocates a zeroed, page-aligned buffer. The buffer never grows, but is declared growable because
+ * V8 page-aligns growable buffers. Give its typed arrays an explicit length; otherwise they track
+ * the buffer's length, which is slower.
  */
 export const allocateAlignedBuffer = (bytes: number): SharedArrayBuffer =>
   new (SharedArrayBuffer as GrowableBufferConstructor)(bytes, { maxByteLength: bytes });

@@ -171,8 +171,8 @@ function removeStaleLocks(directory: string, ownNumber: number): void {
 }
 
 /**
- * Deletes a socket file, if it exists. Avoids `rmSync`, which would stat the socket. After a stat
- * of a socket, Node's next import does not resolve symbolic links.
+ * Deletes a socket file, if it exists. Avoids `rmSync`, which would stat the socket and trigger a
+ * Node bug: the next import would not resolve symbolic links.
  */
 function removeSocket(file: string): void {
   try {

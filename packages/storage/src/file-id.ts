@@ -31,7 +31,7 @@ export function statFileId(fd: number): FileId {
 
 /** Determines whether a file was copied. Ignores any field that is unknown in either ID. */
 export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
-  if (differ(recorded.inode, actual.inode) || birthsDiffer(recorded.birthNs, actual.birthNs))
+  if (differ(recorded.inode, actual.inode) || birthTimesDiffer(recorded.birthNs, actual.birthNs))
     return 'files';
   return differ(recorded.device, actual.device) ? 'device' : 'no';
 }
@@ -44,7 +44,7 @@ const nsPerMs = 1_000_000n;
  * Returns true if two birth times differ. Compares whole milliseconds if either time looks rounded:
  * Deno rounds birth times down, and switching runtimes must not make a file look like a copy.
  */
-function birthsDiffer(a: bigint, b: bigint): boolean {
+function birthTimesDiffer(a: bigint, b: bigint): boolean {
   const isRounded = a % nsPerMs === 0n || b % nsPerMs === 0n;
   return isRounded ? differ(a / nsPerMs, b / nsPerMs) : differ(a, b);
 }

@@ -34,10 +34,9 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 }
 
 /**
- * Wraps a visitor to track the highest ballot replayed. A vote implies a promise, which must
- * survive even if the vote is truncated or corrupt. After the replay, pass the log's promised
- * ballot to `finish`. It emits a promise record if that ballot is higher than every replayed
- * ballot.
+ * Wraps a visitor to track the highest ballot replayed. After the replay, pass the log's promised
+ * ballot to `finish`, which emits a promise record if no replayed ballot was as high. This
+ * preserves the promise that a vote implies, even if that vote was truncated or is corrupt.
  */
 export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

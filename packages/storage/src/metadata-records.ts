@@ -35,7 +35,9 @@ export class MetadataRecords {
     }
   }
 
-  /** Called when the log gets a new store ID, which makes the replica a new acceptor. */
+  /**
+   * Forgets the promise. Called when the replica gets a new store ID and becomes a new acceptor.
+   */
   clearPromise(): void {
     this.#promise = undefined;
   }

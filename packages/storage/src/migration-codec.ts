@@ -1,4 +1,4 @@
-/** Encodes the value of a `migration` record, which is JSON. */
+/** The JSON encoding of a `migration` record, which tracks a log's move to another store. */
 import type { LogRecord, LogMigration } from '@rsl/core/protocol';
 
 export const encodeMigration = (migration: LogMigration): Uint8Array =>

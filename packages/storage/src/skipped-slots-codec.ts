@@ -1,4 +1,4 @@
-/** Encodes the slots that a replica skips (does not execute) as little-endian 64-bit integers. */
+/** Encodes the list of slots that a replica must not execute, as little-endian 64-bit integers. */
 import type { Slot } from '@rsl/core/protocol';
 import { getUint53, setUint53 } from './byte-view.ts';
 

@@ -22,6 +22,7 @@ export interface SlotIndexEntry extends ValueLocation {
   readonly relocated: boolean;
 }
 
+/** A special ballot index that marks a decided value. */
 const noBallot = 0x7fff_ffff;
 /** A special ballot index that marks an entry as a placeholder for a slot with no value yet. */
 const vacant = noBallot - 1;
@@ -177,7 +178,7 @@ export class SlotIndex {
     this.#end = size;
   }
 
-  /** Returns an index into `#ballots`. Consecutive entries usually share a ballot. */
+  /** Returns the ballot's index in `#ballots`. Appends the ballot unless it is the last element. */
   #internBallot(ballot: Ballot | undefined): number {
     if (ballot === undefined) return noBallot;
     const last = this.#ballots.at(-1);

@@ -30,7 +30,9 @@ export class VoteTracker {
     this.addVote(bounds.through, bounds.ballot);
   }
 
-  /** Called when the log gets a new store ID, which makes the replica a new acceptor. */
+  /**
+   * Forgets all votes. Called when the replica gets a new store ID and so becomes a new acceptor.
+   */
   clear(): void {
     this.lostTail = undefined;
     this.#through = 0;

@@ -64,7 +64,7 @@ rsl::Settings parse_settings(const Napi::Env &env, const Napi::Object &options) 
   return settings;
 }
 
-/** probe(options): lists all ports. Throws an Error whose code names the missing prerequisite. */
+/** probe(options): lists the RDMA ports. If RDMA is unusable, throws an Error with a code. */
 Napi::Value probe(const Napi::CallbackInfo &info) {
   const Napi::Env env = info.Env();
   const rsl::Settings settings = parse_settings(env, info[0].As<Napi::Object>());
@@ -104,6 +104,7 @@ class Network : public Napi::ObjectWrap<Network> {
     auto events = Napi::Uint32Array::New(env, events_per_call * 4);
     events_ = Napi::Persistent(events.As<Napi::Object>());
     event_data_ = events.Data();
+    // The slab holds all message buffers. The ArrayBuffer keeps it alive, even after `close`.
     auto *slab = new std::shared_ptr<uint8_t>(endpoint().slab());
     const auto memory = Napi::ArrayBuffer::New(
         env, slab->get(), endpoint().slab_bytes(),
@@ -149,13 +150,16 @@ class Network : public Napi::ObjectWrap<Network> {
     }
   }
 
-  /** accept(lane, privateData) */
+  /** accept(lane, privateData): accepts a connection request. */
   void accept(const Napi::CallbackInfo &info) {
     endpoint().accept(to_uint32(info[0]), to_bytes(info[1]));
     watcher_->schedule_work();
   }
 
-  /** start(lane, credits, slotBytes) */
+  /**
+   * start(lane, credits, slotBytes): enables sending, given the number and size of the peer's
+   * receive buffers.
+   */
   void start(const Napi::CallbackInfo &info) {
     endpoint().start(to_uint32(info[0]), to_uint32(info[1]), to_uint32(info[2]));
   }
@@ -170,7 +174,7 @@ class Network : public Napi::ObjectWrap<Network> {
     return Napi::Number::New(info.Env(), static_cast<double>(taken));
   }
 
-  /** end(lane) */
+  /** end(lane): ends our side of the stream. */
   void end(const Napi::CallbackInfo &info) {
     endpoint().end(to_uint32(info[0]));
     watcher_->schedule_work();
@@ -253,7 +257,7 @@ class Network : public Napi::ObjectWrap<Network> {
     napi_value error = nullptr;
     if (status != napi_ok && napi_get_and_clear_last_exception(env, &error) == napi_ok)
       napi_fatal_exception(env, error);
-    // Copy the kinds back, because JavaScript may have changed kMessage to kRetained.
+    // Copy the event kinds back. JavaScript changes kMessage to kRetained to keep a receive buffer.
     for (size_t i = 0; i < count; i++) events[i].kind = event_data_[i * 4];
   }
 

@@ -23,7 +23,7 @@ void set_nonblocking(int descriptor) {
 Endpoint::Endpoint(const Settings &settings)
     : settings_(settings), verbs_(settings.library_folder), lanes_(settings.lanes_max) {
   // Keep registered memory valid across fork(). Ignore the result, because the call fails if
-  // another transport in this process has already made it.
+  // another transport in this process has already called ibv_fork_init.
   verbs_.ibv_fork_init();
   listen();
   open_device();

@@ -1,4 +1,5 @@
-// Connects an endpoint's file descriptors to the libuv event loop.
+// Connects an RDMA endpoint to the libuv event loop, by watching the file descriptors of its
+// connection manager (`cm`) and completion queue (`cq`).
 #pragma once
 
 #include <node_api.h>
@@ -83,7 +84,7 @@ class EndpointWatcher {
   static void on_handle_closed(uv_handle_s *handle) {
     EndpointWatcher *self = &from_handle(handle);
     std::free(handle);
-    if (--self->handles_ > 0) return;
+    if (--self->open_handles_ > 0) return;
     napi_remove_async_cleanup_hook(self->hook_);
     delete self;
   }
@@ -94,7 +95,7 @@ class EndpointWatcher {
   uv_handle_s *cq_poll_ = nullptr;
   uv_handle_s *idle_ = nullptr;
   napi_async_cleanup_hook_handle hook_ = nullptr;
-  int handles_ = 3;
+  int open_handles_ = 3;
 };
 
 }  // namespace rsl

@@ -1,5 +1,6 @@
 // Connection management and completion handling for an open endpoint. A lane is one connection. Its
-// token is a numeric ID that changes whenever the `Lane` object is reused.
+// token is a numeric ID that changes whenever the `Lane` object is reused. A slot is one of a
+// lane's message buffers.
 #include "endpoint.h"
 
 #include <arpa/inet.h>
@@ -59,7 +60,7 @@ void Endpoint::accept(uint32_t token, const std::vector<uint8_t> &private_data) 
   if (lane == nullptr) return;
   rdma_conn_param parameters = make_parameters(private_data, settings_.retries);
   uint8_t timeout = settings_.ack_timeout;
-  // Older kernels reject this option and use their default.
+  // Ignore a failure: older kernels reject this option and use their default timeout.
   verbs_.rdma_set_option(lane->id, RDMA_OPTION_ID, RDMA_OPTION_ID_ACK_TIMEOUT, &timeout, 1);
   const bool opened = lane->open(verbs_, domain_.get(), completions_.get());
   if (!opened || verbs_.rdma_accept(lane->id, &parameters) != 0) fail_lane(*lane, kBroken, errno);
@@ -131,7 +132,7 @@ void Endpoint::on_cq_readable() {
 void Endpoint::poll() {
   using clock = std::chrono::steady_clock;
   ibv_wc wc[32];
-  has_more_ = true;
+  needs_poll_ = true;
   while (events_.size() < events_max) {
     const int count = ibv_poll_cq(completions_.get(), 32, wc);
     for (int i = 0; i < count; i++) on_completion(wc[i]);
@@ -140,10 +141,11 @@ void Endpoint::poll() {
       continue;
     }
     if (armed_) {
-      has_more_ = false;
+      needs_poll_ = false;
       return;
     }
-    // Busy-poll once per event loop turn, so that other I/O and timers still run.
+    // While busy polling, return and poll again in the next event loop turn, so that other I/O and
+    // timers still run.
     if (settings_.spin.count() > 0 && clock::now() < spin_until_) return;
     // Arm and poll once more. If arming fails, poll again in the next turn.
     armed_ = ibv_req_notify_cq(completions_.get(), 0) == 0;
@@ -151,6 +153,7 @@ void Endpoint::poll() {
   }
 }
 
+/** Passes the queued events to `deliver`, then releases the buffers of the delivered messages. */
 void Endpoint::deliver(const std::function<void(std::vector<Event> &)> &deliver) {
   std::vector<Event> events;
   events.swap(events_);
@@ -343,7 +346,7 @@ void Endpoint::reap() {
     lane.reset();
   }
   closed_lanes_ = 0;
-  // Drain the closed lanes' completions before reuse, or the completion queue could overrun.
+  // Drain old completions before the lanes are reused, or the completion queue could overflow.
   if (completions_ != nullptr) poll();
 }
 

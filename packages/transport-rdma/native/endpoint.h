@@ -84,7 +84,7 @@ class Endpoint {
   uint32_t dial(const sockaddr_storage &to, std::vector<uint8_t> private_data);
   /** Accepts a kConnectRequest. */
   void accept(uint32_t token, const std::vector<uint8_t> &private_data);
-  /** Enables sending, given the number and size of the peer's receive slots. */
+  /** Enables sending. The peer has `credits` receive slots of `slot_bytes` each. */
   void start(uint32_t token, uint32_t credits, uint32_t slot_bytes);
   /** Returns the number of bytes accepted. After a partial send, kWritable follows. */
   size_t send(uint32_t token, const uint8_t *bytes, size_t length);
@@ -105,7 +105,7 @@ class Endpoint {
   /** Polls until the completion queue is empty or the batch of events is full. */
   void poll();
   /** Whether `poll` or `deliver` must run even if no descriptor becomes readable. */
-  bool has_work() const { return has_more_ || closed_lanes_ > 0 || !events_.empty(); }
+  bool has_work() const { return needs_poll_ || closed_lanes_ > 0 || !events_.empty(); }
   /** Passes all events to the callback, then frees the slots of messages not marked kRetained. */
   void deliver(const std::function<void(std::vector<Event> &)> &deliver);
 
@@ -147,9 +147,9 @@ class Endpoint {
   std::vector<Lane> lanes_;
   std::vector<Event> events_;
   bool device_removed_ = false;
-  /** The number of lanes waiting for `reap`. */
+  /** The number of closed lanes whose resources `reap` has yet to free. */
   uint32_t closed_lanes_ = 0;
-  bool has_more_ = false;
+  bool needs_poll_ = false;
   /** True if the next completion will make `cq_descriptor()` readable. */
   bool armed_ = true;
   std::chrono::steady_clock::time_point spin_until_;

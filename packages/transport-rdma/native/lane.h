@@ -92,7 +92,7 @@ class Lane {
   /** The lane is unusable, but its resources have not been freed yet. */
   bool closed = false;
   bool is_outbound = false;
-  /** The private data that the peer sent when connecting. While we dial, the data that we send. */
+  /** The handshake bytes (RDMA private data) from the peer. While dialing, the bytes to send. */
   std::vector<uint8_t> private_data;
 
   void init(uint32_t index, uint8_t *memory, uint32_t lkey, const Layout &layout, Counts &counts) {
@@ -177,7 +177,7 @@ class Lane {
     if (header.credits > credits_max_ - credits_) return ReceiveResult::violation;
     credits_ += header.credits;
     if (header.kind == Kind::credit) {
-      // Credit messages are valid even after the peer's end of stream, as the peer still reads.
+      // Accept credits even after the peer's end message, because the peer still receives our data.
       if (header.credits == 0) return ReceiveResult::violation;
       return post_receive(slot) ? ReceiveResult::nothing : ReceiveResult::broken;
     }
@@ -186,7 +186,7 @@ class Lane {
       remote_ended_ = true;
       return post_receive(slot) ? ReceiveResult::end : ReceiveResult::broken;
     }
-    // The peer has exceeded its credits.
+    // Reject a data message for which the peer had no credit.
     if (held_ + owed_ >= layout_.credits) return ReceiveResult::violation;
     held_ += 1;
     return ReceiveResult::data;
@@ -221,6 +221,8 @@ class Lane {
   uint32_t held() const { return held_; }
 
   static constexpr uint32_t generation_step = 0x10000;
+  // A work request ID holds the token in its high 32 bits. The low 32 bits hold either the
+  // sequence number of a send, or `receive_flag` plus the slot of a receive.
   static constexpr uint32_t number_mask = 0x7fffffff;
   static constexpr uint64_t receive_flag = 0x80000000;
 

@@ -23,6 +23,7 @@ int uv_idle_stop(uv_handle_s *handle);
 
 namespace rsl {
 
+// The values of UV_IDLE, UV_POLL and UV_READABLE in uv.h.
 constexpr int uv_idle = 6;
 constexpr int uv_poll = 8;
 constexpr int uv_readable = 1;

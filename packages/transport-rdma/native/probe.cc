@@ -1,4 +1,4 @@
-// Tries each prerequisite of an endpoint in turn.
+// Checks whether this host can run the RDMA transport, and reports the first missing prerequisite.
 #include "probe.h"
 
 #include <arpa/inet.h>
@@ -41,7 +41,8 @@ std::vector<Port> list_ports(const Verbs &verbs, ibv_device *device) {
   std::vector<Port> ports;
   for (uint8_t number = 1; number <= attributes.phys_port_cnt; number++) {
     ibv_port_attr port_attr = {};
-    // The exported function takes the compat type. The header's inline wrapper casts the same way.
+    // We call the library's exported function, which takes the compat type, so cast as the inline
+    // wrapper in <infiniband/verbs.h> does.
     auto *compat = reinterpret_cast<_compat_ibv_port_attr *>(&port_attr);
     if (verbs.ibv_query_port(context.get(), number, compat) != 0) throw_errno("no-device", name);
     const bool is_infiniband = port_attr.link_layer != IBV_LINK_LAYER_ETHERNET;

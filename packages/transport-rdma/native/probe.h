@@ -19,7 +19,7 @@ struct Port {
   std::vector<std::string> addresses;
 };
 
-/** Lists all ports. Throws Error for the first prerequisite of `settings` that is missing. */
+/** Lists all ports. Throws Error if the machine lacks a prerequisite for using `settings`. */
 std::vector<Port> probe(const Settings &settings);
 
 }  // namespace rsl

@@ -1,5 +1,6 @@
-// Loads libibverbs and librdmacm when a transport opens, so that the addon itself loads anywhere
-// and can report a missing library. The data path verbs are inline functions in the headers.
+// Loads libibverbs and librdmacm only when a transport opens, so that the addon also loads on hosts
+// without them and can report which is missing. Data path calls such as ibv_post_send need no
+// lookup, because they are inline functions in the headers.
 #pragma once
 
 #include <dlfcn.h>

@@ -2,6 +2,7 @@
  * Runs the handshake on an RDMA connection, which is called a lane. Each side sends a hello message
  * with the number (`credits`) and size (`slotBytes`) of its receive buffers. Depending on the
  * security mode, the sides then verify the shared key and start encrypting ("sealing") messages.
+ * The label 'dialed' stands for the side that connects, and 'answered' for the side that accepts.
  */
 import { FrameError } from '@rsl/core';
 import {
@@ -34,7 +35,10 @@ export class Authenticator {
     return createHello(numericOptions.credits, numericOptions.slotBytes, security);
   }
 
-  /** Accepts a connect request. No data is delivered until the peer proves that it has the key. */
+  /**
+   * Accepts a connect request. Unless the security mode is 'none', no data is delivered until the
+   * peer proves that it has the shared key.
+   */
   acceptInbound(socket: RdmaSocket, network: NativeNetwork, lane: number): void {
     const remote = this.#checkSecurityMode(decodeHello(network.privateData(lane)));
     const local = this.createLocalHello();

@@ -1,9 +1,11 @@
 /**
- * The hello that each side sends as the private data of its RDMA connect or accept. It is 28 bytes,
- * little-endian: 'RSLR', version u8, security mode u8, credits u16, slotBytes u32, 16-byte nonce.
+ * The handshake message (*hello*) that each side sends as the private data of its RDMA connect or
+ * accept. It is 28 bytes, little-endian: 'RSLR', version u8, security mode u8, credits u16,
+ * slotBytes u32, 16-byte nonce.
  *
- * With a shared key, each side proves that it has the key with an HMAC over both hellos. The
- * listener appends its proof to its hello; the dialer sends its proof as its first message.
+ * If a shared key is configured, each side sends a *proof* that it has the key: an HMAC over both
+ * hellos. The listener appends its proof to its hello; the dialer sends its proof as its first
+ * message.
  */
 import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 import { FrameError } from '@rsl/core';

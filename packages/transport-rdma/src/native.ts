@@ -1,6 +1,9 @@
 /** The interface of the native addon, implemented in native/binding.cc. */
 
-/** An endpoint on one device. A lane is one connection (queue pair); a slot buffers one message. */
+/**
+ * An endpoint on one RDMA device. A *lane* is one connection (queue pair). A *slot* is the buffer
+ * for one message, not a Paxos slot.
+ */
 export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;

@@ -22,7 +22,10 @@ export interface RdmaOptions {
   readonly allowUnauthenticated?: boolean;
   /** Encrypts and authenticates every message, which costs a few µs. Must match on all members. */
   readonly seal?: boolean;
-  /** Maximum messages in flight per lane (an RDMA queue pair; two per peer). Defaults to 32. */
+  /**
+   * Maximum messages in flight per lane. A lane is an RDMA queue pair, and each peer needs two.
+   * Defaults to 32.
+   */
   readonly credits?: number;
   /** Bytes per RDMA message buffer. Larger protocol messages are split. Defaults to 4096. */
   readonly slotBytes?: number;
@@ -33,8 +36,8 @@ export interface RdmaOptions {
   /** Retransmissions before the connection fails. Defaults to 4. */
   readonly retries?: number;
   /**
-   * How long to keep polling the device, once per event loop iteration, after each message. Polling
-   * avoids wake-up latency but occupies a whole core. Defaults to 0.
+   * How long to keep polling the device after each message. Polling runs once per event loop
+   * iteration. It avoids wake-up latency but occupies a whole core. Defaults to 0.
    */
   readonly spinMicroseconds?: number;
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
@@ -44,8 +47,8 @@ export interface RdmaOptions {
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
   readonly handshakesMax?: number;
   /**
-   * Time allowed for a handshake. Also limits how long a peer may stay connected while no group
-   * lists it as a known peer. Defaults to 5000.
+   * Time allowed for a handshake. A peer that is not in any group's peer list is also disconnected
+   * after this time. Defaults to 5000.
    */
   readonly handshakeTimeoutMs?: number;
   /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */

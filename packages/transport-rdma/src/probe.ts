@@ -56,7 +56,7 @@ const portStates: readonly RdmaDevice['state'][] = [
   'initializing',
   'armed',
   'active',
-  'active',
+  'active', // IBV_PORT_ACTIVE_DEFER
 ];
 
 /**

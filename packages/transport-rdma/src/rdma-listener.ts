@@ -33,7 +33,10 @@ export class RdmaListener implements PeerListener {
   readonly #handshakes: PendingHandshakes<Handshake>;
   readonly #handler: PeerHandler;
   readonly #backoff: Backoff;
-  /** Manages the open device. After a device removal, dials fail until `#listenAgain` succeeds. */
+  /**
+   * Manages the open device. If the device is removed, outgoing connections fail until
+   * `#listenAgain` succeeds.
+   */
   #laneManager: LaneManager | undefined;
   /** The address that was first bound. Peers know its port, so `#listenAgain` must reuse it. */
   #address: HostPort | undefined;

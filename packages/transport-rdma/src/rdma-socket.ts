@@ -49,7 +49,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   /** How many bytes of the first pending write have been sent. */
   #writeOffset = 0;
   /** An encrypted message that is waiting to be sent, and the length of its plaintext. */
-  #unsentSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
+  #unsentEncrypted: { readonly message: Uint8Array; readonly bytes: number } | undefined;
   #corkDepth = 0;
   #ending = false;
   readonly #endedSides = new Set<'local' | 'remote'>();
@@ -128,7 +128,10 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#send();
   }
 
-  /** Delivers or queues a message. Returns 'retained' if queued: its buffer must not be reused. */
+  /**
+   * Delivers or queues a message. If it queues the message, it returns 'retained', and the caller
+   * must not reuse the message's buffer.
+   */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
     if (this.#paused || this.#retained.length > 0) {
@@ -229,9 +232,9 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
     // Encrypt each message only once, even if the send is retried: encrypting advances the nonce.
     const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
-    const sealed = this.#unsentSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
+    const sealed = this.#unsentEncrypted ?? { message: seal.sealer.seal(part), bytes: part.length };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;
-    this.#unsentSealed = isSent ? undefined : sealed;
+    this.#unsentEncrypted = isSent ? undefined : sealed;
     return isSent ? sealed.bytes : 0;
   }
 }

@@ -1,8 +1,10 @@
 /**
- * The hello message that opens a client connection. The client sends one, and the replica replies
- * with its own. A hello is 16 bytes, little-endian: 'RSLC', version u8, CR LF, refusal code u8,
- * frameBytesMax u32, and a CRC-32 of those bytes. Length-prefixed frames follow, as they do between
- * replicas. The line break makes a text-based server, such as Redis, answer instead of waiting.
+ * The hello message that opens a client connection. The client sends a hello, and the replica
+ * replies with one. Length-prefixed frames follow.
+ *
+ * A hello is 16 bytes, little-endian: 'RSLC', version u8, CR LF, refusal code u8, frameBytesMax
+ * u32, and a CRC-32 of those bytes. If a client dials a text-based server such as Redis by mistake,
+ * the CR LF makes that server answer instead of waiting.
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';

@@ -91,7 +91,7 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
   );
   const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
-    // The replica's queue limit may be too small for a maximum-size frame plus its header.
+    // Raise the replica's queue limit if it cannot hold a maximum-size frame plus its header.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
     const ranges = {
       ...listenerRanges,

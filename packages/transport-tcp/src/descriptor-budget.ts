@@ -21,12 +21,12 @@ export interface InboundSocket {
 }
 
 /** A connection that is not yet known to come from a member or an authorized client. */
-interface Stranger {
+interface TrackedSocket {
   readonly descriptor: number;
   readonly socket: InboundSocket;
   /**
-   * The remote host plus the local port. Eviction groups connections by this key, so that a flood
-   * on one port does not evict the host's connections to another port.
+   * The remote host plus the local port. `chooseEvicted` groups connections by this key, so that a
+   * flood on one port does not evict the host's connections to another port.
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
@@ -40,7 +40,7 @@ const cacheAgeMsMax = 1_000;
 export class DescriptorBudget {
   readonly #readLimit: (previous: number | undefined) => number | undefined;
   /** The sockets that can be evicted, by descriptor, oldest first. */
-  readonly #strangers = new Map<number, Stranger>();
+  readonly #trackedSockets = new Map<number, TrackedSocket>();
   #limit: number | undefined;
   #limitReadAtMs = -Infinity;
   #probedAtMs = -Infinity;
@@ -89,50 +89,53 @@ export class DescriptorBudget {
   }
 
   /**
-   * Tracks a newly accepted socket, which can be evicted until `admit` is called. `onEvicted` is
-   * called if that happens.
+   * Tracks a newly accepted socket. Until `admit` is called, the socket may be evicted (closed) to
+   * free its descriptor, in which case `onEvicted` is called.
    *
-   * When descriptors are scarce, at most `reserve / 2` tracked sockets may stay open. Once half of
-   * the reserve is in use, the limit drops to `reserve / 8`, because another thread's sockets or
-   * the application's files may be using that half.
+   * When descriptors are scarce, tracked sockets are capped at `reserve / 2`. Once half of the
+   * reserve is in use, the cap drops to `reserve / 8`, because another thread's sockets or the
+   * application's files may be using that half.
    *
-   * Above the limit, the host with the most sockets loses its oldest socket. Refusing the newest
+   * Above the cap, the host with the most sockets loses its oldest socket. Refusing the newest
    * socket instead would let idle sockets keep a peer from connecting.
    */
   track(socket: InboundSocket, onEvicted: () => void): void {
     const descriptor = descriptorOf(socket);
     if (descriptor < 0) return;
     const remoteAddress = `${socket.remoteAddress} ${socket.localPort}`;
-    const stranger = { descriptor, socket, remoteAddress, onEvicted, isAdmitted: undefined };
+    const entry = { descriptor, socket, remoteAddress, onEvicted, isAdmitted: undefined };
     // Remove any stale entry: the previous socket with this descriptor may not have emitted `close`
     // yet.
-    this.#strangers.delete(descriptor);
-    this.#strangers.set(descriptor, stranger);
+    this.#trackedSockets.delete(descriptor);
+    this.#trackedSockets.set(descriptor, entry);
     socket.once('close', () => {
-      if (this.#strangers.get(descriptor) === stranger) this.#strangers.delete(descriptor);
+      if (this.#trackedSockets.get(descriptor) === entry) this.#trackedSockets.delete(descriptor);
     });
     const { limit, reserve } = this;
     if (descriptor >= limit - reserve / 2) this.#evictDownTo(Math.ceil(reserve / 8));
     else if (descriptor >= limit - reserve - reserve / 2) this.#evictDownTo(reserve / 2);
   }
 
-  /** Protects a tracked socket from eviction. With `isAdmitted`, only once that returns true. */
+  /**
+   * Protects a tracked socket from eviction. If `isAdmitted` is given, the protection starts only
+   * when that function returns true.
+   */
   admit(socket: InboundSocket, isAdmitted?: () => boolean): void {
-    const stranger = this.#strangers.get(descriptorOf(socket));
-    if (stranger === undefined) return;
-    if (isAdmitted === undefined) this.#strangers.delete(stranger.descriptor);
-    else stranger.isAdmitted = isAdmitted;
+    const entry = this.#trackedSockets.get(descriptorOf(socket));
+    if (entry === undefined) return;
+    if (isAdmitted === undefined) this.#trackedSockets.delete(entry.descriptor);
+    else entry.isAdmitted = isAdmitted;
   }
 
   #evictDownTo(count: number): void {
-    const strangers = this.#strangers;
-    if (strangers.size <= count) return;
-    for (const { descriptor, isAdmitted } of strangers.values())
-      if (isAdmitted?.() === true) strangers.delete(descriptor);
-    while (strangers.size > count) {
-      const evicted = chooseEvicted(strangers.values());
+    const trackedSockets = this.#trackedSockets;
+    if (trackedSockets.size <= count) return;
+    for (const { descriptor, isAdmitted } of trackedSockets.values())
+      if (isAdmitted?.() === true) trackedSockets.delete(descriptor);
+    while (trackedSockets.size > count) {
+      const evicted = chooseEvicted(trackedSockets.values());
       if (evicted === undefined) return;
-      strangers.delete(evicted.descriptor);
+      trackedSockets.delete(evicted.descriptor);
       evicted.onEvicted();
       evicted.socket.destroy();
     }

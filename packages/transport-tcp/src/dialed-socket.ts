@@ -33,8 +33,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   dialPhase: DialPhase = 'connecting';
   readonly #onBytes: (bytes: Uint8Array) => void;
   /**
-   * Whether to use TLS. A later TLS reload must not change this, because the caller may already
-   * have decided that it is safe to send a password.
+   * Whether to use TLS, fixed when the dial starts. A TLS reload must not switch the dial to
+   * plaintext, because the caller may already have decided that it is safe to send a password.
    */
   readonly #isTls: boolean;
   #socket: Socket | undefined;
@@ -143,8 +143,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   /**
-   * Fails the dial after we refused the other end's certificate. Detaches the socket instead of
-   * destroying it, because it still has to send the reason for the refusal.
+   * Fails the dial after we refused the other end's certificate. Leaves the underlying socket open,
+   * so that the reason for the refusal can still be sent.
    */
   #onRefused(error: Error): void {
     this.#socket = undefined;

@@ -52,7 +52,10 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 }
 /** The client's end of its connections, returned by {@link tcpConnector}. */
 export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
-  /** True if the connector dials TLS, or if `address` is loopback and there is no `resolve`. */
+  /**
+   * True if the connector uses TLS. Without TLS, true only if `address` is a loopback address and
+   * no `resolve` option can redirect it.
+   */
   isConfidential(address: string): boolean;
 }
 
@@ -102,23 +105,23 @@ export interface TcpEndpoint extends TlsControl {
   /** Listens on the port. Pass it to `startReplica`, `openRuntime` or `lanes`. */
   readonly transport: Factory<TcpTransport, ProcessContext>;
   /**
-   * Pass it to `serveClients` as `listen`. Its `open` rejects with RSL_LISTEN_FAILED if `transport`
-   * is not open, or if the previous listener has not finished closing.
+   * The client listener, for the `listen` option of `serveClients`. Its `open` rejects with
+   * RSL_LISTEN_FAILED if `transport` is not open, or if the previous listener is still closing.
    */
   readonly clients: Factory<TcpClientListener>;
 }
 
 /**
- * Serves peers and clients on one port, or throws RSL_INVALID_OPTION. Clients are refused while
- * `clients` is not open, and are disconnected when `transport` closes. Both factories can be opened
- * again after they have closed.
+ * Returns factories that serve peers and clients on one port, or throws RSL_INVALID_OPTION. Clients
+ * are refused while `clients` is not open, and are disconnected when `transport` closes. Both
+ * factories can be opened again after they have closed.
  */
 export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
   const settings = parseTcpOptions(options, 'tcpEndpoint');
   const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.rawOptions;
   const clientSettings = parseListenerOptions(clients, 'clients.');
   if ((clients as TcpListenerOptions).tls !== undefined)
-    throw new InvalidOptionError('clients.tls', 'the port is shared; set `tls` for all of it');
+    throw new InvalidOptionError('clients.tls', 'the port is shared; use the top-level `tls`');
   const security = new SecurityOptions(typeof options === 'string' ? {} : options, 'member');
   const port = SharedPort.create(clientSettings.connectionsMax);
   const remote: RemoteOptions = { options: peerOptions, security: security.spec, port: port.data };
@@ -169,8 +172,8 @@ function transportFactory(
 }
 
 /**
- * Opens `source` and passes the resulting `Security` to `open`. Closes it if `open` fails.
- * Otherwise, the object that `open` returns is responsible for closing it.
+ * Opens `source` and passes the resulting `Security` to `open`. Closes the `Security` if `open`
+ * fails. Otherwise, the object that `open` returns is responsible for closing it.
  */
 async function openWithSecurity<T>(
   source: SecuritySource,

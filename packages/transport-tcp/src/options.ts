@@ -15,7 +15,10 @@ import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
 /** Options for {@link tcp}. */
 export interface TcpOptions {
-  /** `127.0.0.1:7001`, `[::1]:7001` or `db1.example:7001`. Port 0 picks a free port. */
+  /**
+   * The address to listen on, such as `127.0.0.1:7001`, `[::1]:7001` or `db1.example:7001`. Port 0
+   * picks a free port.
+   */
   readonly listen: string;
   /** Encrypts and authenticates all connections, as in `{ key, cert, ca }`. */
   readonly tls?: TlsOptions | undefined;

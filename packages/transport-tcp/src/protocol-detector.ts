@@ -7,11 +7,11 @@ import type { ClientIdentity } from '@rsl/core';
 import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 
-/** A client's identity in `group`, as determined by a port that has the `tls` option. */
+/** A client's identity in `group`, as checked by a listener that has the `tls` option. */
 export interface CheckedClient {
   readonly group: string;
   readonly identity: ClientIdentity | undefined;
-  /** False if the port's TLS mode has let the client connect in plaintext. */
+  /** False if the client connected in plaintext, which some TLS modes allow. */
   readonly isEncrypted: boolean;
 }
 

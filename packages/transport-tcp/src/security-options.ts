@@ -52,7 +52,10 @@ interface WorkerMethods {
   reload(settings: TlsSettings): Promise<void>;
 }
 
-/** Shorter than the default handshake timeout, so that a slow hook is reported as the cause. */
+/**
+ * The time limit for a hook. It is shorter than the default handshake timeout, so that a slow hook
+ * is reported as a hook failure rather than a handshake timeout.
+ */
 const hookTimeoutMs = 3_000;
 /**
  * How long to wait for a worker to confirm a TLS reload, in case it has crashed. The timeout is
@@ -198,7 +201,7 @@ function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
   });
 }
 
-/** The worker's side of `SecurityOptions.spec`. */
+/** Returns a worker thread's proxy for the `SecurityOptions` that created `spec`. */
 export function remoteSecurity(spec: SecuritySpec | undefined): SecuritySource {
   if (spec === undefined) return new SecurityOptions({}, 'member');
   return {

@@ -1,7 +1,7 @@
 /**
- * Lets a transport and a client listener share one port. The transport listens, and passes the
- * connections of clients to the client listener: directly if both are on one thread, or else
- * through a relay. The transport never waits for the client listener's thread.
+ * Lets a transport and a client listener share one port. The transport listens, and passes client
+ * connections to the client listener. If the two run on different threads, a `StreamRelay` carries
+ * the bytes between the threads. The transport never waits for the client listener's thread.
  */
 import { randomUUID } from 'node:crypto';
 import { ListenError } from '@rsl/core';
@@ -13,7 +13,7 @@ import { StreamRelay } from './stream-relay.ts';
 import type { ClientRoute } from './tcp-backend.ts';
 import type { ClientSource, TcpClientListener } from './tcp-client-listener.ts';
 
-/** What a thread needs to find the port. It survives structured cloning. */
+/** The data from which any thread can construct the `SharedPort`. It is structured-cloneable. */
 export interface SharedPortData {
   readonly name: string;
   readonly memory: SharedArrayBuffer;
@@ -25,15 +25,15 @@ export interface SharedPortData {
 const word = {
   /** The ID of the open client listener, or 0 if there is none. Each ID has a separate relay. */
   listener: 0,
-  /** 1 while that listener accepts clients. */
+  /** 1 while the client listener accepts clients. */
   isServing: 1,
   /** The last ID that was assigned to a listener or a stream. */
-  lastNumber: 2,
+  lastId: 2,
   /** The length of the bound address, or 0 while no transport listens. */
   addressBytes: 3,
   /** The length of the name of the listener's group, or 0 while there is no listener. */
   groupBytes: 4,
-  /** How many of the client listener's connections have not logged in. */
+  /** The number of client connections that have not logged in, and so may be evicted. */
   evictable: 5,
 } as const;
 const wordsBytes = 24;
@@ -74,7 +74,7 @@ export class SharedPort {
     return this.#group.toString('utf8', 0, Atomics.load(this.#words, word.groupBytes));
   }
 
-  get listenerNumber(): number {
+  get listenerId(): number {
     return Atomics.load(this.#words, word.listener);
   }
 
@@ -86,15 +86,18 @@ export class SharedPort {
     return Atomics.load(this.#words, word.evictable);
   }
 
-  nextNumber(): number {
-    return Atomics.add(this.#words, word.lastNumber, 1) + 1;
+  nextId(): number {
+    return Atomics.add(this.#words, word.lastId, 1) + 1;
   }
 
-  relayName(listenerNumber: number): string {
-    return `${this.data.name}-${listenerNumber}`;
+  relayName(listenerId: number): string {
+    return `${this.data.name}-${listenerId}`;
   }
 
-  /** Directs clients to `listener`. Throws RSL_LISTEN_FAILED. `listen` is for the error message. */
+  /**
+   * Directs clients to `listener`. Throws RSL_LISTEN_FAILED. `listen` is the configured address,
+   * which is used only in the error message.
+   */
   attach(listener: TcpClientListener, listen: string): ClientSource {
     const { address } = this;
     if (address === '') {
@@ -104,8 +107,8 @@ export class SharedPort {
     if (this.localListener !== undefined) {
       throw new ListenError(address, new Error('the endpoint already has an open client listener'));
     }
-    const number = this.nextNumber();
-    const relay = new StreamRelay(this.relayName(number), (stream, remote, client) => {
+    const listenerId = this.nextId();
+    const relay = new StreamRelay(this.relayName(listenerId), (stream, remote, client) => {
       // The transport has already checked that the listener has room. A refusal here means that the
       // listener has closed or become full since that check.
       if (listener.admit({ stream, remote, waitedMs: 0, client }) !== undefined) stream.destroy();
@@ -113,7 +116,7 @@ export class SharedPort {
     });
     this.localListener = listener;
     Atomics.store(this.#words, word.groupBytes, this.#group.write(listener.group));
-    Atomics.store(this.#words, word.listener, number);
+    Atomics.store(this.#words, word.listener, listenerId);
     return {
       address,
       onServing: () => void Atomics.store(this.#words, word.isServing, 1),
@@ -137,7 +140,7 @@ export class SharedPortRoute implements ClientRoute {
   readonly #context: HandshakeContext;
   /** The connections handed to the client listener. They end when the transport closes. */
   readonly #streams = new Set<Inbound['stream']>();
-  #relay: { readonly listenerNumber: number; readonly streams: StreamRelay } | undefined;
+  #relay: { readonly listenerId: number; readonly streams: StreamRelay } | undefined;
 
   constructor(port: SharedPort, context: HandshakeContext) {
     this.#port = port;
@@ -174,14 +177,14 @@ export class SharedPortRoute implements ClientRoute {
 
   /** Closes the relay of a client listener that has closed. */
   tick(): void {
-    if (this.#relay?.listenerNumber === this.#port.listenerNumber) return;
+    if (this.#relay?.listenerId === this.#port.listenerId) return;
     this.#relay?.streams.close();
     this.#relay = undefined;
   }
 
   /**
-   * Closes the client connections after `lingerMs`. The client listener closes together with the
-   * replica, and needs this time to send its last replies.
+   * Closes the client connections after `lingerMs`. The delay lets the client listener, which is
+   * closing at the same time, send its last replies.
    */
   async close(connectionsClosed: Promise<void>): Promise<void> {
     const { sockets, time } = this.#context;
@@ -193,16 +196,16 @@ export class SharedPortRoute implements ClientRoute {
 
   #forward({ client, stream, remote }: Inbound): ClientRefusalReason | undefined {
     const port = this.#port;
-    const { listenerNumber } = port;
-    if (listenerNumber === 0 || !port.isServing) return 'not-serving';
-    if (this.#relay?.listenerNumber !== listenerNumber) {
+    const { listenerId } = port;
+    if (listenerId === 0 || !port.isServing) return 'not-serving';
+    if (this.#relay?.listenerId !== listenerId) {
       this.#relay?.streams.close();
-      this.#relay = { listenerNumber, streams: new StreamRelay(port.relayName(listenerNumber)) };
+      this.#relay = { listenerId, streams: new StreamRelay(port.relayName(listenerId)) };
     }
     const { streams } = this.#relay;
     if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
     descriptorBudget.admit(stream);
-    streams.forward(port.nextNumber(), stream, remote, client);
+    streams.forward(port.nextId(), stream, remote, client);
     return undefined;
   }
 }

@@ -34,6 +34,7 @@ export interface ClientRoute {
   /** The group whose clients are served, or '' if there is none at the moment. */
   readonly group: string;
   onListening(address: string): void;
+  /** Takes over a client's connection, or returns a refusal. */
   admit(inbound: Inbound): Refusal | undefined;
   tick(): void;
   /** Closes the route. `connectionsClosed` resolves once the port has no connections left. */
@@ -63,7 +64,8 @@ function createPeerListener(
   clients: ClientRoute | undefined,
 ): PeerListener {
   const pending = new PendingHandshakes(context, handler, context.settings.handshakesMax);
-  // Leave room for `handshakesMax` peer connections even if all clients connect at once.
+  // Limit the connections whose protocol is not known yet. Leave room for `handshakesMax` peer
+  // connections even if all clients connect at once.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
@@ -124,13 +126,13 @@ export function dial<Hello>(
   return connection;
 }
 
-const describeShortage = (): string =>
+const describeDescriptorShortage = (): string =>
   `the process is near its limit of ${descriptorBudget.limit} open files; raise it (ulimit -n)`;
 
 const refuseForDescriptors = (): Refusal => ({
   ...refuseClient('too-many-connections'),
   reason: 'too-many-open-files',
-  detail: describeShortage(),
+  detail: describeDescriptorShortage(),
 });
 
 /** How a port treats TLS. */
@@ -161,20 +163,21 @@ export class SocketListener {
     const { tls } = port.security;
     this.#context = context;
     this.#security = port.security;
-    const routeIfRoom: Router = (protocol, inbound) =>
+    // Refuse a client whose socket uses one of the reserved file descriptors.
+    const routeOrRefuse: Router = (protocol, inbound) =>
       protocol === 'client' && descriptorBudget.isInReserve(inbound.stream)
         ? refuseForDescriptors()
         : route(protocol, inbound);
     this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
       if (tls === undefined)
-        return screenPlaintextPort(protocol, inbound) ?? routeIfRoom(protocol, inbound);
+        return screenPlaintextPort(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
       const group = port.clientGroup();
       const { security: session } = inbound.stream;
       const isEncrypted = session?.isEncrypted !== false;
       const client = { group, identity: session?.clientOf(group), isEncrypted };
       return (
         screenTlsPort(tls, protocol, inbound, group) ??
-        routeIfRoom(protocol, { ...inbound, client })
+        routeOrRefuse(protocol, { ...inbound, client })
       );
     });
     this.#tlsHandshakes =
@@ -207,11 +210,11 @@ export class SocketListener {
     this.#tlsHandshakes?.tick();
     this.#detector.tick();
     if (!descriptorBudget.isExhausted) return;
-    const message = `cannot accept connections: ${describeShortage()}`;
+    const message = `cannot accept connections: ${describeDescriptorShortage()}`;
     this.#context.log.writeLimited('warn', 'too-many-open-files', {}, message);
   }
 
-  /** Stops listening. Resolves once all connections have closed, including routed connections. */
+  /** Stops listening. Resolves once all connections have closed, even those passed to `route`. */
   close(): Promise<void> {
     this.#tlsHandshakes?.close();
     this.#security.close();
@@ -234,7 +237,7 @@ export class SocketListener {
   #onEvicted(remote: string): void {
     const { counters, strangerLog } = this.#context;
     counters.increment('evicted.too-many-open-files');
-    const message = `closed a connection that was not admitted: ${describeShortage()}`;
+    const message = `closed a connection that was not admitted: ${describeDescriptorShortage()}`;
     strangerLog.writeLimited('warn', 'evicted too-many-open-files', { remote }, message);
   }
 

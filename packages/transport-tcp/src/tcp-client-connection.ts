@@ -25,7 +25,9 @@ export interface ClientConnectionOwner {
   readonly limits: ClientTransportLimits;
   /** Called when an outbound connection completes its handshake. */
   onClientConnected(client: TcpClientConnection): void;
-  /** Called when the replica starts to wait for an inbound client's login, and after the login. */
+  /**
+   * Called with false when the replica starts to wait for a client's login, and true afterwards.
+   */
   onAuthenticating?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
@@ -38,8 +40,8 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
   /**
-   * Whether an inbound connection uses TLS. The listening port supplies this value, because a
-   * stream that is relayed from another thread has no TLS session to inspect.
+   * Whether an inbound connection uses TLS. The value comes from the thread that accepted the
+   * socket, because a stream relayed from that thread has no TLS session to inspect.
    */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
@@ -148,6 +150,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#failDial(describeDialTimeout(phase, timeoutMs));
   }
 
+  /** True if a new connection would use another local certificate, or TLS instead of plaintext. */
   get isOutdated(): boolean {
     return this.#connection?.security?.isOutdated === true;
   }
@@ -193,7 +196,9 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.fail(new ConnectError(this.remote, reason, description, cause && { cause }));
   }
 
-  /** Returns false if the connection was already closed. */
+  /**
+   * Marks the connection as closed and notifies the owner. Returns false if it was already closed.
+   */
   #markClosed(): boolean {
     if (this.#phase === 'closed') return false;
     this.#phase = 'closed';

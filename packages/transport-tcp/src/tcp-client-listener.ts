@@ -35,11 +35,13 @@ import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
-/** Where a listener's connections come from: a port of its own, or the port of a transport. */
+/**
+ * Where a listener's connections come from: a dedicated port, or one shared with replica traffic.
+ */
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
-  /** Reports how many of the listener's connections it would close to make room for new ones. */
+  /** Receives the number of connections that the listener could close to make room for new ones. */
   onEvictable?(count: number): void;
   tick(): void;
   /** Closes the source. `connectionsClosed` resolves once the listener has no connections left. */
@@ -75,7 +77,7 @@ export class TcpClientListener
   readonly connectionsMax: number;
   readonly group: string;
   readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
-  readonly #pending: PendingHandshakes<ClientHello>;
+  readonly #handshakes: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   /** The connections that have not logged in, oldest first. Includes those that are closing. */
   readonly #unauthenticated = new Set<Connection<ClientHello>>();
@@ -91,7 +93,7 @@ export class TcpClientListener
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
     this.connectionsMax = settings.connectionsMax;
-    this.#pending = new PendingHandshakes(this.context, this);
+    this.#handshakes = new PendingHandshakes(this.context, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
@@ -124,13 +126,13 @@ export class TcpClientListener
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
-    // Refuse a client whose certificate was not checked for our group. This can happen if a shared
-    // port ran the check just before this listener was opened.
+    // Refuse a client whose certificate was not checked for our group. This can happen on a port
+    // shared with replica traffic, if the check ran just before this listener was opened.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
-    const connection = startHandshake(this.#pending, inbound, {
-      // Keep reads small. A pause only stops the next read, so a client can exceed its limits by
-      // the size of one read.
+    const connection = startHandshake(this.#handshakes, inbound, {
+      // Keep reads small. Pausing a client that has reached its limits stops only the next read, so
+      // the client can exceed those limits by the size of one read.
       bytesMax: 64 * 1024,
       onRead() {
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
@@ -142,7 +144,7 @@ export class TcpClientListener
   }
 
   /**
-   * Evicts a connection if the listener is full. Returns a reason if the new one must be refused.
+   * Evicts a connection if the listener is full. Returns the reason to refuse a new client, if any.
    */
   #makeRoom(): ClientRefusalReason | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
@@ -171,7 +173,7 @@ export class TcpClientListener
 
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    this.#pending.close();
+    this.#handshakes.close();
     await this.#source?.close(this.context.sockets.waitUntilEmpty());
     this.#stopTicking();
   }
@@ -220,7 +222,7 @@ export class TcpClientListener
     const { time, sockets } = this.context;
     time.tick();
     this.#source?.tick();
-    this.#pending.tick();
+    this.#handshakes.tick();
     for (const client of this.#clients) client.tick();
     sockets.tick(time.nowMs);
   }

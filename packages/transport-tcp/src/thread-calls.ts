@@ -1,7 +1,7 @@
 /**
  * Asynchronous calls in both directions between two threads. The calls use a BroadcastChannel,
- * which is identified by a name. Unlike a MessagePort, a name can be cloned to a worker as part of
- * the transport's options.
+ * because its name can be passed to a worker in the transport's options. Those options are cloned,
+ * and a MessagePort cannot be cloned.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 

@@ -165,7 +165,7 @@ const replies = inFile(
       rule: 'P6',
       find:
         'while (this.#isDecidedOrVoted(ballot, through + 1)) ' +
-        'through = this.#endOfRun(through + 1);',
+        'through = this.#endOfBacklogRange(through + 1);',
       replace:
         'for (const [slot, vote] of this.#votes)\n' +
         '      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);',

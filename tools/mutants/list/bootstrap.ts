@@ -35,11 +35,11 @@ const bootstrapper = inFile(
     {
       name: 'accepts a bootstrap membership before persisting it',
       rule: 'S10',
-      find: `this.#agree(membership, () =>
+      find: `this.#accept(membership, () =>
         this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
       );`,
       replace: `this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
-      this.#agree(membership, () => {});`,
+      this.#accept(membership, () => {});`,
     },
     {
       name: 'accepts two different bootstrap memberships',
@@ -78,7 +78,7 @@ const bootstrapper = inFile(
     {
       name: 'adopts an initial membership that this store never accepted',
       rule: 'S10',
-      find: 'if (isInitial && isMember && this.#agreed?.group !== membership.group) {',
+      find: 'if (isInitial && isMember && this.#accepted?.group !== membership.group) {',
       replace: 'if (isInitial && membership.members.length === 0) {',
     },
     {
@@ -98,8 +98,8 @@ const bootstrapper = inFile(
     {
       name: 'bootstraps a group after accepting another membership',
       rule: 'S10',
-      find: 'if (this.#agreed !== undefined && this.#agreed.group !== membership.group) {',
-      replace: 'if (this.#agreed !== undefined && membership.members.length === 0) {',
+      find: 'if (this.#accepted !== undefined && this.#accepted.group !== membership.group) {',
+      replace: 'if (this.#accepted !== undefined && membership.members.length === 0) {',
     },
   ],
 );

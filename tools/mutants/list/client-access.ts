@@ -29,7 +29,7 @@ export const clientAccessMutants: readonly Mutant[] = [
       '',
     ],
     ['keeps the old role of a reloaded user', 'user.role === record.role &&', ''],
-    ['runs scrypt for every valid login', 'entry.accepted = check.digest;', ''],
+    ['runs scrypt for every valid login', 'entry.acceptedDigest = check.digest;', ''],
   ]),
   ...mutate(`${core}/client/access/access-control.ts`, accessTest, [
     ['makes a TLS client without a certificate an admin', ' || isEncrypted === true', ''],

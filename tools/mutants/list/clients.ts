@@ -53,7 +53,7 @@ const requestDispatcher = inFile(
     {
       name: 'sends no keep-alive from an idle client',
       rule: 'P9',
-      find: 'nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();',
+      find: 'nowMs - this.#sessionUsedAtMs >= this.#options.ttlMs / 3) this.#keepAlive();',
       replace: 'nowMs < 0) this.#keepAlive();',
     },
     {
@@ -373,13 +373,13 @@ const resentCommands = inFile(
     {
       name: 'reports a resent command as not executed if its latest copy is rejected',
       rule: 'P9',
-      find: 'isAboutOneCopy && this.#uncertain.has(sequence);',
-      replace: 'isAboutOneCopy && sequence < 0;',
+      find: 'isLatestAttemptOnly && this.#possiblyExecuted.has(sequence);',
+      replace: 'isLatestAttemptOnly && sequence < 0;',
     },
     {
       name: 'forgets the earlier copy of a command when it requeues the latest one',
       rule: 'P9',
-      find: 'this.#uncertain.has(sequence) ? stateRetry : stateQueued;',
+      find: 'this.#possiblyExecuted.has(sequence) ? stateRetry : stateQueued;',
       replace: 'state;',
     },
   ],
@@ -392,7 +392,7 @@ const admission = inFile(
     {
       name: 'proposes a client’s argument instead of the output of its schema',
       rule: 'P7',
-      find: 'else run.push(admitted);',
+      find: 'else run.push(validated);',
       replace: 'else run.push(commandAt(commands, i));',
     },
     {

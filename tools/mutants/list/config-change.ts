@@ -302,7 +302,7 @@ const changes: readonly Mutant[] = [
       {
         name: 'resolves a removal without waiting for a member that is down',
         rule: 'R5',
-        find: '!isDown || !keepsAll ||',
+        find: '!isDown || !keepsAllMembers ||',
         replace: '!isDown ||',
       },
       {

@@ -33,8 +33,8 @@ const descriptors = inFile(
     {
       name: 'evicts a member when descriptors are scarce',
       rule: 'bounds',
-      find: 'if (isAdmitted?.() === true) strangers',
-      replace: 'if (isAdmitted?.() === false) strangers',
+      find: 'if (isAdmitted?.() === true) trackedSockets',
+      replace: 'if (isAdmitted?.() === false) trackedSockets',
     },
   ],
 );

@@ -11,14 +11,14 @@ export const diskSpaceMutants: readonly Mutant[] = [
       {
         name: 'lets an append overtake one that waits for space',
         rule: 'S5',
-        find: 'if (!this.#isHeld) this.#submit(records);',
+        find: 'if (!this.#isAwaitingRetry) this.#submit(records);',
         replace: 'this.#submit(records);',
       },
       {
         name: 'repeats appends that the log has not answered yet',
         rule: 'S5',
-        find: 'if (!this.#isHeld || this.#submittedCount > 0) return;',
-        replace: 'if (!this.#isHeld) return;',
+        find: 'if (!this.#isAwaitingRetry || this.#inFlightCount > 0) return;',
+        replace: 'if (!this.#isAwaitingRetry) return;',
       },
     ],
   ),
@@ -85,7 +85,7 @@ export const diskSpaceMutants: readonly Mutant[] = [
       {
         name: 'repeats a rejected append without its truncation',
         rule: 'S5',
-        find: 'if (hasTruncation && error !== undefined) this.#isTruncationPending = true;',
+        find: 'if (includesTruncation && error !== undefined) this.#isTruncationPending = true;',
         replace: '',
       },
     ],

@@ -47,8 +47,8 @@ const divergenceDetector = inFile(
     {
       name: 'does not resend digests to a reconnected peer',
       rule: 'P7',
-      find: 'this.#send([peer], { isRequest: true }, out);',
-      replace: 'this.#send([], { isRequest: true }, out);',
+      find: 'this.#sendDigests([peer], { isRequest: true }, out);',
+      replace: 'this.#sendDigests([], { isRequest: true }, out);',
     },
     {
       name: 'retains digests without a limit',
@@ -155,8 +155,8 @@ const service: readonly Mutant[] = [
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [saveTriggersTest],
-    find: 'divergence: () => divergence.error,',
-    replace: 'divergence: () => undefined,',
+    find: 'divergenceError: () => divergence.error,',
+    replace: 'divergenceError: () => undefined,',
   },
 ];
 

@@ -35,8 +35,8 @@ const detector = inFile(
     {
       name: 'forgets a verdict when the confirming member restarts',
       rule: 'P7',
-      find: 'difference.isOutvoted ||= this',
-      replace: 'difference.isOutvoted = this',
+      find: 'difference.isPeerOutvoted ||= this',
+      replace: 'difference.isPeerOutvoted = this',
     },
     {
       name: 'ends the alarm when the differing member restarts',
@@ -140,8 +140,8 @@ const runner = inFile(
     {
       name: 'sums slots that a persistent state machine did not execute again',
       rule: 'P7',
-      find: 'slot <= this.#appliedThrough || lacksTime',
-      replace: 'lacksTime',
+      find: 'slot <= this.#appliedThrough || isTimeUnknown',
+      replace: 'isTimeUnknown',
     },
   ],
 );

@@ -92,7 +92,7 @@ const priorities = inFile(
     {
       name: 'undoes an explicit transfer because of a priority',
       rule: 'L6',
-      find: 'leader.priority && !this.#passedOver.has(id)',
+      find: 'leader.priority && !this.#excludedPeers.has(id)',
       replace: 'leader.priority && id > 0',
     },
   ],

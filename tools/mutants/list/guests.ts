@@ -138,8 +138,8 @@ export const guestMutants: readonly Mutant[] = [
       {
         name: 'lets a process that claimed an ID keep out the listed address',
         rule: 'bounds',
-        find: 'if (this.#claimants?.delete(link) === true)',
-        replace: 'if (this.#claimants?.delete(link) === true && this.#closed)',
+        find: 'if (this.#claimantLinks?.delete(link) === true)',
+        replace: 'if (this.#claimantLinks?.delete(link) === true && this.#closed)',
       },
     ],
   ),

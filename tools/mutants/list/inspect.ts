@@ -61,7 +61,7 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'reports a reclaimed segment as corrupt during inspection',
         rule: 'S6',
-        find: 'if (wasRemoved) this.#damage.rollBackTo(damageCount);',
+        find: 'if (wasRemoved) this.#damage.rollBackTo(damageCountBefore);',
         replace: '',
         killers: [inUseTest],
       },

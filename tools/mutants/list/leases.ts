@@ -312,8 +312,8 @@ const atLeastReads = [
       {
         name: 'leaks the waiter of a cancelled atLeast read',
         rule: 'Q3, L6',
-        find: 'if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);',
-        replace: '',
+        find: 'this.#removeFromSlot(waiter.awaitedSlot, waiter);',
+        replace: '{}',
       },
       {
         name: 'never times out an atLeast read',

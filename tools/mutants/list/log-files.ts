@@ -270,13 +270,13 @@ const integrityChecks = [
         rule: 'S2a',
         find:
           'if (differ(recorded.inode, actual.inode) ' +
-          '|| birthsDiffer(recorded.birthNs, actual.birthNs))',
+          '|| birthTimesDiffer(recorded.birthNs, actual.birthNs))',
         replace: 'if (differ(recorded.birthNs, recorded.birthNs))',
       },
       {
         name: 'mistakes a reused inode for the original file',
         rule: 'S2a',
-        find: `|| birthsDiffer(recorded.birthNs, actual.birthNs))
+        find: `|| birthTimesDiffer(recorded.birthNs, actual.birthNs))
     return`,
         replace: ') return',
       },

@@ -43,8 +43,8 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'does not count lost votes toward the size of a 1b',
         rule: 'S3',
-        find: 'const lostReportBytes = 64;',
-        replace: 'const lostReportBytes = 0;',
+        find: 'const emptyReportBytes = 64;',
+        replace: 'const emptyReportBytes = 0;',
       },
     ],
   ),

@@ -44,8 +44,8 @@ const commands = inFile(source('running-machine'), tests('commands'), [
     rule: 'P7',
     file: source('initial-state'),
     killers: tests('definition'),
-    find: 'if (path === undefined) return hasConstants',
-    replace: "if (path !== '') return hasConstants",
+    find: 'if (diffPath === undefined) return hasConstants',
+    replace: "if (diffPath !== '') return hasConstants",
   },
   {
     name: 'keeps the frozen constants of the initial state, which a restore would copy',
@@ -59,15 +59,15 @@ const commands = inFile(source('running-machine'), tests('commands'), [
     name: 'executes the log again on an instance that is reused',
     rule: 'P7',
     killers: tests('traps'),
-    find: 'if (batch.slot <= this.#executedSlot) throw',
-    replace: 'if (batch.slot < -this.#executedSlot) throw',
+    find: 'if (batch.slot <= this.#lastBatchSlot) throw',
+    replace: 'if (batch.slot < -this.#lastBatchSlot) throw',
   },
   {
     name: 'loads the output of save as a plain state',
     rule: 'P7',
     killers: tests('traps'),
-    find: 'if (hasOwnSave !== (load !== undefined)) throw',
-    replace: 'if (!hasOwnSave && load !== undefined) throw',
+    find: 'if (usedCustomSave !== (load !== undefined)) throw',
+    replace: 'if (!usedCustomSave && load !== undefined) throw',
   },
   {
     name: 'reports a refused command as a lost result if its error has unsupported data',
@@ -96,8 +96,8 @@ const queries = inFile(source('running-machine'), tests('queries'), [
   {
     name: 'answers a query from half of a slot',
     rule: 'P7',
-    find: 'if (this.#isChanging)',
-    replace: 'if (this.#isChanging && version < 0)',
+    find: 'if (this.#isMutatingState)',
+    replace: 'if (this.#isMutatingState && version < 0)',
   },
 ]);
 

@@ -36,7 +36,7 @@ export const misconfigurationMutants: readonly Mutant[] = [
       {
         name: 'proposes a command that cannot be decoded',
         rule: 'P7',
-        find: 'else this.#proposeAdmitted(call, commands, skipsRoleCheck ? undefined : role);',
+        find: 'else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);',
         replace: 'else this.#proposeRun(call, 0, commands);',
       },
       {

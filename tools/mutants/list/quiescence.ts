@@ -158,9 +158,9 @@ const waking: readonly Mutant[] = [
       {
         name: 'renews the lease when waking',
         rule: 'Q2',
-        find: 'for (const voter of this.#quorum.voters) this.#contactMs.set(voter, nowMs);',
+        find: 'for (const voter of this.#quorum.voters) this.#lastContactMs.set(voter, nowMs);',
         replace: `for (const voter of this.#quorum.voters) {
-      this.#contactMs.set(voter, nowMs);
+      this.#lastContactMs.set(voter, nowMs);
       this.lease.onGrant(voter, nowMs);
     }`,
       },

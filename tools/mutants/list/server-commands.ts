@@ -43,8 +43,8 @@ const versions = inFile(
     {
       name: 'ignores the versions of the commands in a transaction',
       rule: 'P7',
-      find: 'version = Math.max(version, nextVersion(cursor, true));',
-      replace: 'nextVersion(cursor, true);',
+      find: 'version = Math.max(version, versionOfNextCommand(cursor, true));',
+      replace: 'versionOfNextCommand(cursor, true);',
     },
     {
       name: 'treats an unknown Redis command as part of version 1',

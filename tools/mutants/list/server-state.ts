@@ -10,13 +10,13 @@ const keyspace = inFile(
     {
       name: 'modifies an entry in place while a view shares it',
       rule: 'P9',
-      find: 'if (entry.generation >= this.#openGeneration) return entry;',
+      find: 'if (entry.generation >= this.#openViewGeneration) return entry;',
       replace: 'if (entry.generation >= 0) return entry;',
     },
     {
       name: 'overwrites the value of an entry that a view shares',
       rule: 'P9',
-      find: `current.generation >= this.#openGeneration
+      find: `current.generation >= this.#openViewGeneration
           ? current`,
       replace: `current.generation >= 0
           ? current`,

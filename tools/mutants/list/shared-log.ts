@@ -128,7 +128,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'lets appends use the space reserved for copying forward',
         rule: 'S5',
-        find: 'if (freeBytes - bytes >= segmentBytes) return undefined;',
+        find: 'if (freeBytes - bytes >= compactionBytes) return undefined;',
         replace: 'if (freeBytes - bytes >= 0) return undefined;',
       },
       {

@@ -42,8 +42,8 @@ const fileSnapshotStore = inFile(
     {
       name: 'truncates a deleted snapshot while it is being read',
       rule: 'S6',
-      find: 'const isInstant = isBeingRead ||',
-      replace: 'const isInstant =',
+      find: 'const isUnthrottled = isBeingRead ||',
+      replace: 'const isUnthrottled =',
     },
     {
       name: 'truncates a deleted snapshot while it is being opened',

@@ -84,7 +84,7 @@ const truncation: readonly Mutant[] = inFile(
     {
       name: 'truncates the log beyond the newest durable snapshot',
       rule: 'P11',
-      find: 'Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1)',
+      find: 'Math.min(Math.max(firstWanted, firstWithinCap, 0), newest + 1, executedThrough + 1)',
       replace: 'executedThrough + 1',
     },
     {
@@ -102,8 +102,8 @@ const truncation: readonly Mutant[] = inFile(
     {
       name: 'does not limit how much of the log can be pinned',
       rule: 'S5',
-      find: 'Math.max(desired, firstWithinCap, 0)',
-      replace: 'Math.max(desired, 0)',
+      find: 'Math.max(firstWanted, firstWithinCap, 0)',
+      replace: 'Math.max(firstWanted, 0)',
     },
     {
       name: 'truncates the log after a spare snapshot',
@@ -184,7 +184,7 @@ const fetching: readonly Mutant[] = [
         name: 'discards a partial copy when the disk is full',
         rule: 'S5',
         killers: [farBehindTest],
-        find: `this.#target.onCopyStarted(copy.meta, nowMs);
+        find: `this.#target.rememberPartialCopy(copy.meta, nowMs);
       return this.#discover(this`,
         replace: `this.#target.clearPartialCopy();
       return this.#discover(this`,

@@ -35,7 +35,7 @@ export const snapshotLimitMutants: readonly Mutant[] = [
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [saveTriggersTest],
-    find: 'this.#replayedBytes = undefined;',
+    find: 'this.#unreportedReplayBytes = undefined;',
     replace: '',
   },
   {

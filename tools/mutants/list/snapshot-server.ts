@@ -60,7 +60,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'extends a pin on a repeated request without progress',
         rule: 'S5',
-        find: '} else if (endOffset > reader.endOffset) {',
+        find: '} else if (endOffset > download.endOffset) {',
         replace: '} else {',
       },
       {
@@ -68,20 +68,20 @@ export const snapshotServerMutants: readonly Mutant[] = [
         rule: 'S5',
         find: 'if (closedEntry === undefined) return undefined;',
         replace:
-          'if (closedEntry === undefined) return { meta, readers: new Map(), isOpen: true };',
+          'if (closedEntry === undefined) return { meta, downloads: new Map(), isOpen: true };',
       },
       {
         name: 'unpins the log as soon as a peer has copied its snapshot',
         rule: 'L6',
-        find: `reader.untilMs = nowMs + this.#pinMs;
+        find: `download.expiresAtMs = nowMs + this.#pinMs;
   }`,
-        replace: `reader.untilMs = nowMs;
+        replace: `download.expiresAtMs = nowMs;
   }`,
       },
       {
         name: 'lets one peer pin several snapshots',
         rule: 'S5',
-        find: 'if (other !== pin) other.readers.delete(peer);',
+        find: 'if (other !== pin) other.downloads.delete(peer);',
         replace: 'if (other === undefined) return false;',
       },
     ],

@@ -114,7 +114,7 @@ const savedImage = inFile(
       name: 'does not request the first chunk of a save immediately',
       rule: 'P9',
       killers: [generatorSaveTest],
-      find: 'this.#firstChunk = this.#nextChunk();',
+      find: 'this.#firstChunk = this.#requestChunkAsync();',
       replace: '',
     },
     {

@@ -64,7 +64,7 @@ const executedSlots = inFile(
     {
       name: 'does not fail streams when the replica stops',
       rule: 'L6',
-      find: 'if (this.#closed !== undefined) throw this.#closed;',
+      find: 'if (this.#closedError !== undefined) throw this.#closedError;',
       replace: '',
     },
   ],

@@ -64,8 +64,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: 'takes a completed TLS write as a sign of life',
         rule: 'TLS',
-        find: 'this.#writeTicks >= 2;',
-        replace: 'this.#writeTicks >= 0;',
+        find: 'this.#ticksSinceWrite >= 2;',
+        replace: 'this.#ticksSinceWrite >= 0;',
       },
     ],
   ),
@@ -76,8 +76,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: "accepts a client's certificate that has the subject of a member",
         rule: 'TLS',
-        find: "isOnlyClient && identity.kind === 'member'",
-        replace: "isOnlyClient && identity.kind === 'client'",
+        find: "hasOnlyClientUris && identity.kind === 'member'",
+        replace: "hasOnlyClientUris && identity.kind === 'client'",
       },
       {
         name: "ignores the group in a member's certificate",
@@ -96,8 +96,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: 'keeps the names in certificates although members are listed',
         rule: 'TLS',
-        find: '...named.filter(({ kind }) => rules[kind] === undefined),',
-        replace: '...named,',
+        find: '...uriIdentities.filter(({ kind }) => rules[kind] === undefined),',
+        replace: '...uriIdentities,',
       },
       {
         name: "ignores the group in a client's certificate",
@@ -149,9 +149,9 @@ export const tlsMutants: readonly Mutant[] = [
         name: 'accepts a client without a required certificate',
         rule: 'TLS',
         find:
-          'if (isMissing && this.#owner.settings.requiresClientCertific' +
+          'if (lacksCertificate && this.#owner.settings.requiresClientCertific' +
           'ate) return noCertificate;',
-        replace: 'void isMissing;',
+        replace: 'void lacksCertificate;',
         killers: [clientsTest],
       },
     ],

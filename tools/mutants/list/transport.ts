@@ -370,7 +370,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'times out a slow reader although writes are making progress',
         rule: 'bounds',
-        find: 'if (isProgress) this.#liveness.recordActivity(nowMs);',
+        find: 'if (hasWriteProgress) this.#liveness.recordActivity(nowMs);',
         replace: '',
       },
     ],

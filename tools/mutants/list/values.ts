@@ -120,7 +120,7 @@ export const valueMutants: readonly Mutant[] = [
       {
         name: 'reads the marks that an earlier save left in objects',
         rule: 'P9',
-        find: 'this.#field.base += this.#highest + 1;',
+        find: 'this.#field.base += this.#highestMark + 1;',
         replace: '',
       },
     ],

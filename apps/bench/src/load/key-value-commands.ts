@@ -44,7 +44,7 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** Returns no trace ID for any command, because external replicas cannot be traced. */
+  /** Always returns undefined instead of a trace ID: external replicas cannot be traced. */
   sampledIdAt(): undefined {
     return undefined;
   }
@@ -66,7 +66,7 @@ export class KeyValueCommands implements CommandSource {
     await this.#client.query(encodeRead('GET', this.#keys[0] ?? ''), { timeoutMs });
   }
 
-  /** Returns the number of keys whose value differed from the one last written. */
+  /** Reads back and deletes all keys. Returns how many reads failed or found a wrong value. */
   async verifyAndDeleteKeys(timeoutMs: number): Promise<number> {
     const mismatches = await this.#countMismatches(timeoutMs);
     await this.#client.propose(encodeWrite('DEL', ...this.#keys), { timeoutMs });

@@ -35,7 +35,7 @@ export class LatencyHistogram {
   }
 
   percentileUs(percent: number): number {
-    // The histogram rounds up, so its result could exceed the true maximum.
+    // Cap the result at the true maximum, because the histogram rounds up.
     return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.maxUs);
   }
 

@@ -6,13 +6,12 @@ import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
 /**
- * The list's length is limited by this constant and by `bytesPerSessionMax`. Both limits are higher
- * than a session's limits on commands in flight.
+ * The limits on one list, in commands and in bytes. Both exceed what a session can have in flight.
  */
 const commandsPerSessionMax = 16_384;
-/** The total for all sessions. With more commands, the client's GC would distort the results. */
-const commandsPerProcessMax = 65_536;
 const bytesPerSessionMax = 64 * 1024 * 1024;
+/** The limit on all lists together. With more, garbage collection would distort the results. */
+const commandsPerProcessMax = 65_536;
 
 export class RandomCommands {
   readonly #commands: Uint8Array[];

@@ -9,7 +9,7 @@ export const profilerFunctions = {
     session = new Session();
     session.connect();
     await session.post('Profiler.enable');
-    await session.post('Profiler.setSamplingInterval', { interval: 200 });
+    await session.post('Profiler.setSamplingInterval', { interval: 200 }); // In microseconds.
     await session.post('Profiler.start');
   },
 

@@ -47,7 +47,7 @@ class SumStateMachine implements StateMachine {
 async function startGroup(): Promise<Client> {
   const ids = [1, 2, 3];
   const network = new MemoryNetwork();
-  const clients = new MemoryClientNetwork();
+  const clientNetwork = new MemoryClientNetwork();
   const replicas = await Promise.all(
     ids.map(async (self) => {
       const replica = await startReplica({
@@ -58,14 +58,14 @@ async function startGroup(): Promise<Client> {
         transport: memoryTransport(network, `r${self}`),
         logger: silentLogger,
       });
-      await serveClients(replica, { listen: clients.listener(`c${self}`) });
+      await serveClients(replica, { listen: clientNetwork.listener(`c${self}`) });
       return replica;
     }),
   );
   const members = ids.map((id) => ({ id, addresses: { memory: `r${id}`, client: `c${id}` } }));
   await replicas[0]?.bootstrap(members);
   const addresses = ids.map((id) => `c${id}`);
-  return connectClient({ group: 'measured', addresses, connector: clients.connector() });
+  return connectClient({ group: 'measured', addresses, connector: clientNetwork.connector() });
 }
 
 /** Keeps `inFlight` commands outstanding. Returns a getter for the number of results so far. */
@@ -73,10 +73,10 @@ function startLoad(client: Client, inFlight: number): () => number {
   const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
   let completed = 0;
   let refillCount = inFlight;
-  let isScheduled = false;
+  let isRefillScheduled = false;
 
   function refill(): void {
-    isScheduled = false;
+    isRefillScheduled = false;
     const batch = commands.slice(0, refillCount);
     const listener = { result: onResult, resultRange: onResult, error: onError };
     refillCount = 0;
@@ -86,8 +86,8 @@ function startLoad(client: Client, inFlight: number): () => number {
   function onResult(): void {
     completed += 1;
     refillCount += 1;
-    if (isScheduled) return;
-    isScheduled = true;
+    if (isRefillScheduled) return;
+    isRefillScheduled = true;
     queueMicrotask(refill);
   }
 
@@ -129,7 +129,7 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   const top = [...bytesByCallSite].sort(([, a], [, b]) => b - a).slice(0, 10);
   console.table(top.map(([callSite, total]) => ({ callSite, bytes: Math.round(total / count) })));
   console.log(JSON.stringify({ inFlight, cpuUsPerCommand, bytesPerCommand, bytesMax }));
-  return { isCorrect: bytesPerCommand <= bytesMax, isFast: true };
+  return { isCorrect: bytesPerCommand <= bytesMax, isFast: true }; // There is no speed target.
 }
 
 function addAllocations(

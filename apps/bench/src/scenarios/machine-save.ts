@@ -22,7 +22,7 @@ interface Options {
 
 const entriesPerFill = 1_000;
 const warmUpMs = 500;
-/** How long to measure without a save, to show the stalls that saving does not cause. */
+/** How long to measure without a save, as a baseline for the stalls during the save. */
 const quietMs = 1_000;
 const openingBalance = 1_000;
 const callOptions = { timeoutMs: 120_000 };
@@ -181,13 +181,13 @@ function countWrongAccounts(
   let wrongCount = Math.abs(accounts.size - entries);
   for (let n = 0; n < entries; n += 1) {
     const account = accounts.get(idOf(n));
-    const isRight =
+    const isAsExpected =
       account instanceof Account &&
       account.balance === balances[n] &&
       account.owner.name === `owner ${n}` &&
       account.owner.transferCount === counts[n] &&
       (account.recent.at(-1) ?? 0) === latest[n];
-    if (!isRight) wrongCount += 1;
+    if (!isAsExpected) wrongCount += 1;
   }
   return wrongCount;
 }

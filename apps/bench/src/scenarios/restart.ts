@@ -28,7 +28,7 @@ const timeoutMs = 60_000;
  * replays a different amount of the log.
  */
 const restartCount = 7;
-/** The log bytes between snapshots. Small enough for a snapshot before the first measurement. */
+/** The log bytes between snapshots. Low enough that the first measurement has a snapshot. */
 const everyBytes = 1 * MiB;
 const commandBytes = 25;
 
@@ -101,6 +101,7 @@ async function runCommands(group: Group, commands: number): Promise<void> {
 }
 
 function proposeBatch(leader: Replica, batch: number): Promise<void> {
+  // The prime stride 7,919 scatters the commands over the keys.
   const commands = Array.from({ length: commandsPerCall }, (_, i) =>
     encodePatch((batch * commandsPerCall + i * 7_919) % keys, commandBytes),
   );

@@ -31,9 +31,12 @@ const loaders = {
 
 type AddScenario = (name: keyof typeof loaders, description: string) => Command;
 
-const small = ['--small', 'run a short version that only checks that the scenario works'] as const;
-const seconds = decimalParser(0.1, 3_600);
-const mebibytes = integerParser(1, 1_048_576);
+const smallOption = [
+  '--small',
+  'run a short version that only checks that the scenario works',
+] as const;
+const parseSeconds = decimalParser(0.1, 3_600);
+const parseMebibytes = integerParser(1, 1_048_576);
 const valuesOption = () =>
   choiceOption('--values <kind>', 'store values in buffer pages or strings', ['pages', 'strings']);
 
@@ -52,44 +55,53 @@ export function addScenarios(bench: Command, runScenario: RunScenario): void {
 function addThroughputScenarios(add: AddScenario): void {
   add('targets', 'Checks the standard workloads against their targets.')
     .addArgument(new Argument('[names...]', 'default: all').choices(Object.keys(standardWorkloads)))
-    .option(...small);
+    .option(...smallOption);
   const figures = ['system-calls', 'c-raft', 'baseline', 'sessions', 'redis', 'cpu'];
   add('efficiency', 'Checks latency, CPU use and many clients against their targets.')
     .addArgument(new Argument('[names...]', 'default: all').choices(figures))
     .option('--rounds <n>', 'samples of each figure', integerParser(1, 101), 5)
     .option('--c-raft <script>', 'the script that measures C raft')
-    .option(...small);
+    .option(...smallOption);
   add('system-calls', 'Checks the number of system calls per command.');
   const dimensions = ['replicas', 'payload', 'clients', 'in-flight'];
   add('scaling', 'Measures throughput as one parameter grows.')
     .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))
-    .option(...small);
-  add('set', 'Compares SET on rsl-server and redis-server.').option(...small);
+    .option(...smallOption);
+  add('set', 'Compares SET on rsl-server and redis-server.').option(...smallOption);
   add('allocations', 'Measures CPU time and memory allocation per command.')
     .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 4_096)
-    .option('--seconds <n>', 'duration of each phase (CPU time, then allocations)', seconds, 4);
+    .option(
+      '--seconds <n>',
+      'duration of each phase (CPU time, then allocations)',
+      parseSeconds,
+      4,
+    );
   const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
-  pipelining.option('--seconds <n>', 'duration of each measurement', seconds, 3);
+  pipelining.option('--seconds <n>', 'duration of each measurement', parseSeconds, 3);
   const nvm = add('nvm', 'Measures the commit latency of the NVM log.');
   nvm.option('--without-groups', 'measure only the logs, without replicas');
 }
 
 function addSnapshotScenarios(add: AddScenario): void {
-  add('restart', 'Measures restart time as more commands are executed.').option(...small);
+  add('restart', 'Measures restart time as more commands are executed.').option(...smallOption);
   add('snapshot-save', 'Measures how saving a snapshot affects commands.')
-    .option(...small)
+    .option(...smallOption)
     .option('--cached', 'write logs and snapshots through the page cache')
     .addOption(valuesOption())
-    .option('--state-mib <n>', 'size of the state (default: 1024, or 32 with --small)', mebibytes)
+    .option(
+      '--state-mib <n>',
+      'size of the state (default: 1024, or 32 with --small)',
+      parseMebibytes,
+    )
     // The default is half the library's default, because three replicas share one disk here.
-    .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', mebibytes, 16)
+    .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', parseMebibytes, 16)
     .option(
       '--quiet-seconds <n>',
       'duration of each phase in which no snapshot is saved (default: 20, or 2 with --small)',
       decimalParser(1, 86_400),
     );
-  add('machine-save', 'Measures event-loop stalls while a defined machine saves a large state.')
-    .option(...small)
+  add('machine-save', 'Measures event-loop stalls while saving a large defineMachine state.')
+    .option(...smallOption)
     .option(
       '--entries <n>',
       'entries in the state (default: 1000000, or 100000 with --small)',
@@ -97,9 +109,13 @@ function addSnapshotScenarios(add: AddScenario): void {
     )
     .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 100);
   add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
-    .option(...small)
+    .option(...smallOption)
     .addOption(valuesOption())
-    .option('--state-mib <n>', 'size of the state (default: 1024, or 48 with --small)', mebibytes)
+    .option(
+      '--state-mib <n>',
+      'size of the state (default: 1024, or 48 with --small)',
+      parseMebibytes,
+    )
     .option('--per-second <n>', 'background commands per second', decimalParser(1, 1e7), 2_000);
 }
 
@@ -109,7 +125,7 @@ function addRuntimeScenarios(add: AddScenario): void {
   const backendHelp = 'in-memory logs and transports, or shared TCP transports and log files';
   add('groups', 'Measures many groups in one process.')
     .option('--groups <n>', 'number of idle groups', integerParser(1, 100_000), 1_000)
-    .option('--seconds <n>', 'how long the idle groups are observed', seconds, 10)
+    .option('--seconds <n>', 'how long the idle groups are observed', parseSeconds, 10)
     .option('--loaded <n>', 'number of groups under full load', integerParser(1, 10_000), 100)
     .option('--rounds <n>', 'how many times to measure under load', integerParser(1, 101), 5)
     .addOption(

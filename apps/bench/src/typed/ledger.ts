@@ -1,6 +1,4 @@
-/**
- * The state machine for `rsl-bench --api typed`, and callers that generate load and check results.
- */
+/** The state machine for `rsl-bench --api typed`, and the callers that generate its load. */
 import { type Commands, defineMachine, type Queries } from '@rsl/core';
 import { LoadStats } from '../load/load-generator.ts';
 import type { Measurement } from '../workload.ts';

@@ -117,7 +117,7 @@ class Groups {
     const states = await Promise.all(this.#bytesNodes.map(({ rpc }) => rpc.state()));
     for (const [i, { checksum, commandCount }] of states.entries()) {
       if (commandCount !== this.#rawCommandCount || checksum !== states[0]?.checksum)
-        problems.push(`node ${i + 1} of the byte-level group has a wrong state`);
+        problems.push(`node ${i + 1} of the raw-bytes group has a wrong state`);
     }
     return problems;
   }

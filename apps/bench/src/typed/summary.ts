@@ -40,11 +40,12 @@ export function summarizeTypedRuns(
   const runs = measured.map((run) => byLoad((name) => computeStats(run[name])));
   const loads = byLoad((name) => {
     const stats = runs.map((run) => run[name]);
-    const middle = median(stats.map(({ commandsPerSecond }) => commandsPerSecond));
-    return stats.find(({ commandsPerSecond }) => commandsPerSecond === middle) as PerformanceStats;
+    const medianRate = median(stats.map(({ commandsPerSecond }) => commandsPerSecond));
+    return stats.find(
+      ({ commandsPerSecond }) => commandsPerSecond === medianRate,
+    ) as PerformanceStats;
   });
-  // Compute ratios within each run. Its loads run back to back, so background activity affects them
-  // alike.
+  // Compare loads within the same run. They ran back to back, under similar background activity.
   const ratioOf = (a: LoadName, b: LoadName): number =>
     median(runs.map((run) => run[a].commandsPerSecond / run[b].commandsPerSecond));
   const targets = [

@@ -1,4 +1,8 @@
-/** The listener for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin. */
+/**
+ * The HTTP server for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin.
+ * Each stage of a connection has a `GuestPool`, which limits how many sockets may be in that stage
+ * and for how long.
+ */
 import { once } from 'node:events';
 import * as http from 'node:http';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
@@ -124,7 +128,7 @@ export class AdminServer {
 
   /**
    * Identifies the user of a request that has no password, by the same rules as the Redis port.
-   * Returns undefined if the connection has no client role.
+   * Returns undefined if the caller is anonymous or has only a replica's certificate.
    */
   readonly authenticate = ({ socket }: http.IncomingMessage): AdminUser | undefined => {
     const { level, name } = principalOf(this.#connectionOf(socket), this.#security.users);
@@ -135,7 +139,7 @@ export class AdminServer {
     return this.#connections.get(socket) as Connection;
   }
 
-  /** TLS handshakes are rate limited, because each blocks the replica's thread for milliseconds. */
+  /** Queues a TLS handshake. The rate is limited, as each blocks the thread for milliseconds. */
   #queueHandshake(socket: Socket, tls: TlsAcceptor): void {
     const host = socket.remoteAddress;
     const start = (): void => {
@@ -165,8 +169,8 @@ export class AdminServer {
     this.#http.emit('connection', stream);
     socket.on('end', () => this.#endIfAnswered(connection));
     stream.on('data', () => this.#endIfAnswered(connection));
-    stream.on('close', () => this.#updateDeadline(connection));
-    this.#updateDeadline(connection);
+    stream.on('close', () => this.#updateStage(connection));
+    this.#updateStage(connection);
   }
 
   /**
@@ -181,7 +185,7 @@ export class AdminServer {
     else if (socket.readableEnded && pendingResponses === 0 && !stream.hasInput) stream.end();
   }
 
-  #updateDeadline({ pendingResponses, socket, stream }: Connection): void {
+  #updateStage({ pendingResponses, socket, stream }: Connection): void {
     this.#awaitingRequest.delete(socket);
     this.#awaitingResponse.delete(socket);
     if (stream.destroyed) return;
@@ -195,11 +199,11 @@ export class AdminServer {
     const { expect = '100-continue', host } = request.headers;
     connection.lastRequest = request;
     connection.pendingResponses++;
-    this.#updateDeadline(connection);
+    this.#updateStage(connection);
     response.once('close', () => {
       connection.pendingResponses--;
       connection.bytesReadAtLastResponse = stream.bytesRead;
-      this.#updateDeadline(connection);
+      this.#updateStage(connection);
       this.#endIfAnswered(connection);
       const { statusCode: status } = response;
       if (status >= 400 && status < 500) this.#logRefusal(connection, status, path.slice(0, 100));
@@ -215,8 +219,8 @@ export class AdminServer {
       isEncrypted && identity === undefined && this.#security.tls?.requiresClientCertificate;
     if (lacksCertificate === true && path !== '/livez' && path !== '/readyz')
       reply(401, 'Present a client certificate; `rsl-server certs` creates one.');
-    else if (connection.pendingResponses > pipelinedMax)
-      reply(429, `More than ${pipelinedMax} requests are pipelined.`);
+    else if (connection.pendingResponses > pipelinedRequestsMax)
+      reply(429, `More than ${pipelinedRequestsMax} requests are pipelined.`);
     else if (host === undefined && request.httpVersion === '1.1') reply(400, 'Send a Host header.');
     else if (expect.toLowerCase() !== '100-continue')
       reply(417, 'The Expect header may only be 100-continue.');
@@ -247,7 +251,7 @@ export class AdminServer {
       const late = `The request did not arrive within ${requestTimeoutMs} ms`;
       this.#refuse(connection, 408, `${late}, or ${crowded}.`);
     }
-    // Close immediately, because the connection limits no longer count this connection.
+    // Close immediately. The socket has left its pool, so no limit or timeout applies to it now.
     stream.destroy();
   }
 
@@ -268,7 +272,7 @@ export class AdminServer {
  * The maximum number of pipelined requests per connection. Responses are sent in order, so each one
  * stays in memory until the earlier responses have been sent.
  */
-const pipelinedMax = 4;
+const pipelinedRequestsMax = 4;
 
 const formatBody = (message: string): string => `${JSON.stringify({ message })}\n`;
 

@@ -31,7 +31,7 @@ export class Pacer {
     if (callbacks?.size === 0) this.#waiting.delete(host);
   }
 
-  /** Grants one turn per pass of the event loop, so that the replica runs in between. */
+  /** Schedules the next turn for a later event loop pass, so that the replica runs in between. */
   #schedule(): void {
     if (this.#isScheduled || this.#waiting.size === 0) return;
     this.#isScheduled = true;

@@ -11,7 +11,7 @@ import {
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
 
 export interface BackupOptions {
-  /** The address on which the server to back up accepts Redis clients. */
+  /** The address at which the running server accepts Redis clients. */
   readonly client: HostPort;
   readonly to: string;
 }
@@ -56,7 +56,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
     .requiredOption('--data <directory>', 'new or empty data directory for the new replica')
     .option('--group <name>', 'name of the new group', parseGroupName, 'default')
-    .option('--slot <slot>', 'continue after this slot instead of that of the backup', parseSlot)
+    .option('--slot <slot>', "slot to continue after (default: the backup's slot)", parseSlot)
     .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
       actions.restore({ backup, ...options }),
     );

@@ -10,11 +10,11 @@ import type { RespVersion } from '../resp/reply-writer.ts';
 import type { BlockingRequest } from '../state-commands/command.ts';
 import type { Waiter, Waiters } from './waiters.ts';
 
-const nullArrays = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
-const nullReplies = [nullArrays[2], nullArrays[3], Buffer.from('$-1\r\n')];
+const nullArrayByVersion = { 2: Buffer.from('*-1\r\n'), 3: Buffer.from('_\r\n') };
+const nullReplies = [nullArrayByVersion[2], nullArrayByVersion[3], Buffer.from('$-1\r\n')];
 /** The longest delay that `setTimeout` supports. With a longer delay, the timer fires at once. */
 const timerMsMax = 2 ** 31 - 1;
-/** The estimated memory of a key's string header and its queue of waiters. */
+/** The estimated memory overhead per key: a string header and a queue of waiters. */
 const keyOverheadBytes = 320;
 
 interface Server {
@@ -36,9 +36,11 @@ export class BlockedCommand implements Waiter {
   sinceSlot = 0;
   losses = 0;
   readonly #server: Server;
+  /** The encoded command, which each attempt proposes. */
   readonly #bundle: BundleWriter;
-  readonly #abandonment = new AbortController();
+  readonly #abortController = new AbortController();
   #listener: BlockedCommandListener | undefined;
+  /** The state is `calling` while an attempt, a barrier or a deferred reply is pending. */
   #state: 'queued' | 'calling' | 'waiting' | 'done' = 'queued';
   #timer: NodeJS.Timeout | undefined;
   #hasTimedOut = false;
@@ -85,7 +87,7 @@ export class BlockedCommand implements Waiter {
 
   attempt(): void {
     const { limits, replica } = this.#server;
-    const { signal } = this.#abandonment;
+    const { signal } = this.#abortController;
     this.#state = 'calling';
     replica.propose(this.#bundle.bytes, { signal, timeoutMs: limits.timeoutMs }).then(
       (bytes) => {
@@ -112,12 +114,12 @@ export class BlockedCommand implements Waiter {
    * Sends the null reply for a timeout. No attempt may be in flight, since it could pop an item.
    */
   #replyWithNull(): void {
-    if (this.#finish()) this.#listener?.result(0, nullArrays[this.#bundle.version]);
+    if (this.#finish()) this.#listener?.result(0, nullArrayByVersion[this.#bundle.version]);
   }
 
   /** Ends the command without a reply, and withdraws an attempt that has not been sent yet. */
   abandon(): void {
-    if (this.#finish()) this.#abandonment.abort();
+    if (this.#finish()) this.#abortController.abort();
   }
 
   #onBarrierResolved(): void {

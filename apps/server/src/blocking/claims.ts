@@ -1,12 +1,12 @@
 /**
  * Keeps blocking commands, such as BLPOP, fair across servers. A *claim* announces that a client of
- * some server has been blocked on a key since a given slot. A claim only delays pops by clients
- * that blocked later, so servers need not agree on claims or persist them.
+ * some server has been blocked on a key since a given slot. Its only effect is to briefly delay
+ * clients that blocked later, so servers need not agree on claims or persist them.
  */
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
-/** How long an item is held for the client with the claim. That client may have disconnected. */
+/** How long an item stays reserved for the claiming client, which may have disconnected. */
 const holdMs = 50;
 /** The maximum number of claims. Beyond this limit, the claim that was added first is evicted. */
 const claimsMax = 4_096;
@@ -45,7 +45,7 @@ export class Claims {
    * Whether a client blocked since `sinceSlot` must yield to a client that has waited longer and
    * claimed the key. If so, schedules that claim to expire within `holdMs`.
    */
-  holdsBack(key: string, sinceSlot: number): boolean {
+  mustYield(key: string, sinceSlot: number): boolean {
     const claim = this.#byKey.get(key);
     if (claim === undefined || sinceSlot <= claim.sinceSlot) return false;
     claim.timer ??= setTimeout(() => this.delete(key), holdMs).unref();

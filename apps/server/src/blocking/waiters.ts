@@ -1,11 +1,11 @@
 /**
  * Tracks the blocked commands (*waiters*) of one server, in one queue per key. The queues are not
- * replicated. When a key has items, enough waiters are woken to consume them. Each makes an
- * *attempt*: it proposes its command, which executes without blocking.
+ * replicated. When a key has items, enough waiters are woken to consume them. Each woken waiter
+ * makes an *attempt*: it proposes its command, which executes without blocking.
  *
- * The leader learns of a push first, so its waiters would always get the items. A waiter that keeps
- * losing therefore proposes a *claim* on the key. Newer waiters on all servers then wait briefly,
- * so that the claimant can take the next item.
+ * The leader is the first to learn of new items, so its waiters would always get them. A waiter
+ * that keeps losing this race therefore proposes a *claim* on the key. Newer waiters on all servers
+ * then wait briefly, so that the claimant can take the next item.
  */
 import type { Replica } from '@rsl/core';
 import { isRslError } from '../is-rsl-error.ts';
@@ -21,11 +21,9 @@ export interface Waiter {
   readonly request: BlockingRequest;
   /** The last executed slot when the wait began. It orders the waiters of different servers. */
   readonly sinceSlot: number;
-  /** False while the waiter has a call to the replica in flight. */
+  /** True if the waiter is idle. False while it has a call to the replica in flight. */
   readonly isWaiting: boolean;
-  /**
-   * How many times another client was served from a key while this waiter headed the key's queue.
-   */
+  /** How many times another client got an item while this waiter was first in the key's queue. */
   losses: number;
   attempt(): void;
   fail(error: unknown): void;
@@ -101,7 +99,7 @@ export class Waiters implements KeyObserver {
     if (!this.#queues.has(key)) return;
     // Defer the wake-up. Waiters must not see a half-executed transaction, or propose while a slot
     // executes.
-    if (this.#changedKeys.size === 0) queueMicrotask(() => this.#wakeAll());
+    if (this.#changedKeys.size === 0) queueMicrotask(() => this.#wakeForChangedKeys());
     this.#changedKeys.add(key);
   }
 
@@ -124,7 +122,7 @@ export class Waiters implements KeyObserver {
     return request.countItems(this.#machine.keyspace.find(key)?.value);
   }
 
-  #wakeAll(): void {
+  #wakeForChangedKeys(): void {
     const keys = [...this.#changedKeys];
     this.#changedKeys.clear();
     for (const key of keys) this.#wake(key);
@@ -145,7 +143,8 @@ export class Waiters implements KeyObserver {
       if (reserved >= itemCount) return;
       reserved += waiter.request.count;
       if (!waiter.isWaiting) continue;
-      if (reserved >= itemCount && this.#claims.holdsBack(key, waiter.sinceSlot)) return;
+      // Leave the last item for an older waiter that has claimed the key.
+      if (reserved >= itemCount && this.#claims.mustYield(key, waiter.sinceSlot)) return;
       waiter.attempt();
     }
   }
@@ -172,7 +171,7 @@ export class Waiters implements KeyObserver {
 
   /**
    * Fails the waiting commands if this replica cannot reach a quorum, so that their clients can try
-   * another server. An isolated replica sees no pushes, so its clients could wait forever.
+   * another server. An isolated replica sees no new items, so its clients could wait forever.
    */
   async #checkQuorum(): Promise<void> {
     try {

@@ -19,27 +19,29 @@ export class BundleBudget {
   /** The work that the bundle has done so far. */
   steps = 0;
   #replyBytes = 0;
-  #freeSteps = 0;
-  #cheapSteps = 0;
+  #freeStepsLeft = 0;
+  #cheapStepsLeft = 0;
   #meter = new WorkMeter();
 
   /**
-   * Starts a new bundle. The bundle gets one free step per byte, and further work is charged to
-   * `meter`. Cheap commands (at most `workLimits.cheapStepsMax` steps) first use a separate
-   * allowance of `cheapSteps`. Once that runs out, they are charged like other commands.
+   * Starts a new bundle. Its work is charged to three budgets, in this order:
+   *
+   * 1. `cheapSteps`, which is only for commands of at most `workLimits.cheapStepsMax` steps.
+   * 2. One free step for each byte of the bundle.
+   * 3. `meter`, which is shared with other bundles.
    */
   begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number): void {
     this.steps = 0;
     this.#replyBytes = 0;
-    this.#freeSteps = bundleBytes;
-    this.#cheapSteps = cheapSteps;
+    this.#freeStepsLeft = bundleBytes;
+    this.#cheapStepsLeft = cheapSteps;
     this.#meter = meter;
   }
 
   get stepsAvailable(): number {
     const { cheapStepsMax, stepsMax } = workLimits;
-    const meteredSteps = Math.min(stepsMax, this.#freeSteps + this.#meter.stepsAvailable);
-    return Math.max(meteredSteps, Math.min(cheapStepsMax, this.#cheapSteps));
+    const meteredSteps = Math.min(stepsMax, this.#freeStepsLeft + this.#meter.stepsAvailable);
+    return Math.max(meteredSteps, Math.min(cheapStepsMax, this.#cheapStepsLeft));
   }
 
   get replyBytesAvailable(): number {
@@ -51,9 +53,9 @@ export class BundleBudget {
    * charged for the cost of estimating it.
    */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Charge the replies of earlier scripts now. Charging late is safe: the step limit caps script
-    // replies at 13 MB per command or transaction, so the bundle's result stays within its size
-    // limit.
+    // Charge for the replies of scripts that have run since the last check. Charging afterwards is
+    // safe: the step limit caps script replies at 13 MB per command or transaction, so the bundle's
+    // result stays within its size limit.
     this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
     keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);
@@ -71,10 +73,10 @@ export class BundleBudget {
     this.#spend(work.scannedItems);
   }
 
-  #checkWork({ isBusy, replyBytes, steps }: Work): Refusal | undefined {
+  #checkWork({ isScriptThrottled, replyBytes, steps }: Work): Refusal | undefined {
     const { replyBytesMax, stepsMax } = workLimits;
     if (steps > stepsMax || replyBytes > replyBytesMax) return 'too-costly';
-    if (isBusy) return 'busy';
+    if (isScriptThrottled) return 'busy';
     return steps <= this.stepsAvailable && replyBytes <= this.replyBytesAvailable
       ? undefined
       : 'busy';
@@ -82,26 +84,26 @@ export class BundleBudget {
 
   #spend(steps: number): void {
     this.steps += steps;
-    if (steps <= workLimits.cheapStepsMax && steps <= this.#cheapSteps) {
-      this.#cheapSteps -= steps;
+    if (steps <= workLimits.cheapStepsMax && steps <= this.#cheapStepsLeft) {
+      this.#cheapStepsLeft -= steps;
       this.#meter.cheapSteps += steps;
       return;
     }
-    const free = Math.min(steps, this.#freeSteps);
-    this.#freeSteps -= free;
+    const free = Math.min(steps, this.#freeStepsLeft);
+    this.#freeStepsLeft -= free;
     if (steps > free) this.#meter.steps += steps - free;
   }
 }
 
 /**
  * Whether a write must be refused for lack of memory. As in Redis, the write that first exceeds
- * `bytesMax` succeeds. However, no write may exceed `overshootBytesMax`.
+ * `bytesMax` succeeds, unless it would also exceed the hard limit, `hardLimitBytes`.
  */
 function isOutOfMemory(growthBytes: number, keyspace: Keyspace): boolean {
   const { memoryLimits, usedBytes } = keyspace;
   if (growthBytes === 0) return false;
   if (usedBytes > memoryLimits.bytesMax) return true;
-  return usedBytes + growthBytes > memoryLimits.overshootBytesMax;
+  return usedBytes + growthBytes > memoryLimits.hardLimitBytes;
 }
 
 /** Returns the error reply for refused work. */

@@ -10,26 +10,26 @@ import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /**
- * Returns the highest role that any command up to the cursor's end requires. Throws MalformedError
- * for invalid bytes.
+ * Reads the remaining commands from `cursor`, and returns the highest role that any of them
+ * requires. Throws MalformedError for invalid bytes.
  */
 export function bundleRoleOf(cursor: Cursor): Role {
   let role: Role = 'read-only';
-  while (cursor.offset < cursor.end) role = higherRole(role, nextRole(cursor, false));
+  while (cursor.offset < cursor.end) role = higherRole(role, readCommandRole(cursor, false));
   return role;
 }
 
 const higherRole = (a: Role, b: Role): Role => (hasRole(a, b) ? a : b);
 
 /** Consumes the next command and returns its required role. `isNested` is true in a transaction. */
-function nextRole(cursor: Cursor, isNested: boolean): Role {
+function readCommandRole(cursor: Cursor, isNested: boolean): Role {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);
   const { end } = cursor;
   let role: Role = 'read-only';
   if (id === execCommandId && !isNested) {
     for (let count = skipWatchedKeys(cursor); count > 0; count -= 1) {
-      role = higherRole(role, nextRole(cursor, true));
+      role = higherRole(role, readCommandRole(cursor, true));
     }
   } else {
     // Require `admin` for an unknown command, because it may be an admin command on a newer server.

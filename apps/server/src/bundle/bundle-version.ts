@@ -1,30 +1,32 @@
-/** Finds the application version that a bundle (a list of encoded Redis commands) needs. */
+/** Finds the application version needed to execute a bundle (a list of encoded Redis commands). */
 import type { Cursor } from '../encoding.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /**
- * Returns the highest version of the commands up to the cursor's end, or undefined if one of them
- * is unknown. Throws MalformedError for invalid bytes. Allocates nothing, and skips the arguments.
+ * Returns the highest version that any command up to the cursor's end requires, or undefined if a
+ * command is unknown. Throws MalformedError for invalid bytes. Does not allocate or decode
+ * arguments.
  */
 export function bundleVersionOf(cursor: Cursor): number | undefined {
   let version = 1;
-  while (cursor.offset < cursor.end) version = Math.max(version, nextVersion(cursor, false));
+  while (cursor.offset < cursor.end)
+    version = Math.max(version, versionOfNextCommand(cursor, false));
   return version === unknownVersion ? undefined : version;
 }
 
-/** Higher than any real version. */
+/** Stands for an unknown command. It exceeds every real version, so `Math.max` preserves it. */
 const unknownVersion = 65_536;
 
-/** Consumes the next command and returns its version. `isNested` is true inside a transaction. */
-function nextVersion(cursor: Cursor, isNested: boolean): number {
+/** Consumes the next command and returns its version. */
+function versionOfNextCommand(cursor: Cursor, isInTransaction: boolean): number {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);
   const { end } = cursor;
   let version = 1;
-  if (id === execCommandId && !isNested) {
+  if (id === execCommandId && !isInTransaction) {
     for (let count = skipWatchedKeys(cursor); count > 0; count -= 1) {
-      version = Math.max(version, nextVersion(cursor, true));
+      version = Math.max(version, versionOfNextCommand(cursor, true));
     }
   } else version = stateCommandById[id]?.version ?? unknownVersion;
   cursor.offset = end;

@@ -17,8 +17,8 @@ const hasFlagById = (flag: string): readonly boolean[] =>
 
 const canGrowById = hasFlagById('denyoom');
 /**
- * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is excluded, because
- * formatting a score takes much longer than reading an argument.
+ * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is not treated as fast,
+ * because it formats a score for each argument, which takes much longer than reading the argument.
  */
 export const isFastById = hasFlagById('fast').map(
   (isFast, id) => isFast && stateCommandById[id]?.name !== 'zmscore',
@@ -33,7 +33,7 @@ export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
 /** An upper bound on the memory that `growthBytesMaxOf` counts per argument, excluding its text. */
 const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + 256;
 
-/** True if no command with these arguments could make the keyspace exceed its memory limit. */
+/** True if the keyspace would stay within its memory limit whichever command ran with `args`. */
 export function isFarFromLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
   const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
   return usedBytes + args.count * argumentBytesMax + 2 * textBytes <= memoryLimits.bytesMax;

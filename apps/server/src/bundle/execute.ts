@@ -38,8 +38,8 @@ export class BundleExecutor {
   #index = 0; // The bundle's index in `#results`.
   #cheapStepsPerBundle = 0;
   /**
-   * Replicas compare replies to detect divergence. This is true once the bundle has become so
-   * costly that they compare only a summary of it.
+   * True once the bundle is so costly that replicas, when checking for divergence, compare a
+   * summary instead of the bundle's replies.
    */
   #isSummarized = false;
   /**
@@ -66,8 +66,8 @@ export class BundleExecutor {
   }
 
   /**
-   * Executes the rest of a bundle from the log. `index` is the bundle's position in its slot. The
-   * effects and the recorded errors are the same whether or not `reply` keeps the replies.
+   * Executes a logged bundle, starting at `cursor`. `index` is the bundle's position in its slot.
+   * The effects and the recorded errors are the same whether or not `reply` keeps the replies.
    */
   executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number): void {
     const { keyspace } = this;
@@ -78,7 +78,7 @@ export class BundleExecutor {
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
 
-  /** Executes the rest of a read-only bundle. */
+  /** Executes a read-only bundle, starting at `cursor`. */
   executeQuery(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
     this.#begin(reply, undefined);
@@ -200,7 +200,7 @@ export class BundleExecutor {
     const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
     this.#stepsLeft[kind] -= fits ? work.steps : work.scannedItems;
     const { memoryLimits, usedBytes } = this.keyspace;
-    const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.overshootBytesMax - usedBytes);
+    const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.hardLimitBytes - usedBytes);
     if (fits && hasRoom) return this.#charge();
     this.#budget.chargeEstimate(work);
     if (!hasRoom) this.#refuse('memory', formatRefusal('memory', work));

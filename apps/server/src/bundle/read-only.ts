@@ -8,7 +8,7 @@ import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
   kind === 'read' || kind === 'pure';
 
-/** Checks every command up to the cursor's end. Throws MalformedError for invalid bytes. */
+/** True if all commands up to the cursor's end are reads. Throws MalformedError for bad bytes. */
 export function isReadOnlyBundle(cursor: Cursor): boolean {
   while (cursor.offset < cursor.end) if (!isNextReadOnly(cursor, false)) return false;
   return true;

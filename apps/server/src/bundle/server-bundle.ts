@@ -1,6 +1,4 @@
-/**
- * Encodes commands that the server itself proposes as bundles, the log's format for Redis commands.
- */
+/** Encodes the server's own commands as *bundles*, the log's format for Redis commands. */
 import { Args } from '../args.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { BundleWriter } from './bundle-writer.ts';

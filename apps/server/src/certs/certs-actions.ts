@@ -35,8 +35,10 @@ export async function init({ days, dir, group, host, members }: InitOptions): Pr
   const common = { group, notAfter: expiryIn(days) };
   const files = new Map<string, KeyAndCertificate>([['ca', authority]]);
   for (const { addresses, id } of members) {
-    const own = Object.values(addresses).flatMap((text) => parseAddress(text ?? '')?.host ?? []);
-    const hosts = [...new Set([...own, ...host, ...loopbackHosts])];
+    const memberHosts = Object.values(addresses).flatMap(
+      (text) => parseAddress(text ?? '')?.host ?? [],
+    );
+    const hosts = [...new Set([...memberHosts, ...host, ...loopbackHosts])];
     files.set(`member-${id}`, await issueMemberCertificate(authority, { ...common, id, hosts }));
   }
   for (const client of initialClients) {

@@ -19,8 +19,8 @@ import type {
 
 const defaultMembers = '1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403';
 
-/** Loaded on demand, so that the X.509 library does not slow down the other subcommands. */
-const load = (): Promise<typeof Actions> => import('./certs-actions.ts');
+/** Imports the actions on demand, so that the X.509 library does not slow down other commands. */
+const loadActions = (): Promise<typeof Actions> => import('./certs-actions.ts');
 
 export function addCertsCommands(root: Command): void {
   const certs = root
@@ -31,7 +31,7 @@ export function addCertsCommands(root: Command): void {
       .command(name, { isDefault: name === 'init' })
       .description(description)
       .option('--dir <directory>', 'directory of the CA and the certificates', 'certs');
-  const addHolder = (name: string, description: string): Command =>
+  const addIssueCommand = (name: string, description: string): Command =>
     add(name, description)
       .addOption(daysOption())
       .option('--group <name>', 'group name (default: that of the directory)', parseGroupName)
@@ -45,28 +45,30 @@ export function addCertsCommands(root: Command): void {
         .default(parseMemberList(defaultMembers), defaultMembers),
     )
     .addOption(hostOption())
-    .action(async (options: InitOptions) => (await load()).init(options));
-  addHolder('member', 'Issues the certificate of a member.')
+    .action(async (options: InitOptions) => (await loadActions()).init(options));
+  addIssueCommand('member', 'Issues the certificate of a member.')
     .argument('<id>', 'ID of the member', parseReplicaId)
     .addOption(hostOption())
-    .action(async (id: number, options: AddMemberOptions) => (await load()).addMember(id, options));
-  addHolder('client', 'Issues the certificate of a client.')
+    .action(async (id: number, options: AddMemberOptions) =>
+      (await loadActions()).addMember(id, options),
+    );
+  addIssueCommand('client', 'Issues the certificate of a client.')
     .argument('<name>', 'name of the client, for logs and file names', parseClientName)
     .addOption(roleOption())
     .action(async (name: string, options: AddClientOptions) =>
-      (await load()).addClient(name, options),
+      (await loadActions()).addClient(name, options),
     );
   add('list', 'Prints the identity, expiry and fingerprint of each certificate as JSON.').action(
-    async (options: DirectoryOptions) => (await load()).list(options),
+    async (options: DirectoryOptions) => (await loadActions()).list(options),
   );
   add('rotate-ca', 'Step 1 of a CA rotation: creates a new CA, and trusts both.').action(
-    async (options: DirectoryOptions) => (await load()).rotateAuthority(options),
+    async (options: DirectoryOptions) => (await loadActions()).rotateAuthority(options),
   );
   add('renew', 'Replaces every certificate and its key. Also step 2 of a CA rotation.')
     .addOption(daysOption())
-    .action(async (options: IssueOptions) => (await load()).renew(options));
+    .action(async (options: IssueOptions) => (await loadActions()).renew(options));
   add('retire-ca', 'Step 3 of a CA rotation: stops trusting the old CA.').action(
-    async (options: DirectoryOptions) => (await load()).retireAuthority(options),
+    async (options: DirectoryOptions) => (await loadActions()).retireAuthority(options),
   );
 }
 

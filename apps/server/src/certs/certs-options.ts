@@ -13,7 +13,7 @@ export interface IssueOptions extends DirectoryOptions {
 export interface InitOptions extends IssueOptions {
   readonly group: string;
   readonly members: readonly PeerAddress[];
-  /** Names and addresses that every member's certificate lists. */
+  /** The host names and IP addresses to include in every member's certificate. */
   readonly host: readonly string[];
 }
 

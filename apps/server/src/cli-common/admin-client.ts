@@ -118,7 +118,10 @@ export class AdminClient {
   }
 }
 
-/** Returns the reply. If it is incomplete, returns its minimum length; if invalid, undefined. */
+/**
+ * Returns the reply, or undefined if it is invalid. If the reply is incomplete, returns the minimum
+ * number of bytes that the whole reply needs.
+ */
 function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const lineEnd = bytes.indexOf('\r\n');
   if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;

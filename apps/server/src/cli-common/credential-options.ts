@@ -20,8 +20,9 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
 
 /**
- * Adds the TLS and password options to each command in this tree that uses `clientOption`. The
- * command's action then receives `client` as a `ServerAddress`, ready for `withAdminClient`.
+ * Adds the TLS and password options to `command` and its subcommands, wherever `--client` is the
+ * address of a server to connect to (a `ServerOption`). Each such command's action then receives
+ * `client` as a `ServerAddress`, ready for `withAdminClient`.
  */
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
@@ -35,8 +36,11 @@ export function addCredentialOptions(command: Command): void {
     .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
     .hook('preAction', () => {
       const { client, ...flags } = command.opts<CredentialFlags & ClientFlag>();
-      const complete = (address: HostPort): ServerAddress => withCredentials(address, flags);
-      command.setOptionValue('client', 'host' in client ? complete(client) : client.map(complete));
+      const toServerAddress = (address: HostPort): ServerAddress => withCredentials(address, flags);
+      command.setOptionValue(
+        'client',
+        'host' in client ? toServerAddress(client) : client.map(toServerAddress),
+      );
     });
 }
 
@@ -76,8 +80,8 @@ export function withCredentials(
 }
 
 function readCredentials({ passwordFile, user }: PasswordFlags): Credentials | undefined {
-  const { RSL_PASSWORD: variable = '' } = process.env;
-  const password = passwordFile === undefined ? variable : readPasswordFile(passwordFile);
+  const { RSL_PASSWORD: envPassword = '' } = process.env;
+  const password = passwordFile === undefined ? envPassword : readPasswordFile(passwordFile);
   if (password !== '') return { username: user ?? 'default', password };
   if (user === undefined && passwordFile === undefined) return undefined;
   const reason = 'the password is missing; put it in this file, or set RSL_PASSWORD';

@@ -3,7 +3,10 @@ import { errorCodes, type RslErrorCode } from '@rsl/core';
 import { CommanderError } from 'commander';
 import { isRslError } from '../is-rsl-error.ts';
 
-/** 0: `--help`. 1: failure. 2: bad options. 3: a membership change timed out but may yet finish. */
+/**
+ * Returns the exit code: 0 after `--help`, 2 for invalid options, 3 if a membership change timed
+ * out but may still finish, and 1 for any other failure.
+ */
 export function exitCodeOf(error: unknown): 0 | 1 | 2 | 3 {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const code = isRslError(error) ? error.code : parseErrorReply(error)?.code;

@@ -62,7 +62,7 @@ export function showProgress(progress: Progress): void {
   bar.update(done);
 }
 
-/** Frees the line for other output. The next `showProgress` draws the bar again. */
+/** Erases the bar to make way for other output. The next `showProgress` draws it again. */
 export function eraseProgress(): void {
   bar?.stop();
   shown = undefined;

@@ -7,8 +7,8 @@ import { InvalidOptionError } from '@rsl/core';
 import { formatBytes } from './format.ts';
 
 /**
- * Options whose secret has no recognizable format. Read errors omit their value, in case the user
- * passed the secret instead of a path.
+ * Options whose secret cannot be told apart from a path. Error messages omit the option's value, in
+ * case the user passed the secret itself.
  */
 const bareSecretOptions = new Set(['--password-file', '--shared-key-file']);
 

@@ -8,9 +8,11 @@ import type { StartSettings } from './start-settings.ts';
 const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
 
 /**
- * Returns the address that clients should use for the listen address `bound`. Replaces a wildcard
- * host with this server's host in the `current` membership, or else its host in `--members`, or
- * else the machine's host name.
+ * Returns the address that clients should use for the listen address `bound`. A wildcard host is
+ * replaced by the first usable one of these:
+ * 1. This server's host in the `current` membership.
+ * 2. This server's host in `--members`.
+ * 3. The machine's host name.
  */
 export function toAdvertisedAddress(
   bound: string,

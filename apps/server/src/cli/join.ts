@@ -1,4 +1,4 @@
-/** `rsl-server join`: starts a replica that trusts a group's members, and waits to be added. */
+/** `rsl-server join`: gets a group's member list, and starts a replica that waits to be added. */
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
 import { formatAddress } from '@rsl/transport-tcp';
 import { type ServerAddress, withAdminClient } from '../cli-common/admin-client.ts';
@@ -15,7 +15,10 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
   await startServer({ ...settings, bootstrap: false, members });
 }
 
-/** Fetches the member list. If that fails on a restart, returns []: the log has the list too. */
+/**
+ * Fetches the list of the other members. If that fails on a restart, returns [], because the
+ * replica can use the list in its log.
+ */
 async function fetchMembers(
   member: ServerAddress,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,
@@ -35,8 +38,8 @@ async function fetchMembers(
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
     throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
-  // Omit this replica's entry. The node then stores a changed `--listen` as its new address, unless
-  // the group knows the node by another address, such as a host name.
+  // Omit this replica's entry, so that a changed `--listen` can become its new address. The address
+  // is not updated if the group uses a different one than `--listen`, such as a host name.
   return members.filter((peer) => peer.id !== id);
 }
 

@@ -98,8 +98,8 @@ export function createProgram(actions: CliActions): Command {
   return root;
 }
 
-/** Adds `doctor`, which accepts every option of the `checked` commands but requires none. */
-function addDoctorCommand(root: Command, checked: readonly Command[]): void {
+/** Adds `doctor`, which accepts every option of `checkedCommands` but requires none. */
+function addDoctorCommand(root: Command, checkedCommands: readonly Command[]): void {
   const doctor = root
     .command('doctor')
     .description('Checks this machine and the settings of `start`. Exits with 1 if a check fails.')
@@ -108,7 +108,7 @@ function addDoctorCommand(root: Command, checked: readonly Command[]): void {
       const { runDoctor } = await import('../doctor/doctor.ts');
       await runDoctor(flags, () => resolveSettings(flags));
     });
-  for (const option of checked.flatMap(({ options }) => options)) {
+  for (const option of checkedCommands.flatMap(({ options }) => options)) {
     if (doctor.options.some(({ long }) => long === option.long)) continue;
     doctor.addOption(Object.assign(new Option(option.flags), option, { mandatory: false }));
   }
@@ -157,12 +157,12 @@ function addReplicaOptions(command: Command): Command {
   command
     .option(
       '--priority <n>',
-      'the healthy voter with the highest one leads; -1000 to 1000 (default: 0)',
+      'the healthy voter with the highest priority leads; -1000 to 1000 (default: 0)',
       parsePriority,
     )
     .option(
       '--max-memory <size>',
-      'refuse writes once the keys take this much, such as 500mb (default: derived from the heap)',
+      'refuse writes once data reaches this size, such as 500mb (default: derived from the heap)',
       parseMaxMemory,
     )
     .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');
@@ -211,7 +211,7 @@ function parseMaxMemory(text: string): number {
   throw new InvalidArgumentError('Expected 1mb to 1024gb, in bytes or with kb, mb or gb.');
 }
 
-/** Checks only the syntax. `startReplica` checks the duration against the replica's timeouts. */
+/** Parses `--lease`. `startReplica` later checks the duration against the replica's timeouts. */
 function parseLease(text: string): LeaseOptions {
   const [, ms = '', drift = ''] = /^(\d{1,4}):(0\.\d{1,9})$/.exec(text) ?? [];
   if (ms !== '') return { durationMs: Number(ms), drift: Number(drift) };

@@ -17,7 +17,7 @@ export interface StartSettings extends SecuritySettings {
   readonly sessionListen?: HostPort;
   /** The listen address for metrics, health checks and the dashboard. Disabled if unset. */
   readonly admin?: HostPort;
-  /** More host names under which browsers may reach the admin port. */
+  /** Additional host names by which browsers may reach the admin port. */
   readonly adminHost: readonly string[];
   /** The listen address for other replicas. */
   readonly listen: HostPort;
@@ -43,7 +43,7 @@ export interface StartSettings extends SecuritySettings {
   readonly skipSlots: readonly number[];
   /** Slots that the log marks as skipped, but that should be executed after all. */
   readonly unskipSlots: readonly number[];
-  /** Keeps the group at or below this application version, so that a rollback stays possible. */
+  /** Keeps the group at or below this application version, so that a downgrade stays possible. */
   readonly groupVersionMax?: number;
   readonly lease?: LeaseOptions;
   /** The healthy voter with the highest priority becomes the leader. Defaults to 0. */
@@ -52,7 +52,7 @@ export interface StartSettings extends SecuritySettings {
   readonly veto?: boolean;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';
-  /** The limit on the memory of the keys, in bytes. By default it is derived from the heap. */
+  /** The memory limit for keys and values, in bytes. The default depends on the heap limit. */
   readonly maxMemory?: number;
   readonly logLevel: string;
   readonly logFormat: LogFormat;

@@ -38,8 +38,9 @@ const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
 /**
- * How long to wait for a removed replica to stop by itself. If it is still running after this time,
- * it has been added back to the group, and the process exits with code 1.
+ * How long to wait for a removed replica to stop by itself. A replica that keeps running must have
+ * been added back to the group. The server has already stopped serving clients by then, so the
+ * process exits with code 1.
  */
 const retireTimeoutMs = 15_000;
 
@@ -58,8 +59,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
-  // Listen before replaying the log. Otherwise failed liveness probes could get the server killed
-  // during a long replay.
+  // Open the admin port before `openNode` replays the log. Otherwise liveness probes would fail
+  // during a long replay, which could get the server killed.
   const adminServer = settings.admin && new AdminServer(security, logger);
   const adminAddress = settings.admin && (await adminServer?.listen(settings.admin));
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);

@@ -40,7 +40,10 @@ function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
   };
 }
 
-/** Encodes the command as a bundle (the server's replicated format) that asks for RESP2 replies. */
+/**
+ * Encodes the command as a *bundle*, the format in which the server replicates Redis commands. The
+ * 2 passed to `BundleWriter` selects RESP2 replies.
+ */
 function encode(command: Command, isQuery: boolean): Uint8Array {
   const bundle = new BundleWriter(2, 0);
   if (!('multi' in command)) {
@@ -56,12 +59,13 @@ function encode(command: Command, isQuery: boolean): Uint8Array {
 function addCommand(words: CommandArgs, bundle: BundleWriter, isQuery: boolean): void {
   const [name = '', ...rest] = words.map((word) => Buffer.from(word as Uint8Array));
   const command = commandsByName.get(String(name).toUpperCase());
-  if (command === undefined) throw invalid(`unsupported command '${String(name).slice(0, 40)}'`);
+  if (command === undefined)
+    throw invalidCommandError(`unsupported command '${String(name).slice(0, 40)}'`);
   if (!matchesArity(command, words.length)) {
-    throw invalid(`${command.name} does not take ${words.length - 1} arguments`);
+    throw invalidCommandError(`${command.name} does not take ${words.length - 1} arguments`);
   }
   if (isQuery && !isReadOnlyCommand(command)) {
-    throw invalid(`${command.name} cannot be used in a query; propose it instead`);
+    throw invalidCommandError(`${command.name} cannot be used in a query; propose it instead`);
   }
   const args = new Args();
   args.clear(Buffer.concat(rest));
@@ -70,4 +74,5 @@ function addCommand(words: CommandArgs, bundle: BundleWriter, isQuery: boolean):
   bundle.add(command.id, args);
 }
 
-const invalid = (reason: string): InvalidOptionError => new InvalidOptionError('command', reason);
+const invalidCommandError = (reason: string): InvalidOptionError =>
+  new InvalidOptionError('command', reason);

@@ -4,7 +4,10 @@ import { ApplicationError, FrameError, RslError } from '@rsl/core';
 /** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
 
-/** A decoded reply. Integers beyond 2^53 − 1 are bigints. A transaction's reply may hold errors. */
+/**
+ * A decoded reply. Integers beyond 2^53 − 1 are bigints. Errors occur only inside arrays, such as
+ * the reply to a transaction.
+ */
 export type Reply =
   | string
   | Uint8Array
@@ -15,8 +18,8 @@ export type Reply =
   | readonly Reply[];
 
 /**
- * Decodes a reply, and throws it if it is an error. An empty `result` means that the reply was too
- * large.
+ * Decodes a reply, and throws it if it is an error. Also throws if `result` is empty, which is how
+ * the server reports that the reply was too large.
  */
 export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   if (result.length === 0) {
@@ -77,7 +80,7 @@ class ReplyReader {
     const end = start + length;
     if (!(length >= 0) || end + 2 > this.#bytes.length) throw malformed();
     this.#offset = end + 2;
-    // Copy, so that the value does not keep the whole frame in memory.
+    // Copy the bytes, so that the value does not keep the whole network message in memory.
     if (this.#bulkFormat === 'bytes') return Buffer.from(this.#bytes.subarray(start, end));
     return this.#bytes.toString('utf8', start, end);
   }

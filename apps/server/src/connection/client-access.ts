@@ -18,7 +18,7 @@ const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user i
 export class ClientAccess {
   principal: Principal;
   /** The client's identity before it sends a password, for example from its certificate. */
-  readonly #initial: Principal;
+  readonly #initialPrincipal: Principal;
   readonly #remote: string;
   readonly #server: ServerContext;
   readonly #onRevoked: () => void;
@@ -27,7 +27,7 @@ export class ClientAccess {
 
   /** `onRevoked` is called if a reload of the users file removes or changes the client's user. */
   constructor(initial: Principal, remote: string, server: ServerContext, onRevoked: () => void) {
-    this.principal = this.#initial = initial;
+    this.principal = this.#initialPrincipal = initial;
     this.#remote = remote;
     this.#server = server;
     this.#onRevoked = onRevoked;
@@ -38,7 +38,7 @@ export class ClientAccess {
     const { level, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
     if (includesLevel(level, needed)) return undefined;
-    if (level === 'anyone') return this.refuseGuest();
+    if (level === 'anyone') return this.refuseUnauthenticated();
     const { name } = command;
     const fields = { remote: this.#remote, user, role: level, command: name, needed };
     this.#server.refusals.add('missing-role', fields);
@@ -49,7 +49,7 @@ export class ClientAccess {
   }
 
   /** Returns the error reply for a client that has to authenticate first. */
-  refuseGuest(): string {
+  refuseUnauthenticated(): string {
     this.#server.refusals.add('not-authenticated', { remote: this.#remote });
     return notAuthenticatedMessage;
   }
@@ -87,6 +87,6 @@ export class ClientAccess {
     this.#passwordCheck?.abort();
     this.#user?.revoked.removeEventListener('abort', this.#onRevoked);
     this.#passwordCheck = this.#user = undefined;
-    this.principal = this.#initial;
+    this.principal = this.#initialPrincipal;
   }
 }

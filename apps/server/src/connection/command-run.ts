@@ -27,10 +27,12 @@ export class WatchedKeys {
 }
 
 /**
- * Consecutive writes form one run and are proposed together. Consecutive reads form one run, and
- * wait only once for the replica to be recent enough for `level`. `bundle` holds the encoded
- * commands. Runs execute strictly in order, so a read sees all earlier writes of its connection and
- * no later ones, even across a leader change. `version` is the RESP version of the reply.
+ * Runs execute strictly in order, so a read sees all earlier writes of its connection and no later
+ * ones, even across a leader change. Consecutive writes form one run and are proposed together.
+ * Consecutive reads form one run and share a read barrier at the consistency level `level`.
+ *
+ * `bundle` holds the encoded commands, `version` is the RESP version of the reply, and `bytes` is
+ * the memory that the run's contents use.
  */
 export type CommandRun =
   | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
@@ -67,7 +69,7 @@ export type CommandRun =
       readonly version: RespVersion;
       readonly bytes: number;
     }
-  /** An EXEC with watched keys. `queued` holds its commands, and `bytes` is its memory use. */
+  /** An EXEC with watched keys. `queued` holds the commands of its transaction. */
   | {
       readonly kind: 'exec';
       readonly receivedAtMs: number;
@@ -81,7 +83,7 @@ export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;
 }
 
-/** The estimated memory of the objects behind a run. */
+/** The estimated memory of a run, excluding its payload. */
 const runOverheadBytes = 256;
 
 export const memoryBytesOf = (run: CommandRun): number => runOverheadBytes + payloadBytesOf(run);

@@ -45,7 +45,7 @@ const serverFullMessage = 'ERR max number of clients reached';
 /**
  * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
  */
-const lingersMax = 10;
+const lingerPeriodsMax = 10;
 
 /**
  * Applies the server's connection limits to one connection. A *guest* is a connection that has not
@@ -176,9 +176,9 @@ export class Connection implements ClientContext {
 
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
-    // Stop parsing if this connection exceeds its share of memory, but only while its commands are
-    // running or its output is blocked. Otherwise parse on, so that commands are still sent in full
-    // batches. The input already occupies memory, whether or not it is parsed.
+    // Stop parsing if this connection exceeds its share of memory and is waiting for commands to
+    // finish or output to drain. If it is not waiting, keep parsing so that commands are sent in
+    // full batches. Unparsed input would occupy memory anyway.
     if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
@@ -192,6 +192,7 @@ export class Connection implements ClientContext {
     return this.#pipeline.blocked;
   }
 
+  /** Sends a pub/sub message, or disconnects the client if it has too much unread output. */
   push(bytes: Buffer): void {
     const { subscriberBytesMax } = this.server.limits;
     if (this.#output.pendingBytes > subscriberBytesMax) {
@@ -358,8 +359,9 @@ export class Connection implements ClientContext {
    */
   #evict(reason: string): void {
     this.server.refusals.add('buffers-full', { remote: this.address, reason });
-    const isAnswered = !this.#isPumping && this.#pipeline.isIdle && this.#output.pendingBytes === 0;
-    if (!isAnswered || this.#isEnding || this.#isCheckingPassword) return this.#destroy();
+    const areAllRepliesSent =
+      !this.#isPumping && this.#pipeline.isIdle && this.#output.pendingBytes === 0;
+    if (!areAllRepliesSent || this.#isEnding || this.#isCheckingPassword) return this.#destroy();
     this.#closeWithError(`RSL_OVERLOADED ${reason}; reconnect and retry with backoff`);
     this.#pump();
   }
@@ -387,8 +389,8 @@ export class Connection implements ClientContext {
   #endIfIdle(): void {
     // Keep reading and discarding input. Closing with unread input could lose the last replies.
     this.#socket.resume();
-    // Skip the linger timeout if the client has closed its sending side. Such a client gets the
-    // usual time to read its replies.
+    // Start no linger timer if the client has closed its sending side. Such a client may keep
+    // reading its replies until `closeIfStalled` times it out.
     if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.server.broker.remove(this.subscriber);
@@ -398,14 +400,14 @@ export class Connection implements ClientContext {
 
   /** Starts a timer that destroys the socket, in case the client never reads or never closes. */
   #startLingering(): NodeJS.Timeout {
-    let [lingers, lastProgress] = [0, NaN];
+    let [idlePeriods, lastProgress] = [0, NaN];
     const check = (): void => {
       const { pendingBytes, progress } = this.#output;
       const isDone = this.#socket.writableEnded && pendingBytes === 0;
       const isWaiting = progress === lastProgress && (isDone || pendingBytes > 0);
       lastProgress = progress;
-      lingers = isWaiting ? lingers + 1 : 0;
-      if (lingers >= (isDone ? 1 : lingersMax)) this.#socket.destroy();
+      idlePeriods = isWaiting ? idlePeriods + 1 : 0;
+      if (idlePeriods >= (isDone ? 1 : lingerPeriodsMax)) this.#socket.destroy();
     };
     process.nextTick(check);
     return setInterval(check, this.server.limits.lingerMs).unref();
@@ -415,7 +417,7 @@ export class Connection implements ClientContext {
    * Whether a surplus connection may run the command. If the server now has room, the connection
    * becomes a regular connection.
    */
-  #admitsSurplus(command: RedisCommand | undefined): boolean {
+  #allowsSurplusCommand(command: RedisCommand | undefined): boolean {
     if (this.#admission.admit()) {
       this.isSurplus = false;
       return true;
@@ -437,7 +439,7 @@ export class Connection implements ClientContext {
     this.server.counters.commands++;
     if (this.#guestUsage !== undefined) this.#guestUsage.commands++;
     const command = allCommands.find(args.bytes, nameStart, nameEnd);
-    if (this.isSurplus && !this.#admitsSurplus(command)) return this.refuse();
+    if (this.isSurplus && !this.#allowsSurplusCommand(command)) return this.refuse();
     if (command === undefined) return this.#rejectUnknown(nameStart, nameEnd);
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
@@ -628,7 +630,10 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
   }
 
-  /** A rejected EXEC ends the transaction. Any other rejected command makes its EXEC fail. */
+  /**
+   * Replies with `error`. A rejected EXEC ends the transaction. Any other rejected command makes
+   * the transaction fail at EXEC.
+   */
   #rejectCommand(command: RedisCommand, error: string): void {
     this.#isTransactionAborted = true;
     if (command.kind !== 'exec') return this.#replyError(error);
@@ -642,7 +647,7 @@ export class Connection implements ClientContext {
     this.#isTransactionAborted = true;
     // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
-    if (isGuest(this.principal)) return this.#replyError(this.#access.refuseGuest());
+    if (isGuest(this.principal)) return this.#replyError(this.#access.refuseUnauthenticated());
     // If the server uses passwords, do not echo the arguments. The command may be a misspelled
     // AUTH.
     this.#replyError(

@@ -34,7 +34,7 @@ export class OutputBuffer {
   #queuedBytes = 0;
   /** The memory kept alive by the socket's write queue. Reset when that queue becomes empty. */
   #retainedBytes = 0;
-  #lastRetained: ArrayBufferLike | undefined;
+  #lastRetainedBuffer: ArrayBufferLike | undefined;
   #writtenBytes = 0;
   #isFlushScheduled = false;
 
@@ -72,10 +72,12 @@ export class OutputBuffer {
   }
 
   get isFull(): boolean {
-    return this.memoryBytes > (this.#budget.isScarce ? this.#scarcePauseBytes : this.#pauseBytes);
+    return (
+      this.memoryBytes > (this.#budget.isScarce ? this.#lowMemoryPauseBytes : this.#pauseBytes)
+    );
   }
 
-  get #scarcePauseBytes(): number {
+  get #lowMemoryPauseBytes(): number {
     return Math.min(this.#pauseBytes, chunkBytes);
   }
 
@@ -88,7 +90,7 @@ export class OutputBuffer {
     this.reply.clear();
     this.#chunks = [];
     this.#queuedBytes = 0;
-    this.#lastRetained = undefined;
+    this.#lastRetainedBuffer = undefined;
   }
 
   /** Appends replies that are already encoded. */
@@ -109,7 +111,7 @@ export class OutputBuffer {
     this.scheduleFlush();
   }
 
-  /** Appends a pub/sub message. Short messages are copied; long ones are shared by connections. */
+  /** Appends a pub/sub message. Copies a short message, but lets subscribers share a long one. */
   appendMessage(bytes: Uint8Array): void {
     if (bytes.length > copiedBytesMax) return this.append(bytes);
     this.reply.appendEncoded(bytes);
@@ -126,7 +128,7 @@ export class OutputBuffer {
 
   flush(): void {
     this.#isFlushScheduled = false;
-    const mayBeFull = this.memoryBytes > this.#scarcePauseBytes;
+    const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();
     // `#onWritten` does not call `onDrained` after a synchronous write, so call it from here. Defer
@@ -150,16 +152,16 @@ export class OutputBuffer {
     }
     if (this.#socket.writableLength === 0) return;
     for (const { buffer } of chunks) {
-      const isNew = buffer !== this.#lastRetained;
+      const isNew = buffer !== this.#lastRetainedBuffer;
       this.#retainedBytes += chunkOverheadBytes + (isNew ? buffer.byteLength : 0);
-      this.#lastRetained = buffer;
+      this.#lastRetainedBuffer = buffer;
     }
   }
 
   readonly #onWritten = (): void => {
     if (this.#retainedBytes === 0 || this.#socket.writableLength > 0) return;
     this.#retainedBytes = 0;
-    this.#lastRetained = undefined;
+    this.#lastRetainedBuffer = undefined;
     this.#callbacks.onDrained();
   };
 

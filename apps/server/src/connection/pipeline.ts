@@ -114,7 +114,8 @@ export class Pipeline implements ResultListener {
 
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
-    // A small bundle keeps a whole buffer of Node's pool alive.
+    // Add a pool buffer per run, because even a small bundle keeps one of Node's pool buffers
+    // alive.
     return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
@@ -154,7 +155,7 @@ export class Pipeline implements ResultListener {
     this.#addRun({ kind: 'async', version, handler, bytes });
   }
 
-  /** Queues RSL.SLOT, which returns the last slot executed after all earlier commands finish. */
+  /** Queues RSL.SLOT, which waits for all earlier commands and returns the last executed slot. */
   enqueueSlotQuery(version: RespVersion): void {
     this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), version });
   }
@@ -262,7 +263,7 @@ export class Pipeline implements ResultListener {
   #writeBundleFor(version: RespVersion, length: number, applicationVersion: number): BundleWriter {
     const last = this.#runs.at(-1);
     const canJoin =
-      last?.kind === 'write' && this.#needsSameVersion(last.bundle, applicationVersion);
+      last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
     if (canJoin && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
     this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
@@ -270,12 +271,12 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * Returns true if the group supports both the bundle and the new command, or if both need the
-   * same newer version. The group refuses a whole bundle if one command is too new, so that command
-   * must not share a bundle with older commands. It is still proposed, because the group may have
-   * upgraded without this replica knowing yet.
+   * Returns true if a command that needs `applicationVersion` may join `bundle`: either the group
+   * supports both, or both need the same newer version. The group refuses a whole bundle if one of
+   * its commands is too new, so such a command must not share a bundle with older commands. The
+   * command is still proposed, because the group may have upgraded without this replica knowing.
    */
-  #needsSameVersion(bundle: BundleWriter, applicationVersion: number): boolean {
+  #isVersionCompatible(bundle: BundleWriter, applicationVersion: number): boolean {
     const { groupVersion } = this.#machine.keyspace;
     const needed = Math.max(groupVersion, applicationVersion);
     return needed === Math.max(groupVersion, bundle.applicationVersion);
@@ -287,6 +288,7 @@ export class Pipeline implements ResultListener {
     if (isSameLevel && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
     const receivedAtMs = performance.now();
+    // The first command is at offset 1, after the byte that holds the RESP version.
     this.#addRun({ kind: 'read', receivedAtMs, bundle, level, offset: 1, answered: 0 });
     return bundle;
   }

@@ -1,6 +1,6 @@
 /**
  * Spreads local reads over turns of the event loop, so that clients cannot starve heartbeats and
- * votes. Work is measured in *steps*, the abstract unit of cost that `workLimits` also uses.
+ * votes. Each turn has an allowance of *steps*, an abstract unit of work.
  */
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { bytesPerStep } from '../state/work.ts';
@@ -8,7 +8,7 @@ import { bytesPerStep } from '../state/work.ts';
 const stepsPerTurn = 100_000;
 /** The fixed cost of a read, in addition to the cost of visiting items and writing the reply. */
 const stepsPerRead = 2;
-/** A read of at most this many steps is cheap. Half of each turn is reserved for cheap reads. */
+/** A read of up to this many steps is cheap. Other reads may use only half of the allowance. */
 const cheapStepsMax = 256;
 /** If queued reads block the event loop for longer than this, an equally long pause follows. */
 const longTurnMs = 20;
@@ -19,8 +19,8 @@ export interface ReadAllowance {
   chargeReply(bytes: number): void;
 }
 
-/** The allowance for queued reads in one turn. The first read is accepted whatever its cost. */
-class QueueTurn implements ReadAllowance {
+/** The allowance for queued reads in one turn. Accepts reads of any cost until it is used up. */
+class QueuedReadAllowance implements ReadAllowance {
   spentSteps = 0;
 
   admit(steps: number): boolean {
@@ -39,7 +39,7 @@ type Resume = (allowance: ReadAllowance) => Promise<void>;
 /** Acts as the allowance for new reads, and queues the reads that exceed that allowance. */
 class ReadScheduler implements ReadAllowance {
   #spentSteps = 0;
-  #isRenewing = false;
+  #isResetScheduled = false;
   /** Holds at most one function per connection. */
   readonly #queue: Resume[] = [];
   #isServing = false;
@@ -58,26 +58,29 @@ class ReadScheduler implements ReadAllowance {
   /** Calls `resume` in a later turn, in FIFO order. `resume` must resolve after doing its reads. */
   enqueue(resume: Resume): void {
     this.#queue.push(resume);
-    if (!this.#isServing) void this.#serve();
+    if (!this.#isServing) void this.#serveQueue();
   }
 
-  /** Charges `steps`. Schedules a reset only past a threshold, so light load needs no timers. */
+  /**
+   * Charges `steps`. Once a quarter of the allowance is spent, schedules a reset for the next turn.
+   * The threshold avoids a `setImmediate` in every turn under light load.
+   */
   #spend(steps: number): void {
     this.#spentSteps += steps;
-    if (this.#isRenewing || this.#spentSteps < stepsPerTurn / 4) return;
-    this.#isRenewing = true;
+    if (this.#isResetScheduled || this.#spentSteps < stepsPerTurn / 4) return;
+    this.#isResetScheduled = true;
     setImmediate(() => {
-      this.#isRenewing = false;
+      this.#isResetScheduled = false;
       this.#spentSteps = 0;
     });
   }
 
-  async #serve(): Promise<void> {
+  async #serveQueue(): Promise<void> {
     this.#isServing = true;
     for (let busyMs = 0; this.#queue.length > 0 || busyMs > longTurnMs; ) {
       await (busyMs > longTurnMs ? delay(busyMs) : nextTurn());
       const startMs = performance.now();
-      const turn = new QueueTurn();
+      const turn = new QueuedReadAllowance();
       while (this.#queue.length > 0 && turn.spentSteps < stepsPerTurn) {
         await this.#queue.shift()?.(turn);
       }

@@ -27,9 +27,9 @@ import { GuestPool } from './guest-pool.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
-  /** Closing the server also closes the acceptor. */
+  /** Performs the TLS handshakes. Closing the server also closes this acceptor. */
   readonly tls?: TlsAcceptor | undefined;
-  /** Without users, a client that connects in plaintext may run every command. */
+  /** The user accounts. Without them, a client that connects in plaintext may run every command. */
   readonly users?: Users | undefined;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
@@ -41,7 +41,9 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
-/** The length of the accept queue (511 by default). An overflow delays clients by seconds. */
+/**
+ * The accept queue's length, raised from Node's 511 because an overflow delays clients by seconds.
+ */
 const backlog = 4_096;
 
 export class RespServer {
@@ -192,7 +194,7 @@ export class RespServer {
         },
         onRefused: () => this.#onRefused(socket, connection.address),
         demote: () => {
-          this.#release(socket);
+          this.#removeFromAdmitted(socket);
           this.#guests.add(socket);
         },
       },
@@ -201,7 +203,7 @@ export class RespServer {
     socket.on('close', () => {
       this.#connections.delete(socket);
       this.#leavePools(socket);
-      this.#release(socket);
+      this.#removeFromAdmitted(socket);
       connection.onSocketClosed();
     });
     if (isGuest(principal)) this.#guests.add(socket);
@@ -211,6 +213,7 @@ export class RespServer {
     }
   }
 
+  /** Moves `socket` from its pool to `#admitted`. Returns false if there is no room. */
   #admit(socket: Socket): boolean {
     const { counters, limits } = this.#context;
     const isFull =
@@ -234,7 +237,7 @@ export class RespServer {
     for (const pool of [this.#guests, this.#surplus, this.#operators]) pool.delete(socket);
   }
 
-  #release(socket: Socket): void {
+  #removeFromAdmitted(socket: Socket): void {
     this.#admitted.delete(socket);
     this.#context.counters.connections = this.#admitted.size;
   }

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { resolveLimits } from '@rsl/core';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { formatBytes } from '../cli-common/format.ts';
-import { type DoctorSettings, type Finding, rate, skipped, warn } from './finding.ts';
+import { type DoctorSettings, type Finding, gradeMeasurement, skipped, warn } from './finding.ts';
 
 const blockBytes = 4_096;
 const samplesMax = 200;
@@ -16,11 +16,11 @@ const exitSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 /** The numbers by which Linux identifies tmpfs and ramfs. */
 const memoryFileSystems = new Set([0x01021994, 0x858458f6]);
 
-const noData = skipped('no data directory is given', 'pass --data');
+const noDataDirectory = skipped('no data directory is given', 'pass --data');
 
 export async function checkFsync(settings: DoctorSettings): Promise<readonly Finding[]> {
   const { data, electionTimeoutMs, log } = settings;
-  if (data === undefined) return [noData];
+  if (data === undefined) return [noDataDirectory];
   for (const name of ['log', 'snapshots']) {
     fs.accessSync(nearestDirectory(join(data, name)), fs.constants.W_OK);
   }
@@ -31,7 +31,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
   const durationsMs = (await measureFsync(directory)).toSorted((a, b) => a - b);
   const samples = durationsMs.length;
   const [p50Ms = 0, p99Ms = 0] = [0.5, 0.99].map((p) => durationsMs[Math.ceil(p * samples) - 1]);
-  const latency = rate(
+  const latency = gradeMeasurement(
     { fails: p99Ms >= electionTimeoutMs, warns: p99Ms > goodFsyncMsMax },
     {
       message: `p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms in ${directory}`,
@@ -46,7 +46,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
   ];
 }
 
-/** Returns the time of each synced write, in ms. Like the log, it uses a preallocated file. */
+/** Returns the time of each synced write, in ms. Writes to a preallocated file, as the log does. */
 async function measureFsync(directory: string): Promise<readonly number[]> {
   // Delete the file only at the end, because some file systems do not sync a deleted file.
   const file = join(directory, `.rsl-doctor-${randomUUID()}`);
@@ -79,7 +79,7 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
 
 export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly Finding[]> {
   const { batchBytes: batchBytesMax, data, log, window: slotsInFlightMax } = settings;
-  if (data === undefined) return [noData];
+  if (data === undefined) return [noDataDirectory];
   const { logReserveBytes } = resolveLimits({ batchBytesMax, slotsInFlightMax });
   const snapshotBytes = await newestSnapshotBytes(join(data, 'snapshots'));
   const snapshotVolume = volumeOf(data, 'snapshots');
@@ -92,7 +92,7 @@ export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly
     const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
     const neededBytes = 2 * logReserveBytes + saveBytes;
     const advisedBytes = neededBytes + saveBytes + logGrowthBytes;
-    return rate(
+    return gradeMeasurement(
       { fails: freeBytes < neededBytes, warns: freeBytes < advisedBytes },
       {
         message: `${formatBytes(freeBytes)} free in ${directory}`,
@@ -107,13 +107,16 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
   try {
     return (await inspectSnapshots(directory)).snapshots[0]?.fileBytes ?? 0;
   } catch (error) {
-    // The directory is missing, or is the root of a new volume.
+    // There are no snapshots yet: the directory is missing, or is the root of a new volume.
     if ((error as NodeJS.ErrnoException).code === 'RSL_INVALID_OPTION') return 0;
     throw error;
   }
 }
 
-/** Returns a directory on the volume of `data/name`, outside that subdirectory if possible. */
+/**
+ * Returns an existing directory on the same volume as `data/name`. Prefers `data`, or its nearest
+ * existing ancestor, to the subdirectory.
+ */
 function volumeOf(data: string, name: string): string {
   const [outer, inner] = [nearestDirectory(data), nearestDirectory(join(data, name))];
   return fs.statSync(outer).dev === fs.statSync(inner).dev ? outer : inner;

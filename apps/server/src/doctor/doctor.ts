@@ -29,7 +29,7 @@ import { findRunningServers } from './running-servers.ts';
 
 export type CheckResult = Finding & { readonly check: string };
 
-/** Validates the settings as `start` does. It may be called only if no required flag is missing. */
+/** Validates the settings as `rsl-server start` does. All required flags must be present. */
 type ResolveSettings = () => StartSettings;
 
 export async function runDoctor(settings: DoctorSettings, resolve: ResolveSettings): Promise<void> {
@@ -54,7 +54,8 @@ async function runChecks(
   showProgress({ label: 'looking for running servers' });
   const servers = await findRunningServers(settings);
   const dataAdvice = "check --data and its volume, and run this command as the server's user";
-  // The third item is the advice if the check throws.
+  // Each entry holds the check's name, its function, and the advice to print if the function
+  // throws.
   const checks: [string, () => readonly Finding[] | Promise<readonly Finding[]>, string?][] = [
     ['settings', () => checkSettings(settings, resolve)],
     ['fsync', () => checkFsync(settings), dataAdvice],
@@ -107,7 +108,7 @@ async function checkLogOwner(settings: StartSettings): Promise<void> {
   try {
     await withLogReader(logPathOf(settings), async (log) => log.checkLogOwner(owner));
   } catch (error) {
-    // A log on persistent memory cannot be read while its server runs.
+    // Skip the check if the log is locked, as a persistent-memory log is while its server runs.
     if (!isRslError(error) || error.code !== 'RSL_STORAGE_LOCKED') throw error;
   }
 }

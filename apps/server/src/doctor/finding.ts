@@ -3,12 +3,12 @@ import type { HostPort } from '@rsl/transport-tcp';
 import type { StartSettings } from '../cli/start-settings.ts';
 import type { PasswordFlags } from '../cli-common/credential-options.ts';
 
-type Optional = 'id' | 'client' | 'data' | 'listen' | 'members';
+type OptionalFlags = 'id' | 'client' | 'data' | 'listen' | 'members';
 
 /** The flags of `start` and `join`, none of which is required. */
 export interface DoctorSettings
-  extends Omit<StartSettings, Optional | 'skipSlots' | 'unskipSlots'>,
-    Partial<Pick<StartSettings, Optional>>,
+  extends Omit<StartSettings, OptionalFlags | 'skipSlots' | 'unskipSlots'>,
+    Partial<Pick<StartSettings, OptionalFlags>>,
     PasswordFlags {
   readonly member?: HostPort;
   readonly json: boolean;
@@ -24,17 +24,17 @@ export interface Finding {
   readonly values?: Readonly<Record<string, number>>;
 }
 
-const createWith =
+const findingFactory =
   (result: Finding['result']) =>
   (message: string, advice: string): Finding => ({ result, message, advice });
 
 export const ok = (message: string): Finding => ({ result: 'ok', message });
-export const warn = createWith('warn');
-export const fail = createWith('fail');
-export const skipped = createWith('skipped');
+export const warn = findingFactory('warn');
+export const fail = findingFactory('fail');
+export const skipped = findingFactory('skipped');
 
 /** Builds the finding for a measurement. The advice is omitted if the result is `ok`. */
-export function rate(
+export function gradeMeasurement(
   { fails, warns }: { readonly fails: boolean; readonly warns: boolean },
   { advice, ...rest }: Required<Omit<Finding, 'result'>>,
 ): Finding {

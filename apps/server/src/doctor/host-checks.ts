@@ -4,10 +4,18 @@ import { defaultTimings, silentLogger } from '@rsl/core';
 import { descriptorBudget, tlsAcceptor } from '@rsl/transport-tcp';
 import { formatTimeLeft } from '../cli-common/format.ts';
 import { readTlsFiles, usesTls } from '../security/tls-files.ts';
-import { type DoctorSettings, type Finding, fail, ok, rate, skipped, warn } from './finding.ts';
+import {
+  type DoctorSettings,
+  type Finding,
+  fail,
+  ok,
+  gradeMeasurement,
+  skipped,
+  warn,
+} from './finding.ts';
 import { networkTimeoutMs, type RunningServer, type RunningServers } from './running-servers.ts';
 
-const goodSkewMsMax = 100;
+const skewWarningMs = 100;
 const clockAdvice = 'run NTP on every member';
 /** Below this limit, the server cannot reserve enough descriptors for its files and peers. */
 const openFilesMin = 256;
@@ -36,11 +44,11 @@ function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Findi
   const direction = offsetMs < 0 ? 'behind' : 'ahead of';
   const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${direction}`;
   const message = `member ${status.self} is ${skew} this machine`;
-  if (skewMsMin <= goodSkewMsMax && skewMsMax > defaultTimings.clockSkewMsMax) {
+  if (skewMsMin <= skewWarningMs && skewMsMax > defaultTimings.clockSkewMsMax) {
     return skipped(message, 'the reply was too slow to compare the clocks; run this command again');
   }
-  return rate(
-    { fails: skewMsMin > defaultTimings.clockSkewMsMax, warns: skewMsMin > goodSkewMsMax },
+  return gradeMeasurement(
+    { fails: skewMsMin > defaultTimings.clockSkewMsMax, warns: skewMsMin > skewWarningMs },
     {
       message,
       advice: clockAdvice,
@@ -66,9 +74,10 @@ export function checkDescriptors(settings: DoctorSettings, { local }: RunningSer
   const { limit, reserve } = local?.status.server.openFiles ?? descriptorBudget;
   const owner = local === undefined ? 'this process' : 'the running server';
   if (limit === null || limit === Infinity) return ok(`${owner} has no limit on open files`);
+  // `maxConnections` applies separately to the Redis port and the session port.
   const connections = settings.maxConnections * (settings.sessionListen === undefined ? 1 : 2);
   const advisedLimit = Math.max(openFilesMin, 2 * connections);
-  return rate(
+  return gradeMeasurement(
     { fails: limit < openFilesMin, warns: limit - reserve < connections },
     {
       message: `${owner} may open ${limit} files, enough for ${limit - reserve} clients`,
@@ -102,7 +111,7 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
 function rateExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);
-  return rate(
+  return gradeMeasurement(
     { fails: false, warns: leftMs < expiryWarningMs },
     {
       message: `${name} is valid until ${day} (${formatTimeLeft(leftMs)})`,

@@ -53,12 +53,12 @@ export async function checkPorts(
   return Promise.all(checks);
 }
 
-/** Whether listening on `host` also binds `other`. 0.0.0.0 and :: are wildcards. */
-const covers = ({ host }: HostPort, other: HostPort): boolean =>
+/** Whether listening on `host` also listens on `other.host`. 0.0.0.0 and :: are wildcards. */
+const includesHost = ({ host }: HostPort, other: HostPort): boolean =>
   host === other.host || host === '::' || (host === '0.0.0.0' && !isIPv6(other.host));
 
 const overlaps = (a: HostPort, b: HostPort): boolean =>
-  a.port !== 0 && a.port === b.port && (covers(a, b) || covers(b, a));
+  a.port !== 0 && a.port === b.port && (includesHost(a, b) || includesHost(b, a));
 
 async function checkPort(
   flag: string,
@@ -99,7 +99,8 @@ export async function checkReachability(
 ): Promise<readonly Finding[]> {
   const { local, memberError, peers } = servers;
   const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
-  // Only warn if the server is already running: after joining, it no longer needs `--member`.
+  // If the server is running, an error from `--member` is just a warning, because that flag is
+  // needed only to join the group.
   const report = local === undefined ? fail : warn;
   if (memberError) findings.push(report(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;
@@ -113,9 +114,9 @@ async function checkPeer(
   { local }: RunningServers,
 ): Promise<Finding> {
   const name = `member ${id} at ${formatReplicaAddress(addresses)}`;
-  const seen = local?.status.members.find((member) => member.id === id);
-  if (seen?.connected) return ok(`${name} is connected to the running server`);
-  if (seen) return fail(`${name}: ${seen.lastError ?? 'not connected'}`, peerAdvice);
+  const peerStatus = local?.status.members.find((member) => member.id === id);
+  if (peerStatus?.connected) return ok(`${name} is connected to the running server`);
+  if (peerStatus) return fail(`${name}: ${peerStatus.lastError ?? 'not connected'}`, peerAdvice);
   const address = parseAddress(addresses['tcp'] ?? '');
   if (address === undefined) return skipped(`${name} uses RDMA`, 'rerun while the server runs');
   const startMs = performance.now();
@@ -129,7 +130,7 @@ async function checkPeer(
   } catch (error) {
     const reason = messageOf(toFlagError(error));
     if (!reason.includes('ECONNREFUSED')) return fail(`${name}: ${reason}`, peerAdvice);
-    // This is normal before the first start of a group.
+    // Warn instead of failing, because closed ports are normal before a group's first start.
     return warn(`${name}: the host answers, but the port is closed`, 'start that member');
   }
 }

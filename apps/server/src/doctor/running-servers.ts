@@ -11,7 +11,9 @@ export const networkTimeoutMs = 3_000;
 interface ServerStatus extends ReplicaStatus {
   readonly server: {
     readonly clockMs: number;
-    /** The limit on open files (null if unlimited), and how many descriptors clients cannot use. */
+    /**
+     * The limit on open files (null if unlimited), and how many are reserved for non-client use.
+     */
     readonly openFiles: { readonly limit: number | null; readonly reserve: number };
   };
 }
@@ -28,11 +30,11 @@ export interface RunningServers {
   readonly local: RunningServer | undefined;
   /** Why `local` is undefined. */
   readonly localError: Error | undefined;
-  /** Why the server at `--member` could not be asked. */
+  /** Why the request to the server at `--member` failed. */
   readonly memberError: Error | undefined;
-  /** The other members. */
+  /** The addresses of all other members, whether or not they are running. */
   readonly peers: readonly PeerAddress[];
-  /** The other members that reported their time. */
+  /** The other members that answered and reported their time. */
   readonly others: readonly RunningServer[];
 }
 
@@ -42,19 +44,20 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
     queryServer(client, settings, id),
     queryServer(settings.member, settings),
   ]);
-  const known = (local.server ?? member.server)?.status;
-  const members = known?.members.length ? known.members : (settings.members ?? []);
+  const knownStatus = (local.server ?? member.server)?.status;
+  const members = knownStatus?.members.length ? knownStatus.members : (settings.members ?? []);
   const self = id ?? local.server?.status.self;
   const peers = members.filter((peer) => peer.id !== self);
-  // Only the leader publishes its client port. For the other members, try this member's port.
-  const asked = peers.map(async (peer) => {
+  // Only the leader publishes its client port. Assume that the rest use the same port as
+  // `--client`.
+  const peerQueries = peers.map(async (peer) => {
     if (peer.id === member.server?.status.self) return member;
     const host = peerHostOf(peer);
-    const published = peer.id === known?.leader ? known.leaderCookie : undefined;
+    const published = peer.id === knownStatus?.leader ? knownStatus.leaderCookie : undefined;
     const port = (parseAddress(published ?? '') ?? client)?.port;
     return queryServer(host && port ? { host, port } : undefined, settings, peer.id);
   });
-  const others = [...new Set([member, ...(await Promise.all(asked))])]
+  const others = [...new Set([member, ...(await Promise.all(peerQueries))])]
     .flatMap(({ server }) => server ?? [])
     .filter(({ offsetMs, status }) => status.self !== self && Number.isFinite(offsetMs));
   return { local: local.server, localError: local.error, memberError: member.error, peers, others };

@@ -1,7 +1,7 @@
 /**
- * Formats the summary that `inspect log` prints after the records. A store is one replica's durable
- * state, named by a random ID. Peers record how many times it has started and its last write number
- * (its "position"), so that they can detect if the store is replaced by an older copy.
+ * Formats the summary that `inspect log` prints after the records. A *store* is one replica's
+ * durable state, and has a random ID. Its *position* is the number of its last write. Peers record
+ * each store's position and start count, to detect if the store is replaced by an older copy.
  */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';

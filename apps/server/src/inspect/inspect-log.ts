@@ -86,5 +86,6 @@ function formatLine(file: string, entry: InspectedRecord, options: InspectLogOpt
   return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }
 
-// `bigint` avoids a Node bug: after a plain stat of a pipe, the next import ignores symlinks.
+// `bigint` avoids a Node bug: after a non-bigint stat of a pipe, the next import does not resolve
+// symbolic links.
 const isStdoutPipe = (): boolean => fstatSync(1, { bigint: true }).isFIFO();

@@ -27,7 +27,7 @@ function parseTargets(text: string): readonly number[] | 'all' {
 
 export const electionSubcommands = {
   priority: {
-    description: 'Sets the priority of this server. The healthy voter with the highest one leads.',
+    description: "Sets this server's priority. The healthy voter with the highest priority leads.",
     argNames: ['<n>'],
     parse([text = '']: readonly string[]) {
       const priority = parsePriority(text);
@@ -35,7 +35,7 @@ export const electionSubcommands = {
     },
   },
   veto: {
-    description: 'With "on", this server still votes, but hands over and does not lead again.',
+    description: 'With "on", this server still votes, but gives up and refuses leadership.',
     argNames: ['<on|off>'],
     parse([text = '']: readonly string[]) {
       if (!/^(on|off)$/i.test(text)) throw new InvalidArgumentError('Expected on or off.');
@@ -43,7 +43,8 @@ export const electionSubcommands = {
     },
   },
   evict: {
-    description: "Withholds this server's votes from members. Run it on a majority to evict one.",
+    description:
+      "Withholds this server's votes from members. To evict a leader, run it on a majority.",
     argNames: ['<ids|all|none>'],
     parse([text = '']: readonly string[]) {
       const from = parseTargets(text);

@@ -10,7 +10,7 @@ export interface LeaderSubcommand {
   readonly description: string;
   /** `<name>` is a required argument, and `[name]` an optional one. */
   readonly argNames: readonly string[];
-  /** Returns the operation to run, or throws on an invalid argument. Callers check the count. */
+  /** Returns the operation, or throws on an invalid argument. The caller checks `args.length`. */
   readonly parse: (args: readonly string[]) => LeaderOperation;
 }
 

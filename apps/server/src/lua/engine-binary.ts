@@ -1,6 +1,6 @@
 /**
- * Loads and instruments the Lua engine's WebAssembly. The build replaces this module with one that
- * provides the already instrumented binary.
+ * Loads the Lua engine's WebAssembly, and instruments it to make scripts bounded and deterministic.
+ * The build replaces this module with one that provides the already instrumented binary.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Function indexes and addresses in the lua-redis-wasm binary, found with `disassemble-wasm` from
- * wasmparser. Changing the binary requires a new application version, because all replicas must
- * count the same number of instructions for a script.
+ * wasmparser. All replicas must count the same number of instructions for a script, and another
+ * binary could count differently. Changing the binary therefore requires a new application version.
  */
 export const engineLayout = {
   sha256: 'c95b450f963b03479fe34da98bfecff67f277708dff89893ce2e40f898a0b42a',
@@ -12,7 +12,7 @@ export const engineLayout = {
   toStringFunction: 70,
   /** The string `%.14g`. */
   numberFormatAddress: 4307,
-  /** The C stack grows downwards, towards the static data. */
+  /** The top of the C stack, which grows downwards, towards the static data. */
   stackAddress: 96_800,
   stackAddressMin: 32_768,
   /** The offset of the read-only flag in a Lua table. */

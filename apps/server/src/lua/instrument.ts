@@ -57,7 +57,7 @@ const constant = (value: number): number[] => [op.i32, ...leb(value)];
 const withLength = (bytes: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
 
-function update(global: number, operator: number, operand: number[]): number[] {
+function updateGlobal(global: number, operator: number, operand: number[]): number[] {
   return [op.get, global, ...operand, operator, op.set, global];
 }
 
@@ -74,6 +74,7 @@ function trapIfBelow(global: number, limit: number): number[] {
   ];
 }
 
+/** Returns code that replaces the top of the stack with `nan` if it does not equal itself. */
 function replaceNan(scratch: number, nan: number[], equal: number): number[] {
   const value = [op.get, scratch];
   return [op.set, scratch, ...value, ...nan, ...value, ...value, equal, op.select];
@@ -102,14 +103,17 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
   // Appends entries to the section. The entry count is small enough to fit in the first byte.
   const extend = (entries: number[][]): Buffer =>
     Buffer.of((body[0] as number) + entries.length, ...body.subarray(1), ...entries.flat());
+  // The leading bytes 1, 1 declare one memory that has a maximum size.
   if (id === sections.memory)
     return Buffer.of(1, 1, ...leb(memoryPages.initial), ...leb(memoryPages.max));
   if (id === sections.export) {
+    // Export kind 3 is a global.
     return extend(
       Object.entries(globals).map(([name, index]) => [...withLength(Buffer.from(name)), 3, index]),
     );
   }
   if (id !== sections.global) return body;
+  // Declare the added globals in the order of `globals`. The 1 makes a global mutable.
   const integer = [types.i32, 1, ...constant(0), op.end];
   return extend([
     integer,
@@ -134,7 +138,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
   const output = leb(locals.length);
   for (const { count, type } of locals) output.push(...leb(count), type.code & 0x7f);
   output.push(...trapIfBelow(globals.fuel, 0), ...trapIfBelow(globals.depthLeft, 0));
-  let uncharged = 0;
+  let unchargedInstructions = 0;
   for (
     let start = reader.position;
     reader.read() && reader.result !== null;
@@ -142,10 +146,11 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
   ) {
     const operator = reader.result as WasmParser.IOperatorInformation;
     const code: number = operator.code;
-    uncharged++;
+    unchargedInstructions++;
+    // At each control instruction, charge fuel for the instructions since the previous one.
     if (code >= op.loop && code <= op.return) {
-      output.push(...update(globals.fuel, op.subtract, constant(uncharged)));
-      uncharged = 0;
+      output.push(...updateGlobal(globals.fuel, op.subtract, constant(unchargedInstructions)));
+      unchargedInstructions = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
     // Raise the precision from 14 to 17 digits for numeric command arguments, to match Redis.
@@ -159,6 +164,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
   return Buffer.from(output);
 }
 
+/** Returns code that overwrites the last digit of the engine's number format, `%.14g`. */
 function setPrecision(digits: 14 | 17): number[] {
   const lastDigitAddress = engineLayout.numberFormatAddress + '%.1'.length;
   return [
@@ -175,17 +181,18 @@ function rewriteOperator(code: number, bytes: number[]): number[] {
   if (code === op.loop) return [...bytes, ...trapIfBelow(fuel, 0)];
   if (code === op.call || code === op.callIndirect) {
     return [
-      ...update(depthLeft, op.subtract, constant(1)),
+      ...updateGlobal(depthLeft, op.subtract, constant(1)),
       ...bytes,
-      ...update(depthLeft, op.add, constant(1)),
+      ...updateGlobal(depthLeft, op.add, constant(1)),
     ];
   }
   if (code === op.set && bytes[1] === stackPointer) {
     return [...bytes, ...trapIfBelow(stackPointer, engineLayout.stackAddressMin)];
   }
   if (code === op.memoryCopy || code === op.memoryFill) {
+    // Charge one unit of fuel per 4 bytes.
     const length = [op.get, scratchI32];
-    const charge = update(fuel, op.subtract, [...length, ...constant(2), op.shiftRight]);
+    const charge = updateGlobal(fuel, op.subtract, [...length, ...constant(2), op.shiftRight]);
     return [op.set, scratchI32, ...charge, ...trapIfBelow(fuel, 0), ...length, ...bytes];
   }
   if (mayGiveNanF32(code)) return [...bytes, ...replaceNan(scratchF32, nanF32, op.equalF32)];

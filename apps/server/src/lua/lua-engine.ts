@@ -72,7 +72,8 @@ export class LuaEngine {
     this.#resetGlobals(1_000_000);
     wasm.__wasm_call_ctors();
     wasm.set_compat(0); // No `os`, `print` or `server`.
-    // Lift the engine's built-in instruction limit, because a script could catch its error.
+    // Disable the engine's built-in instruction limit, whose error a script could catch. Fuel
+    // limits scripts instead.
     wasm.set_limits(2 ** 32 - 1, 0, 0);
     wasm.init();
     this.#evaluate(
@@ -116,6 +117,7 @@ export class LuaEngine {
       this.#resetGlobals(steps);
       this.spend(costs.start + words.length);
       this.#memory.set(this.#image);
+      // The prelude makes `_G` callable. Calling it runs the script.
       return this.#evaluate('return _G()', words, keyCount);
     } catch (error) {
       if (error instanceof ScriptAbort) return error;

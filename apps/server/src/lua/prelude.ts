@@ -1,11 +1,12 @@
 /**
- * Lua code that completes the `redis` table and defines how a script is run. It runs once, before
- * the engine saves the memory image from which every script starts. During that run only,
- * `redis.log` is repurposed to set or clear the read-only flag of a table.
+ * Lua code that completes the `redis` table and defines how a script is run. This code runs once.
+ * The Lua engine's memory is then saved, and every script starts from that saved memory. While this
+ * code runs, `redis.log` does not log: it sets or clears the read-only flag of a table.
  *
- * Calling `_G` runs a script. The last two items of ARGV are the script's source and a random seed.
- * If the seed is empty, the script is only compiled. The result is a flat list of pairs, each
- * consisting of a reply kind and a string or integer.
+ * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
+ * last two items of ARGV are the script's source and a random seed. If the seed is empty, the
+ * script is only compiled. The result is a flat list of pairs, each consisting of a reply kind and
+ * a string or integer.
  */
 import { wideIntegers } from './wide-integers.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Lua code that corrects the functions which use C's `long`. That type has 32 bits in WebAssembly,
- * so they would silently clamp larger numbers, such as a time in milliseconds.
+ * Lua code that wraps the library functions that use C's `long`. That type has 32 bits in
+ * WebAssembly, so the original functions silently clamp larger numbers, such as a time in
+ * milliseconds.
  */
 export const wideIntegers = `
 local format, parse, floor = string.format, tonumber, math.floor

@@ -5,7 +5,10 @@ import { InvalidArgumentError } from 'commander';
 
 const membersMax = 31;
 
-/** Parses `ID=HOST:PORT,…`. An entry may end in `/HOST:PORT`, its address for session clients. */
+/**
+ * Parses `ID=HOST:PORT,…`. An entry may end in `/HOST:PORT`, the member's address for clients of
+ * the RSL session protocol.
+ */
 export function parseMemberList(text: string): readonly PeerAddress[] {
   const members = text.split(',').map(parseMember);
   const hasDuplicates = (values: readonly unknown[]): boolean =>
@@ -50,6 +53,6 @@ export function formatReplicaAddress({ rdma, tcp }: Addresses): string {
   return tcp ?? (rdma === undefined ? '' : `rdma:${rdma}`);
 }
 
-/** Returns the host at which the other members reach this one. */
+/** Returns the host at which peers reach the given member. */
 export const peerHostOf = ({ addresses }: PeerAddress): string | undefined =>
   parseAddress(addresses['tcp'] ?? addresses['rdma'] ?? '')?.host;

@@ -30,7 +30,7 @@ export const membersActions: MembersActions = {
   },
 
   async listMembers({ client, json }) {
-    const state = await withAdminClient(client, fetchState);
+    const state = await withAdminClient(client, fetchMembersReport);
     if (json) printJson(state);
     else if (state === null) printLine('not in a group yet; see rsl-server init and join');
     else printLine(formatMembersTable(state));
@@ -42,7 +42,7 @@ export const membersActions: MembersActions = {
     const change = (): Promise<Buffer> =>
       withAdminClient(client, async (server) => {
         // Check the connection first: a failure at this point means that no change was requested.
-        await fetchState(server);
+        await fetchMembersReport(server);
         return server
           .requestWithoutTimeout('RSL.MEMBERS', name, ...args, ...options)
           .catch((error: unknown) => {
@@ -56,7 +56,7 @@ export const membersActions: MembersActions = {
   },
 };
 
-/** Wraps a connection error to say that the change may still apply, if it was already forwarded. */
+/** Wraps a connection error in an error that says that the change may still be applied. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
   const message = `the change may still apply; check \`members list\`: ${reason}`;
@@ -65,7 +65,11 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
 
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
-  const { changeWaitingFor = [], members = [], waitingFor = [] } = (await fetchState(server)) ?? {};
+  const {
+    changeWaitingFor = [],
+    members = [],
+    waitingFor = [],
+  } = (await fetchMembersReport(server)) ?? {};
   const added = members
     .filter(({ id }) => waitingFor.includes(id))
     .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
@@ -93,7 +97,7 @@ async function showCatchUp(server: AdminClient): Promise<void> {
 function createLagPrinter(): (server: AdminClient) => Promise<void> {
   let lastLine = '';
   return async (server) => {
-    const lagging = (await fetchState(server))?.changeWaitingFor ?? [];
+    const lagging = (await fetchMembersReport(server))?.changeWaitingFor ?? [];
     const line = lagging.map(formatLag).join('; ');
     if (line !== lastLine && line !== '') printToStderr(`waiting for ${line}`);
     lastLine = line;
@@ -114,5 +118,5 @@ function warnIfCatchingUp(reply: string): void {
   process.exitCode = 3;
 }
 
-const fetchState = (server: AdminClient): Promise<MembersReport | null> =>
+const fetchMembersReport = (server: AdminClient): Promise<MembersReport | null> =>
   server.requestJson('RSL.MEMBERS', 'LIST');

@@ -10,7 +10,7 @@ import type {
 } from '@rsl/config-change';
 import type { Logger, ReplicaStatus } from '@rsl/core';
 
-/** The group's status from the membership plugin, with each member's lag added. */
+/** The group's status as reported by `ConfigChange`, with each member's lag added. */
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
   /** The members that must catch up before the pending membership change can take effect. */
@@ -36,7 +36,7 @@ export class MembersAdmin {
     this.#logger = logger;
   }
 
-  /** Undefined until this replica is in a group. */
+  /** The members and their lag. Undefined until this replica is in a group. */
   get state(): MembersState | undefined {
     const { group } = this.layer;
     if (group === undefined) return undefined;

@@ -5,7 +5,10 @@ import type { MembersReport } from './members-admin.ts';
 
 const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'version', 'store'];
 
-/** Formats the report. `store` is the random ID of a member's log; `cookie` is free-form text. */
+/**
+ * Formats the report. The `store` column shows the random ID of each member's log. The cookie is
+ * application-defined text that is stored with the configuration.
+ */
 export function formatMembersTable(state: MembersReport): string {
   const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
   const rows = members.map(

@@ -17,12 +17,13 @@ type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) =>
 export function raiseHeapLimit(maxMemory: number | undefined): void {
   const { execve } = process as { execve?: Execve };
   if (maxMemory === undefined || execve === undefined || process.platform === 'win32') return;
-  // The operator's own limit has priority.
+  // Keep a heap limit that the operator has set explicitly.
   if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;
   // Do not restart if that would lose an IPC channel, or settings that were read from a pipe.
   if (process.connected || hasReadPipe()) return;
   const limits = readProcessLimits();
   const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);
+  // Restart only if the new heap limit leaves room for more data.
   if (planMemory({ ...limits, heapBytes }).safeBytesMax <= planMemory(limits).safeBytesMax) return;
   const { argv, env, execArgv, execPath } = process;
   const flag = `--max-old-space-size=${Math.ceil(heapBytes / MiB)}`;

@@ -1,12 +1,12 @@
 /**
- * Keeps this member's memory limit in the replicated state, and logs when commands are refused for
- * lack of memory or for their cost.
+ * Keeps this member's memory limit up to date in the replicated state. Also logs warnings when
+ * commands are refused because memory is full or because they need too much work.
  */
 import type { Logger, Replica } from '@rsl/core';
 import type { Refusal } from '../bundle/bundle-budget.ts';
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
-import { overshootBytesMaxOf } from '../state/memory-limits.ts';
+import { hardLimitBytesOf } from '../state/memory-limits.ts';
 import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
 import { heapBytesFor, type MemoryPlan } from './memory-plan.ts';
 
@@ -26,8 +26,8 @@ export class LimitMonitor {
   readonly #plan: MemoryPlan;
   readonly #logger: Logger;
   #isProposing = false;
-  /** The counts of `KeyValueMachine.refusals` that have been logged. */
-  readonly #logged: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
+  /** For each kind of refusal, how many the warnings have reported so far. */
+  readonly #loggedRefusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   readonly #warnedAtMs = new Map<string, number>();
 
   constructor(replica: Replica, machine: KeyValueMachine, plan: MemoryPlan, logger: Logger) {
@@ -50,9 +50,9 @@ export class LimitMonitor {
     const { memoryLimits, usedBytes } = this.#machine.keyspace;
     const { byMember, bytesMax: maxMemory } = memoryLimits;
     for (const refusal of Object.keys(refusalMessages) as Refusal[]) {
-      const count = this.#machine.refusals[refusal] - this.#logged[refusal];
-      if (count === 0 || !this.#mayWarn(refusal, nowMs)) continue;
-      this.#logged[refusal] += count;
+      const count = this.#machine.refusals[refusal] - this.#loggedRefusals[refusal];
+      if (count === 0 || !this.#tryStartWarning(refusal, nowMs)) continue;
+      this.#loggedRefusals[refusal] += count;
       const limitedBy = [...byMember.keys()].filter((id) => byMember.get(id) === maxMemory);
       const fields =
         refusal === 'memory'
@@ -61,15 +61,16 @@ export class LimitMonitor {
       this.#logger.warn({ ...fields, count }, refusalMessages[refusal]);
     }
     const { bytesMax, safeBytesMax } = this.#plan;
-    const expectedBytesMax = overshootBytesMaxOf(Math.max(bytesMax, safeBytesMax));
-    if (usedBytes <= expectedBytesMax || !this.#mayWarn('heap', nowMs)) return;
+    const expectedBytesMax = hardLimitBytesOf(Math.max(bytesMax, safeBytesMax));
+    if (usedBytes <= expectedBytesMax || !this.#tryStartWarning('heap', nowMs)) return;
     this.#logger.warn(
       { event: 'heap-too-small', usedBytes, safeBytesMax, heapBytes: heapBytesFor(usedBytes) },
       "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",
     );
   }
 
-  #mayWarn(kind: string, nowMs: number): boolean {
+  /** Returns false if `kind` was logged recently. Otherwise records that it is logged now. */
+  #tryStartWarning(kind: string, nowMs: number): boolean {
     if (nowMs - (this.#warnedAtMs.get(kind) ?? -Infinity) < warningIntervalMs) return false;
     this.#warnedAtMs.set(kind, nowMs);
     return true;

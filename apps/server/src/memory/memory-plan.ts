@@ -1,4 +1,4 @@
-/** Derives how much memory the keys may take from the limits of this process. */
+/** Derives the memory limit for the stored keys and values from the limits of this process. */
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 
@@ -9,11 +9,11 @@ const reservedHeapBytes = 16 * MiB;
 /** The maximum memory reserved outside the heap for client, session, peer and log buffers. */
 const bufferBytesMax = 1024 * MiB;
 /**
- * The ratio of heap capacity to a safe memory limit. At worst, the heap holds three copies of the
- * keys: the live copy, one being saved to a snapshot, and one being loaded or compared. Each copy
- * may exceed the limit by an eighth.
+ * The heap capacity divided by this number is a safe memory limit. At worst, the heap holds three
+ * copies of the data: the live copy, one being saved to a snapshot, and one being loaded or
+ * compared. Each copy may exceed the limit by an eighth, and 3 × 9/8 rounds up to 4.
  */
-const capacityPerLimit = 4;
+const capacityToLimitRatio = 4;
 
 export const maxMemoryBytesMin = MiB;
 
@@ -41,24 +41,24 @@ export function planMemory(limits: ProcessLimits, requestedBytes?: number): Memo
   const { heapBytes, systemBytes } = limits;
   const usableBytes = Math.min(heapBytes, systemBytes - Math.min(bufferBytesMax, systemBytes / 2));
   const capacityBytes = Math.max(
-    capacityPerLimit * maxMemoryBytesMin,
+    capacityToLimitRatio * maxMemoryBytesMin,
     Math.floor((usableBytes * 7) / 8) - reservedHeapBytes,
   );
-  const safeBytesMax = Math.floor(capacityBytes / capacityPerLimit);
+  const safeBytesMax = Math.floor(capacityBytes / capacityToLimitRatio);
   const bytesMax = Math.min(requestedBytes ?? safeBytesMax, Math.floor(capacityBytes / 2));
   return { capacityBytes, safeBytesMax, bytesMax };
 }
 
 /** Returns the heap size needed to safely hold `bytesMax` bytes of keys. */
 export const heapBytesFor = (bytesMax: number): number =>
-  Math.ceil(((capacityPerLimit * bytesMax + reservedHeapBytes) * 8) / 7);
+  Math.ceil(((capacityToLimitRatio * bytesMax + reservedHeapBytes) * 8) / 7);
 
 /** Returns Node's flags. Command-line flags come last, because they override NODE_OPTIONS. */
 export const readNodeFlags = (): string =>
   [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
 
 export function readProcessLimits(): ProcessLimits {
-  // V8 reports one limit for both generations, so derive the old generation's part from the flags.
+  // V8 reports only the total heap limit, so derive the old generation's part from the flags.
   const heapBytes = oldGenerationBytesOf(getHeapStatistics().heap_size_limit, readNodeFlags());
   // Without a container limit, this is undefined, 0 or huge, depending on the version of Node.
   const containerBytes = process.constrainedMemory() || Infinity;

@@ -69,7 +69,8 @@ async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions):
 }
 
 /**
- * Prints each distinct warning once. Warnings repeat because a migration opens each store twice.
+ * Returns a function that prints each distinct warning once. Warnings would otherwise repeat,
+ * because a migration opens each store twice.
  */
 const warnOnce = (printed: Set<string>) => (fields: object, message: string) => {
   const line = `rsl-server: ${message} ${JSON.stringify(fields)}`;

@@ -1,9 +1,10 @@
 /**
- * Delivers pub/sub messages to the subscribers on this server. The state machine only appends to a
- * queue, which the broker processes a portion at a time. A subscription change goes through the log
- * and then through the same queue, so it is ordered with respect to the messages.
+ * Delivers pub/sub messages to the subscribers on this server. The state machine only appends
+ * messages to a queue, which the broker processes a portion at a time. The `Registrar` sends each
+ * subscription change through the replicated log. The change then enters the same queue, so it is
+ * ordered with respect to the messages.
  *
- * A *topic* is a channel or pattern. Its *weight* estimates its cost in memory and matching.
+ * A *topic* is a channel or pattern. Its *weight* is an estimate of its memory and matching cost.
  */
 import type { Replica } from '@rsl/core';
 import type { ClientLimits } from '../client-limits.ts';
@@ -28,7 +29,7 @@ import { encodePush, type Subscriber, type Topic } from './subscriber.ts';
 export interface SubscriptionChange {
   readonly name: string;
   readonly topicKind: TopicKind;
-  readonly isAdding: boolean;
+  readonly isSubscribe: boolean;
 }
 
 interface Message {
@@ -45,7 +46,9 @@ const stepsPerPush = 4;
 const stepsPerConfirmation = 20_000;
 /** The limit on pending pattern matching for queued messages. It is several seconds of work. */
 const backlogStepsMax = 50_000_000;
-const bytesOf = ({ channel, payload }: Message): number => channel.length + payload.length + 128;
+/** Estimates the memory of a queued message, including a fixed overhead. */
+const memoryBytesOf = ({ channel, payload }: Message): number =>
+  channel.length + payload.length + 128;
 
 export class Broker implements PubSubListener {
   readonly #replica: Replica;
@@ -54,16 +57,17 @@ export class Broker implements PubSubListener {
   #registrar: Registrar;
   readonly #topics = new Map<TopicId, Topic>();
   readonly #patterns = new Set<Topic>();
-  #weight = 0;
+  #totalWeight = 0;
   /** The subscribers that have a subscription or a pending command. */
   readonly #subscribers = new Set<Subscriber>();
+  /** Messages to deliver, and callbacks that confirm subscription changes. */
   #queue: (Message | (() => void))[] = [];
   #queuedBytes = 0;
   #queuedMessages = 0;
   #queuedChannelBytes = 0;
   #task: Task | undefined;
   /** The channels of the messages that did not fit in the queue. */
-  readonly #overflowed = new Set<Topic>();
+  readonly #overflowedChannels = new Set<Topic>();
   #havePatternsOverflowed = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, limits: ClientLimits) {
@@ -86,7 +90,8 @@ export class Broker implements PubSubListener {
   }
 
   /**
-   * Queues a message for local subscribers. If the queue is full, they are disconnected.
+   * Queues a message for its local subscribers. If the queue is full, drops the message and marks
+   * those subscribers for disconnection.
    */
   onMessage(kind: TopicKind, channel: string, payload: string): void {
     if (this.#topics.size === 0) return;
@@ -95,10 +100,10 @@ export class Broker implements PubSubListener {
     if (topic === undefined && !mayMatch) return;
     if (this.#queuedBytes < this.#limits.messageQueueBytesMax) {
       const message = { kind, channel, payload };
-      this.#countQueued(message, 1);
+      this.#updateQueueTotals(message, 1);
       return this.#enqueue(message);
     }
-    if (topic !== undefined) this.#overflowed.add(topic);
+    if (topic !== undefined) this.#overflowedChannels.add(topic);
     this.#havePatternsOverflowed ||= mayMatch;
   }
 
@@ -107,7 +112,7 @@ export class Broker implements PubSubListener {
   }
 
   onSnapshotLoaded(): void {
-    this.#dropAll('the server loaded a snapshot, which contains no messages');
+    this.#disconnectAll('the server loaded a snapshot, which contains no messages');
   }
 
   /**
@@ -116,24 +121,24 @@ export class Broker implements PubSubListener {
    * pending. Rejects with CommandError if a limit is exceeded.
    */
   async change(subscriber: Subscriber, change: SubscriptionChange, names: string[]): Promise<void> {
-    const { isAdding, name: command, topicKind: kind } = change;
+    const { isSubscribe, name: command, topicKind: kind } = change;
     const ids =
       names.length > 0
         ? names.map((name): TopicId => `${kind}${name}`)
         : [...subscriber.topics].map(({ id }) => id).filter((id) => kindOfTopic(id) === kind);
     if (ids.length === 0) return subscriber.pushConfirmation(command, kind, null);
-    if (isAdding) this.#checkLimits(ids);
+    if (isSubscribe) this.#checkLimits(ids);
     this.#subscribers.add(subscriber);
     for (const id of ids) {
-      const topic = this.#topics.get(id) ?? (isAdding ? this.#addTopic(id) : undefined);
-      if (topic !== undefined) this.#setRequested(subscriber, topic, isAdding);
+      const topic = this.#topics.get(id) ?? (isSubscribe ? this.#addTopic(id) : undefined);
+      if (topic !== undefined) this.#setRequested(subscriber, topic, isSubscribe);
     }
     await new Promise<void>((resolve) => {
       const confirm = (): void => {
         for (const id of ids) {
           if (subscriber.confirm !== confirm) return;
           const topic = this.#topics.get(id);
-          if (topic !== undefined) this.#settle(subscriber, topic);
+          if (topic !== undefined) this.#applySubscription(subscriber, topic);
           subscriber.pushConfirmation(command, kind, id.slice(1));
         }
         subscriber.confirm = undefined;
@@ -146,7 +151,8 @@ export class Broker implements PubSubListener {
   }
 
   /**
-   * Unsubscribes from everything without confirmations. The replicated counts are updated later.
+   * Ends all subscriptions of `subscriber` without sending confirmations. The replicated subscriber
+   * counts are updated later.
    */
   remove(subscriber: Subscriber): void {
     if (!this.#subscribers.delete(subscriber)) return;
@@ -154,7 +160,7 @@ export class Broker implements PubSubListener {
     subscriber.confirm = undefined;
     for (const topic of subscriber.topics) {
       this.#setRequested(subscriber, topic, false);
-      this.#settle(subscriber, topic);
+      this.#applySubscription(subscriber, topic);
     }
     this.#registrar.update();
   }
@@ -165,7 +171,9 @@ export class Broker implements PubSubListener {
   }
 
   #createRegistrar(): Registrar {
-    return new Registrar(this.#replica, this.#limits.timeoutMs, (reason) => this.#dropAll(reason));
+    return new Registrar(this.#replica, this.#limits.timeoutMs, (reason) =>
+      this.#disconnectAll(reason),
+    );
   }
 
   #checkLimits(ids: readonly TopicId[]): void {
@@ -176,7 +184,7 @@ export class Broker implements PubSubListener {
     if (this.#registrar.pendingWeight > 2 * weightMax) {
       throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
     }
-    let weight = this.#weight;
+    let weight = this.#totalWeight;
     for (const id of new Set(ids)) if (!this.#topics.has(id)) weight += weightOf(id);
     if (weight <= weightMax) return;
     throw new CommandError(
@@ -189,7 +197,7 @@ export class Broker implements PubSubListener {
     const topic: Topic = { id, requested: new Set(), confirmed: new Set() };
     this.#topics.set(id, topic);
     if (kindOfTopic(id) === topicKinds.pattern) this.#patterns.add(topic);
-    this.#weight += weightOf(id);
+    this.#totalWeight += weightOf(id);
     return topic;
   }
 
@@ -202,7 +210,7 @@ export class Broker implements PubSubListener {
   }
 
   /** Starts or stops delivery, as the subscriber has requested. */
-  #settle(subscriber: Subscriber, topic: Topic): void {
+  #applySubscription(subscriber: Subscriber, topic: Topic): void {
     const { confirmed, id, requested } = topic;
     const sizeBefore = confirmed.size;
     if (requested.has(subscriber)) confirmed.add(subscriber);
@@ -214,17 +222,17 @@ export class Broker implements PubSubListener {
     if (confirmed.size + requested.size > 0) return;
     this.#topics.delete(id);
     this.#patterns.delete(topic);
-    this.#weight -= weightOf(id);
+    this.#totalWeight -= weightOf(id);
   }
 
-  #dropAll(reason: string): void {
+  #disconnectAll(reason: string): void {
     this.#registrar.close();
-    drop(this.#subscribers, reason);
+    disconnect(this.#subscribers, reason);
     this.#registrar = this.#createRegistrar();
   }
 
-  #countQueued(message: Message, sign: 1 | -1): void {
-    this.#queuedBytes += sign * bytesOf(message);
+  #updateQueueTotals(message: Message, sign: 1 | -1): void {
+    this.#queuedBytes += sign * memoryBytesOf(message);
     if (message.kind === topicKinds.shard) return;
     this.#queuedMessages += sign;
     this.#queuedChannelBytes += sign * message.channel.length;
@@ -234,7 +242,7 @@ export class Broker implements PubSubListener {
    * If too much pattern matching is pending, disconnects the subscriber with the costliest
    * patterns. All subscribers share the queue, so that subscriber would delay everyone's messages.
    */
-  #dropCostliestIfBehind(): void {
+  #disconnectCostliestIfBehind(): void {
     const stepsOf = ({ id }: Topic): number =>
       globSteps(id.slice(1), this.#queuedMessages, this.#queuedChannelBytes);
     let backlogSteps = 0;
@@ -248,7 +256,7 @@ export class Broker implements PubSubListener {
       }
     }
     const [costliest] = [...costs].reduce((a, b) => (b[1] > a[1] ? b : a));
-    drop([costliest], 'its patterns are too costly to match at this rate of messages');
+    disconnect([costliest], 'its patterns are too costly to match at this rate of messages');
   }
 
   #enqueue(item: Message | (() => void)): void {
@@ -260,12 +268,15 @@ export class Broker implements PubSubListener {
 
   readonly #runTurn = (task: Task): void => {
     const patterns = this.#havePatternsOverflowed ? this.#patterns : [];
-    for (const topic of [...this.#overflowed, ...patterns]) {
-      drop([...topic.requested, ...topic.confirmed], 'messages arrive faster than they are sent');
+    for (const topic of [...this.#overflowedChannels, ...patterns]) {
+      disconnect(
+        [...topic.requested, ...topic.confirmed],
+        'messages arrive faster than they are sent',
+      );
     }
-    this.#overflowed.clear();
+    this.#overflowedChannels.clear();
     this.#havePatternsOverflowed = false;
-    this.#dropCostliestIfBehind();
+    this.#disconnectCostliestIfBehind();
     for (let steps = 0; steps < stepsPerTurn; ) {
       const next = task.next();
       if (next.done === true) return;
@@ -284,7 +295,7 @@ export class Broker implements PubSubListener {
           yield stepsPerConfirmation;
         } else {
           yield* this.#deliver(item);
-          this.#countQueued(item, -1);
+          this.#updateQueueTotals(item, -1);
         }
       }
     }
@@ -299,7 +310,8 @@ export class Broker implements PubSubListener {
     for (const pattern of this.#patterns) {
       const glob = pattern.id.slice(1);
       const steps = globSteps(glob, 1, channel.length);
-      if (steps > workLimits.stepsMax) drop(pattern.confirmed, 'a pattern is too costly to match');
+      if (steps > workLimits.stepsMax)
+        disconnect(pattern.confirmed, 'a pattern is too costly to match');
       else if (matchesGlob(glob, channel)) {
         yield* fanOut(pattern, ['pmessage', glob, channel, payload]);
       }
@@ -317,6 +329,6 @@ function* fanOut({ confirmed }: Topic, items: readonly string[]): Task {
   }
 }
 
-function drop(subscribers: Iterable<Subscriber>, reason: string): void {
+function disconnect(subscribers: Iterable<Subscriber>, reason: string): void {
   for (const { connection } of subscribers) connection.dropSubscriber(reason);
 }

@@ -15,48 +15,49 @@ const updateBytes = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** The total cost (see `weightOf`) of the topics whose counts have not been proposed yet. */
+  /** How much the topics in `#pendingCounts` count toward the limit on subscriptions. */
   pendingWeight = 0;
+  /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
   readonly #replica: Replica;
   readonly #timeoutMs: number;
-  readonly #onLost: (reason: string) => void;
+  readonly #onFailure: (reason: string) => void;
   /** The counts that have not been proposed yet, and the callbacks that wait for them. */
-  readonly #changes = new Map<TopicId, number>();
-  readonly #callbacks = new Set<() => void>();
+  readonly #pendingCounts = new Map<TopicId, number>();
+  readonly #pendingCallbacks = new Set<() => void>();
   /** The callbacks that wait for the update with the number `#sequence`. */
   #proposedCallbacks: (() => void)[] = [];
   #sequence = 0;
   #hasRegisteredTopics = false;
-  #isRequested = false;
+  #isUpdateRequested = false;
   #isRunning = false;
   #isClosed = false;
 
-  /** `onLost` is called if an update is refused, or does not succeed within `timeoutMs`. */
-  constructor(replica: Replica, timeoutMs: number, onLost: (reason: string) => void) {
+  /** `onFailure` is called if an update is refused, or does not succeed within `timeoutMs`. */
+  constructor(replica: Replica, timeoutMs: number, onFailure: (reason: string) => void) {
     this.#replica = replica;
     this.#timeoutMs = timeoutMs;
-    this.#onLost = onLost;
+    this.#onFailure = onFailure;
   }
 
   setCount(id: TopicId, count: number): void {
-    if (!this.#changes.has(id)) this.pendingWeight += weightOf(id);
-    this.#changes.set(id, count);
+    if (!this.#pendingCounts.has(id)) this.pendingWeight += weightOf(id);
+    this.#pendingCounts.set(id, count);
   }
 
   /** Proposes the pending changes. Even an empty update keeps the counts from expiring. */
   update(callback?: () => void): void {
-    if (callback !== undefined) this.#callbacks.add(callback);
-    this.#isRequested = true;
+    if (callback !== undefined) this.#pendingCallbacks.add(callback);
+    this.#isUpdateRequested = true;
     if (this.#isRunning) return;
     this.#isRunning = true;
     this.#run().catch((error: unknown) => {
-      if (!this.#isClosed) this.#onLost(error instanceof Error ? error.message : String(error));
+      if (!this.#isClosed) this.#onFailure(error instanceof Error ? error.message : String(error));
     });
   }
 
   cancel(callback: () => void): void {
-    this.#callbacks.delete(callback);
+    this.#pendingCallbacks.delete(callback);
   }
 
   /** Removes and returns the callbacks that are waiting for the given update to be applied. */
@@ -70,17 +71,18 @@ export class Registrar {
   }
 
   async #run(): Promise<void> {
-    while (this.#isRequested) {
-      const [updates, callbacks] = [splitChanges(this.#changes), [...this.#callbacks]];
-      this.#isRequested = false;
-      this.#changes.clear();
+    while (this.#isUpdateRequested) {
+      const [updates, callbacks] = [splitChanges(this.#pendingCounts), [...this.#pendingCallbacks]];
+      this.#isUpdateRequested = false;
+      this.#pendingCounts.clear();
       this.pendingWeight = 0;
-      this.#callbacks.clear();
+      this.#pendingCallbacks.clear();
       for (const pairs of updates) {
         if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
         const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
         const reply = await this.#propose(encodeServerBundle(registerCommand, words));
+        // The RESP reply is the number of registered topics, such as `:3`, or an error.
         if (!reply.startsWith(':')) throw new Error(reply.slice(1));
         this.#hasRegisteredTopics = reply !== ':0';
       }
@@ -105,8 +107,8 @@ export class Registrar {
 }
 
 /**
- * Splits the changes into updates of about `updateBytes`. Removals come first, so that the server
- * does not temporarily exceed its limit on topics between two updates.
+ * Splits the changes into updates of about `updateBytes`. Removals (a count of 0) come first, so
+ * that the server does not temporarily exceed its limit on topics between two updates.
  */
 function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[][] {
   let pairs: (number | string)[] = [];

@@ -13,7 +13,7 @@ export interface SubscriberConnection {
 /** A channel or pattern that has subscribers on this server. */
 export interface Topic {
   readonly id: TopicId;
-  /** The subscribers that have asked for this topic, including those not yet confirmed. */
+  /** All subscribers to this topic, including those whose subscription is not yet confirmed. */
   readonly requested: Set<Subscriber>;
   /** The subscribers that receive messages. */
   readonly confirmed: Set<Subscriber>;
@@ -42,8 +42,8 @@ export class Subscriber {
   }
 
   /**
-   * Confirms a subscription change, and includes the number of subscriptions. As in Redis, channels
-   * and patterns are counted together, and shard channels separately.
+   * Sends the confirmation of a subscribe or unsubscribe, with the number of subscriptions. As in
+   * Redis, channels and patterns are counted together, and shard channels separately.
    */
   pushConfirmation(command: string, kind: TopicKind, name: string | null): void {
     const { connection, counts } = this;

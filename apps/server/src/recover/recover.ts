@@ -72,7 +72,7 @@ async function createNewGroup(
   printJson({ ...initialState, bytes, location });
 }
 
-/** Uses stderr, because stdout is reserved for the JSON result. */
+/** Creates a console that prints to stderr, because stdout is reserved for the JSON result. */
 const createOperatorConsole = (): OperatorConsole => ({
   print: printToStderr,
   prompt: process.stdin.isTTY && process.stderr.isTTY ? promptOnTerminal : undefined,

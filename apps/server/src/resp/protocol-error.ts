@@ -1,4 +1,4 @@
-/** The client sent invalid RESP. The message is sent as a reply, then the connection is closed. */
+/** The client sent invalid RESP. The server replies with this error and closes the connection. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
   constructor(problem: string) {

@@ -3,7 +3,7 @@
  * set header is followed by its items. Strings are latin1, one character per byte.
  */
 export interface ReplySink {
-  /** The RESP version. It may select the shape of a reply, but never the effect of a command. */
+  /** The RESP version. It may affect the format of a reply, but never what a command does. */
   readonly version: 2 | 3;
   /** The number of bytes written so far. */
   readonly length: number;
@@ -23,7 +23,7 @@ export interface ReplySink {
   bigNumber(digits: string): void;
   bulk(value: string): void;
   null(): void;
-  /** RESP2 distinguishes a null array from a null bulk string. */
+  /** A null array, which RESP2 distinguishes from a null bulk string. */
   nullArray(): void;
   array(itemCount: number): void;
   map(pairCount: number): void;

@@ -84,6 +84,7 @@ export class ReplyWriter implements ReplySink {
   }
 
   bulk(value: string): void {
+    // 24 bytes are enough for the type byte, the length and the line endings.
     if (!this.#reserve(value.length + 24)) return;
     this.#writeNumber(0x24, value.length);
     this.#writeText(value);

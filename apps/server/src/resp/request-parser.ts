@@ -53,9 +53,7 @@ export class RequestParser {
     return this.#end - this.#commandStart;
   }
 
-  /**
-   * The estimated memory used by the input buffer and the argument offsets, with spare capacity.
-   */
+  /** The estimated memory of the input buffer and argument offsets, including unused capacity. */
   get memoryBytes(): number {
     return this.#bytes.length + 16 * this.args.count;
   }

@@ -21,9 +21,10 @@ export class Slab {
     return start;
   }
 
-  /** Moves the end of a range. Returns false unless it is the latest range and still fits. */
+  /** Moves a range's end to `newEnd`. Succeeds only if it is the latest range and still fits. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
-    // Never free space in an oversized slab: a small range placed there would keep it all alive.
+    // Never shrink a range in an oversized slab. A small range could then be placed in the freed
+    // space, and would keep the whole slab alive.
     if (bytes.length > slabBytes) return false;
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

@@ -4,8 +4,8 @@ import type { Users } from '@rsl/core/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
- * The levels, from lowest to highest. `anyone` needs no credentials. A client with a member's
- * certificate has the level `member`, and may only read the status, as `rsl-server join` does.
+ * The levels, from lowest to highest. `anyone` needs no credentials. `member` requires a member's
+ * certificate, and allows only reading the status, which `rsl-server join` needs to do.
  */
 export type AccessLevel = 'anyone' | 'member' | Role;
 
@@ -33,7 +33,7 @@ export const isGuest = ({ level }: Principal): boolean => !includesLevel(level, 
 export const anonymous: Principal = { name: 'default', level: 'anyone' };
 /** The holder of a member's certificate. */
 export const member: Principal = { name: 'member', level: 'member' };
-/** An unencrypted client of a server that has no users configured. */
+/** A client that connects without TLS to a server that has no users configured. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
 /** What is known about a connection to a server without TLS. */

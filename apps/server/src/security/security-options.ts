@@ -10,7 +10,7 @@ export interface SecuritySettings extends TlsFiles {
   /** Defaults to `required`. */
   readonly tlsClientCerts?: 'required' | 'optional';
   readonly usersFile?: string;
-  /** Allow accepting unencrypted connections on an address other than loopback. */
+  /** Allows unencrypted connections on non-loopback addresses. */
   readonly allowPlaintext: boolean;
 }
 
@@ -49,7 +49,7 @@ export function checkSecuritySettings(
     throw new InvalidOptionError('--tls-cert', 'required by the other --tls options');
   }
   if (tlsClientCerts === 'optional' && usersFile === undefined) {
-    const reason = 'optional requires --users-file, so that the other clients can authenticate';
+    const reason = 'optional requires --users-file, to authenticate clients with no certificate';
     throw new InvalidOptionError('--tls-client-certs', reason);
   }
   if (settings.allowPlaintext || !acceptsPlaintext(settings)) return;

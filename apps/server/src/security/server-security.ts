@@ -15,7 +15,7 @@ import { readTlsFiles, toFlagError, usesTls } from './tls-files.ts';
 export class ServerSecurity {
   /** The `tls` option for the peer and session ports, as of startup. Undefined without TLS. */
   readonly tls: TlsOptions | undefined;
-  /** Secures the Redis port. */
+  /** Performs the TLS handshakes on the Redis port. Undefined without TLS. */
   readonly acceptor: TlsAcceptor | undefined;
   readonly users: Users | undefined;
   readonly #settings: SecuritySettings & { readonly group: string };
@@ -54,7 +54,7 @@ export class ServerSecurity {
     return this.watch(tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }));
   }
 
-  /** Includes `port` in every reload, and returns it. */
+  /** Registers `port` to receive the new certificates on every reload, and returns it. */
   watch<Port extends TlsControl>(port: Port): Port {
     this.#ports.push(port);
     return port;

@@ -156,7 +156,10 @@ function formatClientInfo(client: ClientContext): string {
   return `${pairs.join(' ')}\n`;
 }
 
-/** Handles CLIENT RSL-READ LINEARIZABLE | LOCAL | AT-LEAST [slot]. RSL.SLOT returns such a slot. */
+/**
+ * Handles CLIENT RSL-READ LINEARIZABLE | LOCAL | AT-LEAST [slot]. A client can get the slot number
+ * from RSL.SLOT.
+ */
 function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): void {
   if (args.is(1, 'AT-LEAST')) {
     const slot = args.count > 2 ? parseInteger(args.text(2)) : 0;

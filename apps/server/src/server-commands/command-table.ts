@@ -21,22 +21,22 @@ const bucketCount = 256;
 /** Looks up a command by the bytes of its name, ignoring case, without allocating a string. */
 class CommandTable {
   readonly all: readonly RedisCommand[];
-  readonly #buckets: { readonly word: string; readonly command: RedisCommand }[][] = [];
+  readonly #buckets: { readonly upperCaseName: string; readonly command: RedisCommand }[][] = [];
 
   constructor(commands: readonly RedisCommand[]) {
     this.all = commands;
     for (let i = 0; i < bucketCount; i++) this.#buckets.push([]);
     for (const command of commands) {
-      const word = command.name.toUpperCase();
-      const bytes = Buffer.from(word);
-      this.#buckets[bucketOf(bytes, 0, bytes.length)]?.push({ word, command });
+      const upperCaseName = command.name.toUpperCase();
+      const bytes = Buffer.from(upperCaseName);
+      this.#buckets[bucketOf(bytes, 0, bytes.length)]?.push({ upperCaseName, command });
     }
   }
 
   find(bytes: Uint8Array, start: number, end: number): RedisCommand | undefined {
     const bucket = this.#buckets[bucketOf(bytes, start, end)] ?? [];
-    for (const { word, command } of bucket) {
-      if (equalsIgnoreCase(bytes, start, end, word)) return command;
+    for (const { upperCaseName, command } of bucket) {
+      if (equalsIgnoreCase(bytes, start, end, upperCaseName)) return command;
     }
     return undefined;
   }

@@ -23,7 +23,7 @@ import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
 interface ServerCommandSpec extends CommandSpec {
-  /** The lowest role that may run the command. A function if that depends on the subcommand. */
+  /** The lowest role that may run the command, or a function if the role varies by subcommand. */
   readonly role: AccessLevel | ((args: Args) => AccessLevel);
 }
 
@@ -140,8 +140,9 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** Open connections, except unauthenticated ones. The next four fields count since startup. */
+  /** The number of open connections, excluding unauthenticated ones. */
   connections: number;
+  /** Totals since startup: connections accepted, connections rejected, and commands. */
   accepted: number;
   rejected: number;
   commands: number;

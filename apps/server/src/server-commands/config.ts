@@ -31,8 +31,8 @@ export const configCommand: AsyncCommand = {
 async function getSettings(server: ServerContext, globs: string[]): Promise<DeferredReply> {
   if (globs.length === 0) throw new CommandError(formatWrongArity('config|get'));
   const patterns = globs.map((glob) => glob.toLowerCase());
-  // This setting is replicated, so an up-to-date read needs a quorum. Wait for one only if the
-  // exact name was given, so that `CONFIG GET *` still works during an outage.
+  // `notify-keyspace-events` is replicated, so an up-to-date read needs a quorum. Wait for the
+  // quorum only if the exact name was given, so that `CONFIG GET *` still works during an outage.
   if (patterns.includes(eventsSetting)) {
     await server.replica.barrier('linearizable', { timeoutMs: server.limits.timeoutMs });
   }

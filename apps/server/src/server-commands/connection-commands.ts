@@ -66,8 +66,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     flags: ['noscript'],
     group: 'generic',
     role: 'read-only',
-    summary:
-      'Returns how many voters, apart from one, are certain to have each acknowledged write.',
+    summary: 'Returns the number of voters guaranteed to have each acknowledged write, minus one.',
     difference:
       'Never waits, because a majority has every acknowledged write. Returns the size of a ' +
       'majority minus one. Not allowed in a transaction.',

@@ -11,11 +11,11 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
 
-/** Long enough for an election, and short enough that a client soon tries another server. */
+/** How long to wait for a majority: enough for an election, without delaying failover much. */
 const majorityWaitMsMax = 2_000;
-const hashSlots = 16_384;
+const hashSlotCount = 16_384;
 
-interface Self extends HostPort {
+interface ServerInfo extends HostPort {
   /** 40 hexadecimal digits, like a Redis node ID. */
   readonly id: string;
   readonly group: string;
@@ -32,30 +32,30 @@ interface Subcommand {
   /** Set if the reply does not direct clients to this server, so no majority check is needed. */
   readonly isLocal?: true;
   readonly format?: 'simple' | 'verbatim';
-  answer(self: Self, argument: string): Value;
+  answer(self: ServerInfo, argument: string): Value;
 }
 
 const myId: Subcommand = { isLocal: true, answer: ({ id }) => id };
-const noOthers = (argument: string): Subcommand => ({ argument, isLocal: true, answer: () => [] });
+const emptyList = (argument: string): Subcommand => ({ argument, isLocal: true, answer: () => [] });
 
 const sentinelSubcommands: Readonly<Record<string, Subcommand>> = {
   'get-master-addr-by-name': { argument: 'name', answer: ({ host, port }) => [host, `${port}`] },
   master: { argument: 'name', answer: describeMaster },
   masters: { answer: (self) => [describeMaster(self, self.group)] },
   ckquorum: { argument: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
-  replicas: noOthers('name'),
-  slaves: noOthers('name'),
-  sentinels: noOthers('name'),
+  replicas: emptyList('name'),
+  slaves: emptyList('name'),
+  sentinels: emptyList('name'),
   myid: myId,
 };
 
 const clusterSubcommands: Readonly<Record<string, Subcommand>> = {
-  slots: { answer: ({ host, port, id }) => [[0, hashSlots - 1, [host, port, id, {}]]] },
-  shards: { answer: (self) => [{ slots: [0, hashSlots - 1], nodes: [describeNode(self)] }] },
+  slots: { answer: ({ host, port, id }) => [[0, hashSlotCount - 1, [host, port, id, {}]]] },
+  shards: { answer: (self) => [{ slots: [0, hashSlotCount - 1], nodes: [describeNode(self)] }] },
   nodes: {
     format: 'verbatim',
     answer: ({ id, host, port, epoch }) =>
-      `${id} ${host}:${port}@0 myself,master - 0 0 ${epoch} connected 0-${hashSlots - 1}\n`,
+      `${id} ${host}:${port}@0 myself,master - 0 0 ${epoch} connected 0-${hashSlotCount - 1}\n`,
   },
   info: { format: 'verbatim', answer: describeCluster },
   keyslot: {
@@ -63,8 +63,8 @@ const clusterSubcommands: Readonly<Record<string, Subcommand>> = {
     isLocal: true,
     answer: (_, key) => calculateSlot(Buffer.from(key, 'latin1')),
   },
-  replicas: noOthers('node-id'),
-  slaves: noOthers('node-id'),
+  replicas: emptyList('node-id'),
+  slaves: emptyList('node-id'),
   myid: myId,
 };
 
@@ -128,7 +128,7 @@ function findSubcommand(command: string, table: Map<string, Subcommand>, args: A
   return subcommand;
 }
 
-function describeSelf(server: ServerContext): Self {
+function describeSelf(server: ServerContext): ServerInfo {
   const { configuration, executedThrough, group, store } = server.replica.status();
   return {
     ...(parseAddress(server.advertise(server.address)) as HostPort),
@@ -140,7 +140,7 @@ function describeSelf(server: ServerContext): Self {
   };
 }
 
-function describeMaster({ host, port, id, epoch }: Self, name: string): Value {
+function describeMaster({ host, port, id, epoch }: ServerInfo, name: string): Value {
   return {
     name,
     ip: host,
@@ -155,7 +155,7 @@ function describeMaster({ host, port, id, epoch }: Self, name: string): Value {
   };
 }
 
-function describeNode({ id, host, port, offset, hasTls }: Self): Value {
+function describeNode({ id, host, port, offset, hasTls }: ServerInfo): Value {
   return {
     id,
     [hasTls ? 'tls-port' : 'port']: port,
@@ -167,11 +167,11 @@ function describeNode({ id, host, port, offset, hasTls }: Self): Value {
   };
 }
 
-function describeCluster({ epoch }: Self): string {
+function describeCluster({ epoch }: ServerInfo): string {
   const fields = {
     state: 'ok',
-    slots_assigned: hashSlots,
-    slots_ok: hashSlots,
+    slots_assigned: hashSlotCount,
+    slots_ok: hashSlotCount,
     slots_pfail: 0,
     slots_fail: 0,
     known_nodes: 1,

@@ -133,7 +133,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // Clients wait for this to be 0. They need not wait, since a starting replica queues commands.
+    // Always 0, so that clients do not wait. A replica that is starting queues their commands.
     loading: 0,
     rdb_bgsave_in_progress: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
@@ -302,6 +302,7 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
+/** Writes the reply to ROLE: the role, the replication offset, and an empty list of replicas. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   reply.array(3);
   reply.bulk('master');

@@ -39,7 +39,7 @@ interface MembersRequest {
   readonly options: ChangeOptions;
 }
 
-/** The subcommand name is case-insensitive, and its arguments are UTF-8. */
+/** Parses the subcommand name (case-insensitive), its arguments (UTF-8) and the options. */
 function parseRequest(args: Args): MembersRequest {
   const [first = '', ...rest] = args.texts(0).map((text) => Buffer.from(text, 'latin1').toString());
   const name = first.toLowerCase();
@@ -95,8 +95,8 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // Treat an address change that changes nothing as a success. A member that was restarted at a
-    // new address has usually updated the configuration already.
+    // Succeed if the member already has the requested address. A member that restarts at a new
+    // address usually updates the configuration itself.
     const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };

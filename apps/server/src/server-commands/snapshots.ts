@@ -53,7 +53,7 @@ export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-/** While one of these commands runs, only the connection that sent it waits. */
+/** The slow commands. Each blocks only the connection that sent it. */
 export const asyncSnapshotCommands: readonly AsyncCommand[] = [
   {
     ...commonFields,

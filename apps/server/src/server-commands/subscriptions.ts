@@ -13,17 +13,17 @@ const families = [
 
 export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun]) =>
   [true, false].map(
-    (isAdding): SubscriptionCommand => ({
+    (isSubscribe): SubscriptionCommand => ({
       kind: 'subscription',
-      name: `${prefix}${isAdding ? '' : 'un'}subscribe`,
+      name: `${prefix}${isSubscribe ? '' : 'un'}subscribe`,
       topicKind,
-      isAdding,
-      arity: isAdding ? -2 : -1,
+      isSubscribe,
+      arity: isSubscribe ? -2 : -1,
       keys: topicKind === topicKinds.shard ? [1, -1, 1] : [0, 0, 0],
       flags: ['pubsub', 'noscript', 'loading', 'stale'],
       group: 'pubsub',
       role: 'read-only',
-      summary: isAdding ? `Subscribes to ${noun}.` : `Unsubscribes from some or all ${noun}.`,
+      summary: isSubscribe ? `Subscribes to ${noun}.` : `Unsubscribes from some or all ${noun}.`,
       difference: 'Not allowed in a transaction.',
     }),
   ),

@@ -1,9 +1,7 @@
 /** Metadata for MULTI, EXEC, DISCARD and WATCH. `Connection` implements the commands themselves. */
 import type { TransactionCommand } from './command-types.ts';
 
-/**
- * `read-only` is enough here, because the client's role is also checked for each queued command.
- */
+/** The `read-only` role is enough, because each queued command has its own role check. */
 const common = {
   keys: [0, 0, 0],
   flags: ['noscript', 'fast'],

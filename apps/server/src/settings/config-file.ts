@@ -1,4 +1,4 @@
-/** Reads the YAML or JSON file of `--config`. Errors quote no values, since one may be a secret. */
+/** Reads the YAML or JSON `--config` file. Errors never quote values, which may be secrets. */
 import { InvalidOptionError } from '@rsl/core';
 import { readOptionFile } from '../cli-common/read-secret.ts';
 import type { FlagsByScope } from './scopes.ts';
@@ -11,7 +11,7 @@ type Section = Readonly<Record<string, unknown>>;
 
 export interface ConfigFile {
   readonly path: string;
-  /** The sections under `commands`, by command name. The top-level settings are under `''`. */
+  /** The settings for each scope: a command name, or `''` for the top level of the file. */
   readonly sections: ReadonlyMap<string, Section>;
 }
 
@@ -19,21 +19,27 @@ export const describeKey = (path: string, scope: string, key: string): string =>
   `${scope === '' ? '' : `commands.${scope}.`}${key} in ${path}`;
 
 /** Reads the file and validates its keys, but not their values. Throws RSL_INVALID_OPTION. */
-export async function readConfigFile(path: string, known: FlagsByScope): Promise<ConfigFile> {
+export async function readConfigFile(
+  path: string,
+  flagsByScope: FlagsByScope,
+): Promise<ConfigFile> {
   const { commands, ...shared } = toSection(await parseFile(path), path);
   const sections = new Map<string, Section>([['', shared]]);
   for (const [scope, value] of Object.entries(toSection(commands, `commands in ${path}`))) {
     const source = `commands.${scope} in ${path}`;
-    if (scope === '' || !known.has(scope)) {
-      const advice = suggestBriefly(scope, [...known.keys()].filter(Boolean));
+    if (scope === '' || !flagsByScope.has(scope)) {
+      const advice = suggestBriefly(scope, [...flagsByScope.keys()].filter(Boolean));
       throw new InvalidOptionError(source, `unknown command; ${advice}`);
     }
     sections.set(scope, toSection(value, source));
   }
   for (const [scope, section] of sections) {
-    const key = Object.keys(section).find((name) => !known.get(scope)?.has(name));
+    const key = Object.keys(section).find((name) => !flagsByScope.get(scope)?.has(name));
     if (key === undefined) continue;
-    throw new InvalidOptionError(describeKey(path, scope, key), explainBadKey(scope, key, known));
+    throw new InvalidOptionError(
+      describeKey(path, scope, key),
+      explainBadKey(scope, key, flagsByScope),
+    );
   }
   return { path, sections };
 }
@@ -58,12 +64,13 @@ function toSection(value: unknown, source: string): Section {
   throw new InvalidOptionError(source, 'expected a mapping, with lines of the form `key: value`');
 }
 
-function explainBadKey(scope: string, key: string, known: FlagsByScope): string {
+function explainBadKey(scope: string, key: string, flagsByScope: FlagsByScope): string {
   const command = `${scope} ${key}`.trim();
-  if (known.has(command)) return `this is a command; name its section commands.${command}`;
-  const [owner] =
-    [...known].find(([name, flags]) => name.startsWith(scope) && flags.has(key)) ?? [];
-  if (owner !== undefined) return `must be set for one command, as in commands.${owner}.${key}`;
-  const keys = [...(known.get(scope) ?? []), ...(scope === '' ? ['commands'] : [])];
+  if (flagsByScope.has(command)) return `this is a command; name its section commands.${command}`;
+  const [scopeWithKey] =
+    [...flagsByScope].find(([name, flags]) => name.startsWith(scope) && flags.has(key)) ?? [];
+  if (scopeWithKey !== undefined)
+    return `must be set for one command, as in commands.${scopeWithKey}.${key}`;
+  const keys = [...(flagsByScope.get(scope) ?? []), ...(scope === '' ? ['commands'] : [])];
   return `unknown key; ${suggestBriefly(key, keys)}`;
 }

@@ -1,4 +1,7 @@
-/** Lets every flag of every command come from an environment variable or a config file. */
+/**
+ * Lets every flag of every command come from an environment variable or a config file. A setting's
+ * *scope* is the name of the command or command family that it applies to, or '' for all commands.
+ */
 import { dirname, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { Command, InvalidArgumentError, type Option, type ParseOptions } from 'commander';
@@ -37,7 +40,8 @@ export class ConfigurableProgram extends Command {
   }
 
   override async parseAsync(argv?: readonly string[], options?: ParseOptions): Promise<this> {
-    // Check required options in `#fillIn`. Commander would check them before they are filled in.
+    // Hide required options from Commander, which would report them as missing before `#fillIn` has
+    // run. `#fillIn` checks them instead.
     for (const option of runnableCommandsOf(this).flatMap((command) => command.options)) {
       if (option.mandatory) this.#requiredOptions.add(option.makeOptionMandatory(false));
     }
@@ -62,7 +66,7 @@ export class ConfigurableProgram extends Command {
       if (command.getOptionValueSource(option.attributeName()) === 'cli') continue;
       const flag = option.name();
       const scopes = scopesOf(command, flag);
-      const setting = findVariable(scopes, flag) ?? (file && findKey(scopes, flag, file));
+      const setting = findVariable(scopes, flag) ?? (file && findConfigKey(scopes, flag, file));
       if (setting !== undefined) {
         command.setOptionValue(option.attributeName(), parseSetting(option, setting));
         this.#sourceByFlag.set(`--${flag}`, setting.source);
@@ -90,10 +94,14 @@ function findVariable(scopes: readonly string[], flag: string): Setting | undefi
     .find(({ value }) => value !== undefined);
 }
 
-function findKey(scopes: readonly string[], flag: string, file: ConfigFile): Setting | undefined {
+function findConfigKey(
+  scopes: readonly string[],
+  flag: string,
+  file: ConfigFile,
+): Setting | undefined {
   // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set.
-  const isLogin = flag === 'password-file' && scopes.includes('');
-  if (isLogin && readVariable('RSL_PASSWORD') !== undefined) return undefined;
+  const isLoginPasswordFile = flag === 'password-file' && scopes.includes('');
+  if (isLoginPasswordFile && readVariable('RSL_PASSWORD') !== undefined) return undefined;
   return scopes
     .map((scope) => ({
       value: file.sections.get(scope)?.[flag],
@@ -136,8 +144,9 @@ function parseBoolean(text: string): boolean {
 }
 
 function formatHelp(command: Command): string {
+  // The root command has no name, so its help uses `status` as the example.
   const name = fullNameOf(command) || 'status';
-  const unshared = command.options
+  const perCommandFlags = command.options
     .filter((option) => !scopesOf(command, option.name()).includes(''))
     .map((option) => option.long);
   return [
@@ -146,6 +155,8 @@ function formatHelp(command: Command): string {
     'foo-bar in the --config file. A flag without an argument takes true or false.',
     `To set it only for \`${name}\`, use ${variableOf(name, 'foo-bar')}, or`,
     `commands.${name}.foo-bar in the file.`,
-    ...(unshared.length === 0 ? [] : [`Only that form can set ${unshared.join(', ')}.`]),
+    ...(perCommandFlags.length === 0
+      ? []
+      : [`Only that form can set ${perCommandFlags.join(', ')}.`]),
   ].join('\n');
 }

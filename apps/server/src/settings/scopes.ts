@@ -21,7 +21,7 @@ const unsharedFlags = new Set([
   'from',
   'through',
   'slot',
-  // Other commands have flags with the same names but different meanings.
+  // These flags have a different meaning in other commands.
   'recover --id',
   'recover --group',
   'inspect log --group',
@@ -44,10 +44,12 @@ export function scopesOf(command: Command, flag: string): readonly string[] {
   const name = fullNameOf(command);
   if (unsharedFlags.has(flag) || unsharedFlags.has(`${name} --${flag}`)) return [name];
   // `doctor` also reads the scopes `start` and `join`, because it checks their settings.
-  const checked = (name === 'doctor' ? (command.parent?.commands ?? []) : [])
+  const checkedByDoctor = (name === 'doctor' ? (command.parent?.commands ?? []) : [])
     .filter((other) => ['start', 'join'].includes(other.name()))
     .filter((other) => other.options.some((option) => option.name() === flag));
-  return [...new Set([command, ...checked, command.parent ?? command].map(fullNameOf)).add('')];
+  return [
+    ...new Set([command, ...checkedByDoctor, command.parent ?? command].map(fullNameOf)).add(''),
+  ];
 }
 
 export function listFlagsByScope(root: Command): FlagsByScope {

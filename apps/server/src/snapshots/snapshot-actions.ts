@@ -13,7 +13,7 @@ import type { SnapshotActions } from './snapshot-command.ts';
 import type { SnapshotStatus } from './snapshot-tracker.ts';
 
 const chunkBytes = 256 * 1024;
-/** If the server deletes a snapshot during the copy, the next attempt copies the newest one. */
+/** Limits the attempts to copy a snapshot. A copy restarts if the server deletes the snapshot. */
 const copyAttemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {
@@ -85,7 +85,7 @@ function requestWithProgress(client: ServerAddress, subcommand: 'SAVE' | 'FETCH'
   });
 }
 
-/** An error reply carries its code at the start of the message. */
+/** Checks the start of the message, where the server's error replies carry their code. */
 const isSnapshotGone = (error: unknown): boolean =>
   error instanceof Error && error.message.startsWith('RSL_SNAPSHOT_GONE');
 

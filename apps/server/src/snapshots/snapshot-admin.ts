@@ -14,7 +14,7 @@ interface OpenSnapshot {
   lastRead: Promise<unknown>;
   lastUsedMs: number;
   /** True once a client has read to the end, so this reader may be evicted at `readersMax`. */
-  isDone: boolean;
+  isFullyRead: boolean;
 }
 
 export class SnapshotAdmin {
@@ -30,7 +30,7 @@ export class SnapshotAdmin {
     setInterval(() => this.#closeIdleReaders(), readerIdleTimeoutMs / 2).unref();
   }
 
-  /** Pass this as the `onProgress` option of `snapshots()`, then pass the result to `attach`. */
+  /** Pass this to `snapshots()` as `onProgress`, then pass the returned layer to `attach`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {
@@ -41,7 +41,7 @@ export class SnapshotAdmin {
     return this.#tracker.getStatus(this.#snapshots, this.#isPaused);
   }
 
-  /** Newest first. */
+  /** The stored snapshots, newest first. */
   get list(): readonly SnapshotMeta[] {
     return this.#snapshots?.list ?? [];
   }
@@ -85,7 +85,7 @@ export class SnapshotAdmin {
     const read = entry.lastRead.then(() => reader.read(offset, bytesMax));
     entry.lastRead = read.catch(() => undefined);
     const bytes = await read;
-    entry.isDone ||= offset + bytes.length >= reader.meta.bytes;
+    entry.isFullyRead ||= offset + bytes.length >= reader.meta.bytes;
     return bytes;
   }
 
@@ -103,7 +103,12 @@ export class SnapshotAdmin {
     }
     const reader = this.#attachedSnapshots.open(meta);
     const lastRead = Promise.resolve();
-    const entry: OpenSnapshot = { reader, lastRead, lastUsedMs: performance.now(), isDone: false };
+    const entry: OpenSnapshot = {
+      reader,
+      lastRead,
+      lastUsedMs: performance.now(),
+      isFullyRead: false,
+    };
     this.#openByDigest.set(digest, entry);
     reader.catch(() => this.#openByDigest.delete(digest));
     return entry;
@@ -120,7 +125,7 @@ export class SnapshotAdmin {
   }
 
   #closeOneFinishedReader(): void {
-    const finished = [...this.#openByDigest].find(([, { isDone }]) => isDone);
+    const finished = [...this.#openByDigest].find(([, { isFullyRead }]) => isFullyRead);
     if (finished !== undefined) this.#close(finished[0]);
   }
 

@@ -18,7 +18,9 @@ export interface SnapshotStatus {
   } | null;
   /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
-  /** Totals since startup. `copied` is downloads, and `quarantined` is bad snapshots set aside. */
+  /**
+   * Totals since startup. `copied` counts downloads, and `quarantined` counts unusable snapshots.
+   */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>
   >;

@@ -35,7 +35,7 @@ const sortedSets: typeof lists = {
 };
 
 /** Builds a blocking command from a pop operation. `timeoutAt` locates the timeout argument. */
-function popOrBlock<Request extends PopRequest>(
+function blockingPop<Request extends PopRequest>(
   { countItems, estimate, group }: typeof lists,
   timeoutAt: 'first' | 'last',
   parsePop: (args: Args) => Request,
@@ -69,15 +69,16 @@ function parseTimeoutMs(text: string): number {
   const seconds = text.length > longDoubleLengthMax ? undefined : parseSeconds(text);
   if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
-  // Redis gives the same error for a timeout that overflows 64 bits.
+  // Like Redis, also report a timeout that overflows 64 bits as negative.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
   return ms;
 }
 
-/** Accepts any long double, as Redis does, and clamps it to the range of a double. */
+/** Parses any C `long double`, as Redis does, and clamps it to the range of a double. */
 function parseSeconds(text: string): number | undefined {
   const seconds = parseDouble(text);
   if (seconds !== undefined || parseLongDouble(text) === undefined) return seconds;
+  // The value underflows or overflows a double. `p-` is a negative exponent in a hex float.
   const isTiny = Number(text) === 0 || /p-/i.test(text);
   return (text.startsWith('-') ? -1 : 1) * (isTiny ? Number.MIN_VALUE : Number.MAX_VALUE);
 }
@@ -92,6 +93,7 @@ const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): voi
 const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
   planSortedPop(keyspace, request, 'key-and-item').execute(reply);
 
+// How these commands differ from Redis.
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
 const difference = `${orderDifference} A woken client checks all of its keys again, in order.`;
 const flags = ['write', 'noscript', 'blocking'];
@@ -103,7 +105,7 @@ const multiPopSpec = {
   difference,
 } as const;
 const moveSpec = {
-  ...popOrBlock(lists, 'last', parseMove, move),
+  ...blockingPop(lists, 'last', parseMove, move),
   keys: [1, 2, 1],
   flags: ['write', 'denyoom', 'noscript', 'blocking'],
   difference: orderDifference,
@@ -116,7 +118,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 201,
     version: 1,
     summary: 'Waits until one of the lists has items, and pops its first item.',
-    ...popOrBlock(lists, 'last', parseKeys('left'), popItem),
+    ...blockingPop(lists, 'last', parseKeys('left'), popItem),
   },
   {
     ...popSpec,
@@ -124,7 +126,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 202,
     version: 1,
     summary: 'Waits until one of the lists has items, and pops its last item.',
-    ...popOrBlock(lists, 'last', parseKeys('right'), popItem),
+    ...blockingPop(lists, 'last', parseKeys('right'), popItem),
   },
   {
     ...moveSpec,
@@ -148,7 +150,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 205,
     version: 1,
     summary: 'Waits until one of the lists has items, and pops up to a given number of them.',
-    ...popOrBlock(
+    ...blockingPop(
       lists,
       'first',
       (args) => parseMultiPop(args, 1),
@@ -162,7 +164,7 @@ export const blockingCommands: readonly StateCommand[] = [
     version: 1,
     flags: [...flags, 'fast'],
     summary: 'Waits until one of the sorted sets has members, and pops the lowest one.',
-    ...popOrBlock(sortedSets, 'last', parseKeys('left'), popMember),
+    ...blockingPop(sortedSets, 'last', parseKeys('left'), popMember),
   },
   {
     ...popSpec,
@@ -171,7 +173,7 @@ export const blockingCommands: readonly StateCommand[] = [
     version: 1,
     flags: [...flags, 'fast'],
     summary: 'Waits until one of the sorted sets has members, and pops the highest one.',
-    ...popOrBlock(sortedSets, 'last', parseKeys('right'), popMember),
+    ...blockingPop(sortedSets, 'last', parseKeys('right'), popMember),
   },
   {
     ...multiPopSpec,
@@ -179,7 +181,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 208,
     version: 1,
     summary: 'Waits until one of the sorted sets has members, and pops up to a given number.',
-    ...popOrBlock(
+    ...blockingPop(
       sortedSets,
       'first',
       (args) => parseMultiPop(args, 1, ['MIN', 'MAX']),
@@ -190,8 +192,8 @@ export const blockingCommands: readonly StateCommand[] = [
 ];
 
 /**
- * An internal command that a server proposes for a blocked client. The arguments are the key, and
- * the slot at which the client began to wait.
+ * Briefly reserves a key's next item for a blocked client. The client's server proposes this
+ * internal command. Its arguments are the key and the slot at which the client began to wait.
  */
 export const claimCommand: StateCommand = {
   name: 'rsl.claim',

@@ -15,12 +15,15 @@ export interface CommandSpec {
   readonly name: string;
   /** The number of arguments, including the name. −n means at least n. */
   readonly arity: number;
-  /** Arities by lower-case subcommand, so that an invalid call aborts a transaction before EXEC. */
+  /**
+   * The arity of each subcommand, by lower-case name. It lets an invalid call be rejected when it
+   * is queued in a transaction, before EXEC.
+   */
   readonly subcommandArities?: Readonly<Record<string, number>>;
   readonly keys: KeyPositions;
   /**
-   * As reported by COMMAND INFO. A command that can grow the keyspace needs `denyoom`, which makes
-   * it fail when memory is full. A `fast` command visits no more items than it has arguments.
+   * The flags that COMMAND INFO reports. A command that can grow the keyspace needs `denyoom`,
+   * which makes it fail when memory is full. A `fast` command visits at most one item per argument.
    */
   readonly flags: readonly string[];
   /** The Redis command category, such as `string` or `hash`. */
@@ -90,7 +93,7 @@ export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: numbe
   return arity < 0 ? count >= -arity : count === arity;
 }
 
-/** Estimates memory growth, assuming that every key is new and every other argument is stored. */
+/** Estimates memory growth, assuming that all keys are new and all non-key arguments are stored. */
 export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
   const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
   const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;

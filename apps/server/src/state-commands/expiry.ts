@@ -1,6 +1,7 @@
 /**
- * The commands that read or set a key's time to live. The current time is `keyspace.timeMs`, which
- * comes from timestamps in the log and is therefore the same on all replicas.
+ * The commands that read or set a key's time to live. Expiry times use the clock `keyspace.timeMs`,
+ * which comes from timestamps in the log and is therefore the same on all replicas. Subtracting
+ * `keyspace.timeOffsetMs` converts a time on that clock to Unix time.
  */
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';

@@ -7,15 +7,17 @@ import { formatWrongArity, wouldOverflow } from '../state/error-messages.ts';
 import { addInt64, parseInteger } from '../state/integers.ts';
 import { framingBytes, type Work } from '../state/work.ts';
 import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
-import { planColumn, planScan } from './collections/listing.ts';
+import { planStringPerItem, planScan } from './collections/listing.ts';
 import { planned } from './collections/plan.ts';
 import { planRandom } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
 
+/** The number of fields that can be moved for one step, the unit of a command's cost. */
 const movesPerStep = 3;
 
+// `keys` gives the positions of the key arguments: [first, last, step].
 const read = { kind: 'read', keys: [1, 1, 1], group: 'hash' } as const;
 const write = { ...read, kind: 'write' } as const;
 
@@ -159,7 +161,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the fields of a hash, without their values.',
-    ...planned(planColumn(HashValue, (fields, position) => fields.nameAt(position))),
+    ...planned(planStringPerItem(HashValue, (fields, position) => fields.nameAt(position))),
   },
   {
     ...read,
@@ -169,7 +171,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the values of a hash, without their fields.',
-    ...planned(planColumn(HashValue, (fields, position) => fields.valueAt(position))),
+    ...planned(planStringPerItem(HashValue, (fields, position) => fields.valueAt(position))),
   },
   {
     ...write,
@@ -270,7 +272,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
   const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
-  // `steps` grows with the number of digits, so it also gives an upper bound on the sum's length.
+  // `steps` grows with the number of digits, so it also bounds the length of the sum.
   const sumBytesMax = 3 * steps;
   work.itemSteps += steps;
   work.replyBytes += sumBytesMax + framingBytes;

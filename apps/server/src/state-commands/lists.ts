@@ -11,9 +11,9 @@ import {
   pushIfExists,
 } from './lists/ends.ts';
 import {
-  estimateIndex,
+  estimateLindex,
   estimateRange,
-  estimateSet,
+  estimateLset,
   estimateTrim,
   lindex,
   lrange,
@@ -24,13 +24,13 @@ import {
 import { estimateWith, parseMultiPop } from './lists/requests.ts';
 import {
   estimateEdit,
-  estimatePosition,
+  estimateLpos,
   linsert,
   lpos,
   lrem,
-  parseInsert,
-  parsePosition,
-  parseRemove,
+  parseLinsert,
+  parseLpos,
+  parseLrem,
 } from './lists/search.ts';
 import { listOf } from './values.ts';
 
@@ -133,7 +133,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     summary: 'Returns the item at an index of a list.',
-    estimate: estimateIndex,
+    estimate: estimateLindex,
     execute: lindex,
   },
   {
@@ -143,7 +143,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 4,
     summary: 'Replaces the item at an index of a list.',
-    estimate: estimateSet,
+    estimate: estimateLset,
     execute: lset,
   },
   {
@@ -164,7 +164,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: -3,
     difference: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.',
     summary: 'Returns the indexes at which a list has an item.',
-    estimate: estimateWith(parsePosition, estimatePosition),
+    estimate: estimateWith(parseLpos, estimateLpos),
     execute: lpos,
   },
   {
@@ -174,7 +174,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 5,
     summary: 'Adds an item next to the first occurrence of another item.',
-    estimate: estimateWith(parseInsert, estimateEdit),
+    estimate: estimateWith(parseLinsert, estimateEdit),
     execute: linsert,
   },
   {
@@ -184,7 +184,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 4,
     summary: 'Removes occurrences of an item from a list.',
-    estimate: estimateWith(parseRemove, estimateEdit),
+    estimate: estimateWith(parseLrem, estimateEdit),
     execute: lrem,
   },
   {

@@ -65,7 +65,7 @@ export const pubsubCommands: readonly StateCommand[] = [
   },
 ];
 
-const internal = {
+const internalDefaults = {
   ...defaults,
   flags: ['write', 'admin'],
   role: 'admin',
@@ -82,7 +82,7 @@ const internal = {
  * - Pairs of a topic and its new count.
  */
 export const registerCommand: StateCommand = {
-  ...internal,
+  ...internalDefaults,
   name: 'rsl.subscriptions',
   id: 218,
   arity: -5,
@@ -91,7 +91,7 @@ export const registerCommand: StateCommand = {
 };
 
 export const eventFlagsCommand: StateCommand = {
-  ...internal,
+  ...internalDefaults,
   name: 'rsl.keyspace-events',
   id: 219,
   arity: 2,
@@ -191,6 +191,7 @@ function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): v
     throw new CommandError('ERR the subscriptions of this server have expired');
   }
   if (current && sequence <= current.sequence) return reply.integer(current.counts.size);
+  // The weight measures what the member's topics cost to store and to match.
   let weight = current?.weight ?? 0;
   for (const [id, count] of changes) {
     weight += (Math.sign(count) - Math.sign(current?.counts.get(id) ?? 0)) * weightOf(id);

@@ -55,6 +55,7 @@ export const pureCommands: readonly StateCommand[] = [
       const database = parseInteger(args.text(0));
       if (database === undefined) throw new CommandError(notAnInteger);
       if (database < -(2 ** 31) || database >= 2 ** 31) {
+        // The wording, including the missing "be", matches Redis.
         throw new CommandError(
           'ERR value is out of range, value must between -2147483648 and 2147483647',
         );

@@ -42,7 +42,8 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
     difference: 'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
     estimate({ scripts }, args, work) {
       work.replyBytes += 4 * args.count;
-      if (args.count === 2 && args.is(0, 'LOAD')) work.isBusy ||= !scripts.canStart(hash(args, 1));
+      if (args.count === 2 && args.is(0, 'LOAD'))
+        work.isScriptThrottled ||= !scripts.canStart(sha1OfArg(args, 1));
     },
     execute: manageScripts,
   },
@@ -68,7 +69,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
   },
 ];
 
-const hash = (args: Args, i: number): string =>
+const sha1OfArg = (args: Args, i: number): string =>
   sha1Of(args.bytes.subarray(args.start(i), args.end(i)));
 
 function createEval(
@@ -76,7 +77,8 @@ function createEval(
   findCommand: FindCommand,
 ): StateCommand {
   const [isCached, isReadOnly] = [variant.name.includes('sha'), variant.name.endsWith('_ro')];
-  const shaOf = (args: Args): string => (isCached ? args.text(0).toLowerCase() : hash(args, 0));
+  const shaOf = (args: Args): string =>
+    isCached ? args.text(0).toLowerCase() : sha1OfArg(args, 0);
   return {
     ...defaults,
     ...variant,
@@ -85,7 +87,7 @@ function createEval(
     role: isReadOnly ? 'read-only' : 'read-write',
     difference: 'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
     estimate({ scripts }, args, work) {
-      work.isBusy ||= !scripts.canStart(shaOf(args));
+      work.isScriptThrottled ||= !scripts.canStart(shaOf(args));
     },
     execute(keyspace, args, reply) {
       const sha = shaOf(args);
@@ -137,7 +139,7 @@ function manageScripts(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 function loadScript(keyspace: Keyspace, args: Args): string {
-  const [sha, source] = [hash(args, 1), args.text(1)];
+  const [sha, source] = [sha1OfArg(args, 1), args.text(1)];
   checkScript(keyspace, source);
   if (keyspace.scripts.load(sha, source)) return sha;
   const { cachedBytesMax, cachedCountMax } = scriptLimits;

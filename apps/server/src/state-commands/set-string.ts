@@ -118,7 +118,7 @@ const expiryOptions = {
   getex: [...timeFormats, 'PERSIST'],
 } as const;
 
-/** An option may be repeated, but must not conflict with an earlier one. */
+/** Parses the options. An option may be repeated, but must not conflict with an earlier one. */
 function parseOptions(args: Args, command: 'set' | 'getex'): SetOptions {
   const options: SetOptions = {
     condition: 'none',
@@ -138,6 +138,7 @@ function parseOptions(args: Args, command: 'set' | 'getex'): SetOptions {
   return options;
 }
 
+/** Applies argument `i` if it is NX, XX or GET. Returns false if it is not, or if it conflicts. */
 function applyFlag(options: SetOptions, args: Args, i: number): boolean {
   if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
   else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';

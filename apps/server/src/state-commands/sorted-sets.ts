@@ -24,10 +24,10 @@ const read = { kind: 'read', keys: [1, 1, 1], group: 'sorted-set' } as const;
 const write = { ...read, kind: 'write' } as const;
 
 /**
- * Returns a work estimator that charges for one tree update per member. Updating a sorted set's
- * tree takes much longer than reading the arguments.
+ * Returns a function that estimates a command's cost as one tree update per member. Updating a
+ * sorted set's tree takes much longer than reading the arguments.
  */
-const estimateChanges =
+const estimateTreeUpdates =
   (argumentsPerMember: number) =>
   (_: Keyspace, args: Args, work: Work): void => {
     work.itemSteps += Math.floor((args.count - 1) / argumentsPerMember) * stepsTo.changeTree;
@@ -43,7 +43,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     difference: 'A score of -0 is always stored as 0. Redis does that only in small sorted sets.',
     summary: 'Sets the scores of members of a sorted set; returns how many are new.',
-    estimate: estimateChanges(2),
+    estimate: estimateTreeUpdates(2),
     execute: addScores(),
   },
   {
@@ -54,7 +54,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds a number to the score of a member. A missing member counts as 0.',
-    estimate: estimateChanges(2),
+    estimate: estimateTreeUpdates(2),
     execute: addScores('INCR'),
   },
   {
@@ -65,7 +65,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Removes members from a sorted set, and the key if no members remain.',
-    estimate: estimateChanges(1),
+    estimate: estimateTreeUpdates(1),
     execute: (keyspace, args, reply) =>
       reply.integer(removeItems(keyspace, args.text(0), SortedSet, args.texts(1), 'zrem')),
   },

@@ -66,8 +66,8 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // Copy the shard if any view was opened since its last copy, even a view that has since been
-    // closed. A copy takes only microseconds.
+    // Reuse the shard only if no view was opened since its last copy. Otherwise copy it, even if
+    // that view has been closed. A copy takes only microseconds.
     if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
     const copy = shard?.slice() ?? [];
     this.#shards[index] = copy;

@@ -9,7 +9,7 @@ export type ListEnd = 'left' | 'right';
 /** A value whose items have unique names: the fields of a hash, or the members of a set. */
 export type Collection = HashValue | SetValue | SortedSet;
 
-/** Strings are latin1, one character per byte. */
+/** The value of a key. Strings hold binary data as latin1, one character per byte. */
 export type Value = string | List | Collection;
 
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
@@ -44,11 +44,11 @@ export class Entry implements ReadonlyEntry {
   fragmentCount = 0;
   /** The total length of the strings in a list or collection. */
   itemTextBytes = 0;
-  /** This entry's part of `Keyspace.usedBytes`. */
+  /** The number of bytes that `Keyspace.usedBytes` currently includes for this entry. */
   countedBytes = 0;
   /**
-   * The number of snapshot saves begun before this object was created. Only saves that begin later
-   * can read it.
+   * The number of snapshot saves that had begun when this entry was created. Those saves never read
+   * this entry, so it can be changed in place until another save begins.
    */
   readonly generation: number;
 
@@ -70,6 +70,7 @@ export class Entry implements ReadonlyEntry {
   append(text: string): void {
     let value = (this.value as string) + text;
     if (!fitsFragments(value.length, ++this.fragmentCount)) {
+      // V8 keeps a concatenated string as a tree of fragments. Flatten it to limit the overhead.
       value = Buffer.from(value, 'latin1').toString('latin1');
       this.fragmentCount = 0;
     }
@@ -82,14 +83,14 @@ export class Entry implements ReadonlyEntry {
     this.itemTextBytes += item.length;
   }
 
-  /** The list must have an item at `index`. */
+  /** Replaces the list item at `index`, which must exist. */
   setItem(index: number, item: string): void {
     const items = this.value as List;
     this.itemTextBytes += item.length - items.at(index).length;
     items.set(index, item);
   }
 
-  /** The list must not be empty. */
+  /** Removes and returns the first or last item of the list, which must not be empty. */
   popItem(end: ListEnd): string {
     const item = end === 'left' ? (this.value as List).shift() : (this.value as List).pop();
     this.itemTextBytes -= item.length;
@@ -110,7 +111,7 @@ export class Entry implements ReadonlyEntry {
     return isNew;
   }
 
-  /** The score must not be NaN. */
+  /** Adds a member to the sorted set, or updates its score. The score must not be NaN. */
   setScore(member: string, score: number): void {
     const isNew = (this.value as SortedSet).put(member, { score }) === undefined;
     if (isNew) this.itemTextBytes += member.length;
@@ -124,7 +125,9 @@ export class Entry implements ReadonlyEntry {
     return true;
   }
 
-  /** Returns a copy that replaces this entry. Afterwards only snapshots may read the original. */
+  /**
+   * Returns a copy to replace this entry. Afterwards, only snapshot saves may read the original.
+   */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
   }

@@ -35,7 +35,7 @@ export class ExpiryHeap {
     this.#sift(last);
   }
 
-  /** The replacement must have the same key and expiry. */
+  /** Puts `replacement` in the place of `entry`. Both must have the same key and expiry. */
   replace(entry: Entry, replacement: Entry): void {
     if (entry.heapIndex >= 0) this.#put(replacement, entry.heapIndex);
   }

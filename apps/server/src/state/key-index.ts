@@ -2,38 +2,41 @@
 import { indexKeyOf, NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 
-/** A single Map is fastest, but growing one beyond this size blocks the event loop for too long. */
+/**
+ * The most keys to keep in the primary Map. Further keys go into a sharded map. A single Map is
+ * fastest, but growing it beyond this size blocks the event loop for too long.
+ */
 const defaultPrimarySizeMax = 2 ** 21;
 
 export class KeyIndex {
-  #names: NameIndex<Entry>;
+  #entries: NameIndex<Entry>;
   readonly #primarySizeMax: number;
 
   constructor(primarySizeMax = defaultPrimarySizeMax) {
     this.#primarySizeMax = primarySizeMax;
-    this.#names = new NameIndex(primarySizeMax);
+    this.#entries = new NameIndex(primarySizeMax);
   }
 
   get(key: string): Entry | undefined {
-    return this.#names.get(indexKeyOf(key));
+    return this.#entries.get(indexKeyOf(key));
   }
 
   /** The key must not be present. */
   add(entry: Entry): void {
-    this.#names.add(indexKeyOf(entry.key), entry);
+    this.#entries.add(indexKeyOf(entry.key), entry);
   }
 
   /** The key must be present. */
   replace(entry: Entry): void {
-    this.#names.replace(indexKeyOf(entry.key), entry);
+    this.#entries.replace(indexKeyOf(entry.key), entry);
   }
 
   /** The key must be present. */
   delete(key: string): void {
-    this.#names.delete(indexKeyOf(key));
+    this.#entries.delete(indexKeyOf(key));
   }
 
   clear(): void {
-    this.#names = new NameIndex(this.#primarySizeMax);
+    this.#entries = new NameIndex(this.#primarySizeMax);
   }
 }

@@ -10,15 +10,18 @@ type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' 
 
 export class KeyspaceView {
   readonly timeMs: number;
+  /** How far operators have set the replicated clock back, in total. */
   readonly timeOffsetMs: number;
   /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;
   readonly size: number;
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
+  /** The encoded history of recently removed keys, which WATCH needs. */
   readonly removedKeys: readonly number[];
   /** The snapshot records of pub/sub and scripting. */
   readonly records: readonly (readonly (number | string)[])[];
+  /** The two counters of the `WorkMeter`, which limits the rate at which commands do work. */
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */

@@ -1,6 +1,9 @@
 /**
  * All keys and their values, with expiry and with point-in-time *views* for saving snapshots.
  * Entries are changed in place, except that an entry shared with an open view is copied first.
+ *
+ * The *generation* of a view or entry is the number of views opened up to its creation. An entry
+ * may be shared with a view only if the entry's generation is lower than the view's.
  */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
@@ -17,8 +20,8 @@ import { stateLimits } from './state-limits.ts';
 import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
-/** Each batch removes at most this many expired keys. Lookups ignore expired keys that remain. */
-const expiredPerBatchMax = 10_000;
+/** Each slot removes at most this many expired keys. Lookups ignore expired keys that remain. */
+const expiredPerSlotMax = 10_000;
 
 /** The classes of Redis's keyspace notifications. */
 export type EventClass =
@@ -63,15 +66,15 @@ export class Keyspace {
   /** An upper estimate of the heap usage of all entries. It is the same on all replicas. */
   usedBytes = 0;
   memoryLimits = new MemoryLimits();
-  /** Limits the rate of work of replicated commands. It allows more as `timeMs` advances. */
+  /** Rate-limits the work of replicated commands. Its budget refills as `timeMs` advances. */
   readonly workMeter = new WorkMeter();
   keyObserver: KeyObserver | undefined;
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
-  #viewsOpened = 0; // Each new view or entry takes this count as its *generation*.
-  /** The newest open view's generation, or 0. That view shares all entries of lower generations. */
-  #openGeneration = 0;
+  #viewsOpened = 0;
+  /** The generation of the newest open view, or 0 if no view is open. */
+  #openViewGeneration = 0;
 
   get size(): number {
     return this.#table.size;
@@ -108,16 +111,16 @@ export class Keyspace {
   hasChangedSince(key: string, version: number): boolean {
     const entry = this.#index.get(key);
     if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-    // Each removal increments `changes`. If the key was last removed before WATCH, its last version
-    // is therefore lower than `version`.
+    // The key is missing now, so it has changed only if it existed at or after WATCH. If it was
+    // removed earlier, its last version is below `version`, because a removal increments `changes`.
     const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
     return lastVersion > 0 && lastVersion >= version;
   }
 
-  /** Returns `current` or a copy that replaces it. Commands may change only the returned entry. */
+  /** Returns an entry that may be changed: `current`, or a copy of it if an open view shares it. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
-    if (entry.generation >= this.#openGeneration) return entry;
+    if (entry.generation >= this.#openViewGeneration) return entry;
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 
@@ -129,7 +132,7 @@ export class Keyspace {
     const current = this.#index.get(key);
     if (current !== undefined && !this.#isExpired(current)) {
       const entry =
-        current.generation >= this.#openGeneration
+        current.generation >= this.#openViewGeneration
           ? current
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       entry.value = value;
@@ -159,7 +162,7 @@ export class Keyspace {
     this.markChanged(entry);
   }
 
-  /** Like `adopt`, but reports a replaced key as new, because Redis deletes that key first. */
+  /** Like `adopt`, but emits the `new` event even if the key exists, as Redis does. */
   adoptAsNew(key: string, source: Entry, expireAtMs: number): void {
     if (this.find(key) !== undefined) this.pubsub.notify('new', 'new', key);
     this.adopt(key, source, expireAtMs);
@@ -172,7 +175,7 @@ export class Keyspace {
     if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
   }
 
-  /** Emits a keyspace notification. Commands must emit the same events as Redis, in its order. */
+  /** Emits a keyspace notification. The events and their order must be the same as in Redis. */
   notify(eventClass: EventClass, event: string, key: string): void {
     this.pubsub.notify(eventClass, event, key);
   }
@@ -198,7 +201,7 @@ export class Keyspace {
   }
 
   clear(): void {
-    if (this.size > removedKeysMin) this.removedKeys.addUnknown(this.changes);
+    if (this.size > removedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
         const { key, version } = this.#table.at(i);
@@ -242,7 +245,7 @@ export class Keyspace {
     );
     this.scripts.beginSlot(elapsedMs);
     this.pubsub.counts.beginSlot(this.timeMs);
-    for (let removed = 0; removed < expiredPerBatchMax; removed++) {
+    for (let removed = 0; removed < expiredPerSlotMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.#expire(first);
@@ -263,10 +266,13 @@ export class Keyspace {
 
   /** Opens a view of the current state. The view can be iterated once, and must then be closed. */
   freeze(): KeyspaceView {
-    this.#openGeneration = ++this.#viewsOpened;
-    const view = new KeyspaceView(this, this.#table.freeze(), this.#openGeneration, () => {
+    this.#openViewGeneration = ++this.#viewsOpened;
+    const view = new KeyspaceView(this, this.#table.freeze(), this.#openViewGeneration, () => {
       this.#views.delete(view);
-      this.#openGeneration = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
+      this.#openViewGeneration = Math.max(
+        0,
+        ...[...this.#views].map(({ generation }) => generation),
+      );
     });
     this.#views.add(view);
     return view;

@@ -9,7 +9,9 @@ import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
 
-/** More than the largest valid block, which is a nearly full block plus one maximum-size item. */
+/**
+ * An upper bound on a block's size. The last item of a block can take it far past the usual size.
+ */
 const blockBytesMax = 128 * 1024 * 1024;
 
 /**
@@ -23,7 +25,7 @@ export async function loadKeyspace(
 ): Promise<Keyspace> {
   const loader = new Loader(checkSize);
   let buffer = Buffer.alloc(0);
-  let neededBytes = 4;
+  let neededBytes = 4; // Each block starts with a 4-byte length.
   const pendingChunks: Uint8Array[] = [];
   let pendingBytes = 0;
   for await (const chunk of chunks) {
@@ -72,7 +74,7 @@ class Loader {
     while (cursor.offset < cursor.end) {
       if (this.#hasEnded) throw new MalformedError('snapshot has data after its end marker');
       if (this.#remainingItems > 0) this.#readItem();
-      else this.#readKey();
+      else this.#readRecord();
     }
   }
 
@@ -104,7 +106,7 @@ class Loader {
     this.#keyspace.memoryLimits = new MemoryLimits(limits);
   }
 
-  #readKey(): void {
+  #readRecord(): void {
     const kind = this.#cursor.readVarint();
     if (kind === snapshotEntryKinds.end) return this.#readEnd();
     if (kind === snapshotEntryKinds.removedKeys)

@@ -7,19 +7,19 @@
 /** The write that crosses the limit may exceed it by 12.5% or this much, whichever is more. */
 const overshootBytesMin = 1024 * 1024;
 
-/** Immutable, so that a snapshot in progress can share it. */
+/** The members' limits. Immutable, so that a snapshot in progress can share the object. */
 export class MemoryLimits {
   /** Each member's limit in bytes, in ascending order of member ID. */
   readonly byMember: ReadonlyMap<number, number>;
   /** The lowest limit of any member, or Infinity if the log has no limit yet. */
   readonly bytesMax: number;
   /** The hard limit, which no write may exceed: `bytesMax` plus the allowed overshoot. */
-  readonly overshootBytesMax: number;
+  readonly hardLimitBytes: number;
 
   constructor(limits: Iterable<readonly [member: number, bytes: number]> = []) {
     this.byMember = new Map([...new Map(limits)].sort(([a], [b]) => a - b));
     this.bytesMax = Math.min(...this.byMember.values());
-    this.overshootBytesMax = overshootBytesMaxOf(this.bytesMax);
+    this.hardLimitBytes = hardLimitBytesOf(this.bytesMax);
   }
 
   /** The limit to report to clients. As in Redis, 0 means no limit. */
@@ -28,8 +28,8 @@ export class MemoryLimits {
   }
 
   /**
-   * Returns a copy that has the limit `bytes` for `member`. The copy keeps another replica's limit
-   * only if that replica is in `members`.
+   * Returns a copy in which the limit of `member` is `bytes`. Drops the limits of other replicas
+   * that are not in `members`.
    */
   with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => members.includes(id));
@@ -37,5 +37,5 @@ export class MemoryLimits {
   }
 }
 
-export const overshootBytesMaxOf = (bytesMax: number): number =>
+export const hardLimitBytesOf = (bytesMax: number): number =>
   bytesMax + Math.max(overshootBytesMin, Math.floor(bytesMax / 8));

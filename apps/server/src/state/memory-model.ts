@@ -4,15 +4,18 @@
  * `applicationVersion`.
  */
 
-/** A string has a 16-byte header, and is padded to a multiple of 8 bytes. */
+/** A string's 16-byte header, plus up to 8 bytes of padding. */
 const stringHeaderBytes = 24;
-/** A Map takes 28 bytes per slot, and shrinks only when a quarter of its slots are in use. */
+/** The cost of a Map entry: four 28-byte slots, because a Map may be only a quarter full. */
 const mapSlotBytes = 112;
-/** An item of a hash, set or sorted set: its name, its index slot, and three array slots. */
+/** An item of a hash, set or sorted set: a string header, a Map entry, and three array slots. */
 const tableItemBytes = stringHeaderBytes + mapSlotBytes + 48;
 
 export const memoryModel = {
-  /** An `Entry`, its places in the index, the table and the expiry heap, and two strings. */
+  /**
+   * An `Entry`, its slots in the key Map, the entry table and the expiry heap, and the string
+   * headers of its key and value.
+   */
   keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
   /** An empty list, hash, set or sorted set. */
   collectionBytes: 768,
@@ -30,7 +33,7 @@ export const itemBytesByType = {
   zset: memoryModel.sortedSetMemberBytes,
 } as const;
 
-/** Adds a sixteenth, for the fragments that APPEND leaves and for partly used heap pages. */
+/** Adds 1/16 to a size, to allow for partly used heap pages and the string fragments of APPEND. */
 export const withSlack = (textBytes: number): number => textBytes + Math.floor(textBytes / 16);
 
 /** V8 stores a concatenated string as a tree of fragments, each with this much overhead. */

@@ -33,9 +33,7 @@ export class ReplicatedRandom {
     this.#drawCount = 0;
   }
 
-  /**
-   * Returns a copy, with which a work estimate can preview the numbers that a command will draw.
-   */
+  /** Returns a copy, so that a cost estimate can preview the numbers that a command will draw. */
   copy(): ReplicatedRandom {
     const copy = new ReplicatedRandom();
     copy.#slotSeed = this.#slotSeed;

@@ -1,7 +1,8 @@
 /**
- * Measures the work of commands in *steps*, which depend only on the state and the arguments, so
- * that all replicas refuse the same commands. A step is roughly the work of replying with one short
- * list item. Changing the numbers in this file requires a new `applicationVersion`.
+ * Measures the work of commands in *steps*, so that costly commands can be refused. A step is
+ * roughly the work of replying with one short list item. Step counts depend only on the state and
+ * the arguments, so all replicas refuse the same commands. Changing the numbers in this file
+ * requires a new `applicationVersion`.
  */
 import type { ReadonlyEntry } from './entry.ts';
 import type { List } from './list.ts';
@@ -13,35 +14,38 @@ export const workLimits = {
    */
   stepsMax: 1_500_000,
   /**
-   * The limit on the replies of one *bundle*, a group of commands that are executed together.
-   * Replies are copied several times. The limit leaves room for the longest string.
+   * The limit on the total reply size of one *bundle*, a group of commands that are executed
+   * together. It is needed because replies are copied several times. The longest allowed string
+   * still fits.
    */
   replyBytesMax: 40 * 1024 * 1024,
   /** The sustained rate of work that is allowed for commands in the log. */
   stepsPerMs: 2_000,
   /**
-   * An extra allowance for each slot. `stepsPerMs` alone is not enough, because it uses the log's
-   * clock, which pauses while it is ahead of real time.
+   * An extra allowance for each slot, so that commands can run while the replicated clock is paused
+   * and `stepsPerMs` adds nothing. That clock pauses whenever it is ahead of real time.
    */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,
   /**
-   * The burst size and rate of the separate budget for cheap commands in the log. The rate is
-   * higher than a server can execute, so that flow control slows a steady load before it is
-   * refused.
+   * The burst size and rate of the separate budget for cheap commands in the log. The rate exceeds
+   * what a server can execute, so a steady load is slowed by flow control instead of being refused.
    */
   cheapBurstStepsMax: 400_000,
   cheapStepsPerMs: 20_000,
-  /** If a bundle exceeds this many steps, replicas compare a summary instead of its replies. */
+  /**
+   * Replicas compare a bundle's replies to detect divergence. Above this many steps, they compare
+   * only a summary.
+   */
   comparedStepsMax: 4_096,
 } as const;
 
 export const bytesPerStep = 64;
-/** The RESP header and line end of a string. */
+/** The bytes charged for a string's RESP header and line ending. */
 export const framingBytes = 16;
 
-/** Adds up what a command would cost, apart from the work that is proportional to its arguments. */
+/** The estimated cost of a command, excluding work proportional to the size of its arguments. */
 export class Work {
   /** The estimated steps, excluding the steps for copying the reply. */
   itemSteps = 0;
@@ -50,12 +54,10 @@ export class Work {
   growthBytes = 0;
   /** The number of list items that were visited to compute the estimate. */
   scannedItems = 0;
-  /** The part of `steps` that is for the writes of a transaction. */
+  /** In a transaction, how many of `steps` come from its write commands. */
   writeSteps = 0;
-  /**
-   * True if the work includes a script that cannot start now because of the scripts' rate limit.
-   */
-  isBusy = false;
+  /** True if the work includes a script that cannot start yet because of a rate limit. */
+  isScriptThrottled = false;
   #stepsAvailable = 0;
 
   get steps(): number {
@@ -73,7 +75,7 @@ export class Work {
    */
   reset(stepsAvailable: number): this {
     this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;
-    this.isBusy = false;
+    this.isScriptThrottled = false;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }
@@ -105,9 +107,9 @@ export class Work {
 
 /** Limits the rate of work across commands, with leaky buckets. */
 export class WorkMeter {
-  /** The steps that were spent and have not drained yet. */
+  /** The level of the main bucket. Work raises it, and `drain` lowers it over time. */
   steps = 0;
-  /** Like `steps`, but for the separate budget of cheap commands. */
+  /** The level of the separate bucket for cheap commands. */
   cheapSteps = 0;
 
   get stepsAvailable(): number {

@@ -18,14 +18,15 @@ export interface Answer {
 export type EndpointResult = Answer | { readonly endpoint: string; readonly error: string };
 
 export interface GroupReport {
-  /** The first answer that reports a healthy or degraded group, or else the first answer. */
+  /** The answer to display: the first that reports a working group, or else simply the first. */
   readonly shown: Answer | undefined;
   readonly endpoints: readonly EndpointResult[];
   readonly disagreements: readonly string[];
+  /** 0 if all is healthy, 1 if the group is unavailable or the groups differ, otherwise 3. */
   readonly exitCode: 0 | 1 | 3;
 }
 
-/** Fetches one server's status. Failures are returned, except that RSL_INVALID_OPTION is thrown. */
+/** Fetches one server's status. Throws RSL_INVALID_OPTION, and returns any other error as text. */
 export async function askEndpoint(
   address: ServerAddress,
   timeoutMs: number,
@@ -72,8 +73,8 @@ const isAvailable = ({ overview }: Answer): boolean =>
   ['healthy', 'degraded'].includes(overview.health.kind);
 
 /**
- * Returns whether two answers come from the same group. Many groups are named `default`, so this
- * also looks for a common `store`, the random ID of a member's log.
+ * Returns whether two answers come from the same group. The name is not enough, as many groups are
+ * named `default`. The answers must also share a member, identified by the ID of its log (`store`).
  */
 function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
   if (a.group !== b.group) return false;

@@ -5,8 +5,8 @@ import type { StatusOptions } from './status-command.ts';
 import { formatStatus } from './status-table.ts';
 
 export async function printStatus({ client, json, timeout }: StatusOptions): Promise<void> {
-  const asked = client.map((address) => askEndpoint(address, 1_000 * timeout));
-  const report = compareAnswers(await Promise.all(asked));
+  const answers = client.map((address) => askEndpoint(address, 1_000 * timeout));
+  const report = compareAnswers(await Promise.all(answers));
   const { disagreements, endpoints, exitCode, shown } = report;
   process.exitCode = exitCode;
   if (json) {

@@ -7,7 +7,7 @@ import { trimLineEnd } from '../cli-common/read-secret.ts';
 /** Prompts for the password twice on a terminal. Otherwise reads all of stdin as the password. */
 export async function askForPassword(): Promise<string> {
   if (!process.stdin.isTTY) return trimLineEnd(await text(process.stdin));
-  // `terminal` turns off the terminal's echo, and without `output` readline echoes nothing either.
+  // Hide the input: `terminal` turns off the terminal's echo, and readline has no `output`.
   const reader = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
   const lines = reader[Symbol.asyncIterator]();
   const ask = async (prompt: string): Promise<string> => {

@@ -23,5 +23,5 @@ test.each(['SET', 'RPUSH'])('%s in a transaction cannot use memory that a script
   database.runBundle([fill, `${name} a ${'x'.repeat(900_000)}`]);
   const { memoryLimits, usedBytes } = database.machine.keyspace;
   expect(usedBytes).toBeGreaterThan(memoryLimits.bytesMax);
-  expect(usedBytes).toBeLessThanOrEqual(memoryLimits.overshootBytesMax);
+  expect(usedBytes).toBeLessThanOrEqual(memoryLimits.hardLimitBytes);
 });

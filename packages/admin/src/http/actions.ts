@@ -11,7 +11,7 @@ type Action = (body: unknown) => () => Promise<string>;
 
 const runningMax = 8;
 const replicaId = v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535));
-const newMember = {
+const newMemberFields = {
   id: replicaId,
   address: v.string(),
   role: v.optional(v.picklist(['voter', 'observer']), 'voter'),
@@ -27,7 +27,7 @@ const statusByCode: Partial<Record<RslError['code'], number>> = {
 export class Actions {
   readonly #actions = new Map<ActionName, Action>();
   readonly #logger: Logger;
-  #running = 0;
+  #runningCount = 0;
 
   constructor({ members, replica, snapshots }: AdminTarget, logger: Logger) {
     this.#logger = logger;
@@ -41,7 +41,7 @@ export class Actions {
       });
     }
     if (members === undefined) return;
-    this.#define('add-member', newMember, async ({ address, id, role }) => {
+    this.#define('add-member', newMemberFields, async ({ address, id, role }) => {
       const result = await members.add({ [id]: address }, { role });
       return `Member ${id} was added.${describeWait(result)}`;
     });
@@ -57,11 +57,11 @@ export class Actions {
   /** Runs `action`, which must be one of `names`. Resolves with a message for the operator. */
   async run(action: ActionName, body: unknown, user: AdminUser): Promise<string> {
     const perform = (this.#actions.get(action) as Action)(body);
-    if (this.#running >= runningMax)
+    if (this.#runningCount >= runningMax)
       throw new HttpError(429, `${runningMax} actions are already running. Retry later.`);
     const fields = { event: 'admin-action', action, body, user: user.name };
     this.#logger.info(fields, 'an admin requested an action');
-    this.#running++;
+    this.#runningCount++;
     try {
       return await perform();
     } catch (error) {
@@ -70,7 +70,7 @@ export class Actions {
       this.#logger.warn({ ...fields, code, error: message }, "an admin's action failed");
       throw new HttpError(statusByCode[code] ?? 503, `${message} (${code})`);
     } finally {
-      this.#running--;
+      this.#runningCount--;
     }
   }
 

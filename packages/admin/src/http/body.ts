@@ -13,8 +13,8 @@ export function checkBodySize({ headers }: IncomingMessage): void {
 
 /** Parses the body, treating an empty body as `{}`. Rejects with an HttpError if it is invalid. */
 export async function readJson(request: IncomingMessage & { body?: unknown }): Promise<unknown> {
-  // Requiring this content type blocks cross-site requests. A browser sends it to another origin
-  // only after a CORS preflight, and the handler refuses preflights.
+  // Requiring this content type blocks cross-site requests. A browser sends JSON to another origin
+  // only after a CORS preflight, and the admin handler refuses preflights.
   if (!/^application\/json\s*(;|$)/i.test(request.headers['content-type'] ?? ''))
     throw new HttpError(415, 'Send the header Content-Type: application/json.');
   // Middleware such as express.json() may have read the body already.

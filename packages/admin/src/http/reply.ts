@@ -33,7 +33,7 @@ const commonHeaders = {
 };
 
 export function send(request: IncomingMessage, response: ServerResponse, reply: Reply): void {
-  // The application's own middleware may have answered in the meantime, such as after a timeout.
+  // The application's middleware may already have responded, for example after a timeout.
   if (response.headersSent) return;
   const { body, contentType, headers, status = 200 } = reply;
   response.writeHead(status, {

@@ -36,7 +36,8 @@ export class Router {
     if (!methods.includes(request.method ?? ''))
       throw new HttpError(405, `Use the method ${methods[0]}.`, { allow: methods.join(', ') });
     if (route.kind === 'probe') return route.run();
-    const forgery = route.kind === 'scrape' ? undefined : findForgery(request, this.#hosts());
+    const forgery =
+      route.kind === 'scrape' ? undefined : findForgery(request, this.#allowedHosts());
     if (forgery !== undefined) throw new HttpError(403, forgery);
     const redirect = routePath === '/' ? redirectToTrailingSlash(request) : undefined;
     if (redirect !== undefined) return redirect;
@@ -49,7 +50,7 @@ export class Router {
     return route.run({ request, query: new URLSearchParams(query), user });
   }
 
-  #hosts(): string[] {
+  #allowedHosts(): string[] {
     const { members, peers } = this.#target.replica.status();
     const addresses = [...members, ...peers].flatMap((peer) => Object.values(peer.addresses));
     return [...(this.#options.hosts ?? []), hostname(), ...addresses];

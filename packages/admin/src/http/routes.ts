@@ -21,9 +21,10 @@ export interface Call {
 /**
  * A route's `kind` selects its access checks:
  * - `probe`: open to anyone, since load balancers and the kubelet have no credentials.
- * - `scrape`: needs a user with any role. Accepts any host name, for service discovery.
- * - `read`: needs a user with any role, and an allowed host name.
- * - `action`: needs the role `admin`, an allowed host name, and a same-origin POST.
+ * - `scrape`: needs a user with any role. Accepts any Host header, because a metrics scraper may
+ *   use a name from service discovery.
+ * - `read`: needs a user with any role, and an allowed Host header.
+ * - `action`: needs the role `admin`, an allowed Host header, and a same-origin POST.
  */
 export type Route =
   | { readonly kind: 'probe'; run(): Promise<Reply> }

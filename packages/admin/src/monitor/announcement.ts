@@ -6,7 +6,9 @@ import * as v from 'valibot';
 import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';
 
 export interface Announcement {
-  /** Increases with each announcement, so that peers notice if the sender's thread is blocked. */
+  /**
+   * The sender's uptime. If it stops increasing, peers know that the sender's thread is blocked.
+   */
   readonly uptimeMs: number;
   readonly report: MemberReport;
   readonly measurements: Measurements;

@@ -1,7 +1,7 @@
 /**
  * Keeps one member's view of the whole group. Once per second, it announces this member's state to
- * the peers, reads their announcements, and records a sample for the charts. Announcements travel
- * with the status replies of the replicas, so they need no quorum and no other connections.
+ * the peers, reads their announcements, and records a sample for the charts. Announcements are
+ * attached to the replicas' status replies, so they need no quorum and no extra connections.
  */
 import type {
   Logger,
@@ -193,7 +193,8 @@ export class GroupMonitor {
     const gap = Math.max(0, decidedThrough - executedThrough);
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
     const previous = this.#members.find((other) => other.id === id)?.catchUp;
-    // Only a recent reply can start a catch-up report. An old reply says little about current lag.
+    // An old reply says little about the current lag, so use one only if the member was already
+    // catching up.
     const canJudgeLag = ageMs < sampleIntervalMs || previous !== undefined;
     // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,
     // and only if it lags by more than `slotsInFlightMax`.

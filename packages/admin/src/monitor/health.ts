@@ -4,7 +4,7 @@ import type { GroupHealth, GroupOverview, MemberOverview } from '../overview.ts'
 
 export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quorum'] {
   const voters = members.filter(({ role }) => role === 'voter');
-  // A voter that has lost its log is a `non-voter`, and cannot be part of a quorum.
+  // A voter that has lost its log reports the state `non-voter`, and cannot be part of a quorum.
   const reachable = voters.filter(
     (voter) => voter.isReachable && voter.report?.state !== 'non-voter',
   ).length;
@@ -53,6 +53,7 @@ function describeProblems(member: MemberOverview, _: number, all: readonly Membe
   if (role === 'voter' && (report?.state === 'non-voter' || report?.state === 'waiting'))
     problems.push('is not voting');
   for (const other of all) {
+    // Compare the IDs so that each pair is reported only once.
     const isDisconnected =
       other.id > id && lacksConnection(member, other) && lacksConnection(other, member);
     if (isDisconnected) problems.push(`is not connected to member ${other.id}`);

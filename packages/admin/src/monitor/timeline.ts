@@ -17,13 +17,14 @@ import {
 type Entry = Omit<TimelineEvent, 'atMs'>;
 type Roles = readonly Pick<MemberStatus, 'id' | 'role'>[];
 
-/** Each kind has its own limit, so that frequent snapshots do not displace the last election. */
+/** A limit per kind of event, so that frequent snapshots do not displace the last election. */
 const eventsPerKindMax = 20;
 
 export class Timeline {
-  /** The counts since the timeline was created, for the metrics. */
+  /** This member's snapshot events since the timeline was created, counted for the metrics. */
   readonly snapshotCounts = { saved: 0, 'save-failed': 0, copied: 0, loaded: 0, quarantined: 0 };
   leaderChanges = 0;
+  /** This member's latest snapshot and alarm events, which it announces to the other members. */
   announced: readonly AnnouncedEvent[] = [];
   /** Newest first. */
   readonly events: TimelineEvent[] = [];
@@ -53,9 +54,9 @@ export class Timeline {
   }
 
   onAlarms(alarms: readonly Alarm[]): void {
-    for (const { kind } of without(this.#alarms, alarms))
+    for (const { kind } of subtractAlarms(this.#alarms, alarms))
       this.#announce('alarm', 'info', `cleared the alarm ${kind}`);
-    for (const { kind, message } of without(alarms, this.#alarms))
+    for (const { kind, message } of subtractAlarms(alarms, this.#alarms))
       this.#announce('alarm', 'warning', `raised the alarm ${kind}: ${message}`);
     this.#alarms = alarms;
   }
@@ -140,7 +141,7 @@ export class Timeline {
   }
 }
 
-const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
+const subtractAlarms = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
   alarms.filter((a) => !others.some((b) => a.kind === b.kind && a.member === b.member));
 
 function describeChanges(before: Roles, after: Roles): string[] {

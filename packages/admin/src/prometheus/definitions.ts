@@ -5,7 +5,7 @@ import { replicaStates } from '../monitor/announcement.ts';
 import type { GroupMonitor } from '../monitor/group-monitor.ts';
 import { lagSlotsOf } from '../monitor/own-report.ts';
 
-/** The state that all metrics of one scrape are read from. */
+/** The replica's state at the time of a scrape. All metrics are derived from it. */
 export interface Reading extends ReplicaStatus {
   readonly histograms: ReplicaHistograms;
   readonly monitor: GroupMonitor;
@@ -22,7 +22,7 @@ export type ScalarDefinition = { readonly help: string } & (
 );
 
 /** Inactive alarms are exported as 0, so that alerting rules can tell them from missing data. */
-const noAlarms: Readonly<Record<Alarm['kind'], number>> = {
+const zeroAlarmCounts: Readonly<Record<Alarm['kind'], number>> = {
   diverged: 0,
   'clock-skew': 0,
   'clocks-disagree': 0,
@@ -115,7 +115,7 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     help: 'Active alarms, which need an operator.',
     label: 'kind',
     read({ alarms }) {
-      const counts = { ...noAlarms };
+      const counts = { ...zeroAlarmCounts };
       for (const { kind } of alarms) counts[kind]++;
       return Object.entries(counts);
     },

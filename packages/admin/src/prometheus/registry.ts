@@ -54,8 +54,8 @@ export function createRegistry(target: AdminTarget, monitor: GroupMonitor): Regi
 }
 
 function scalarSeries(definition: ScalarDefinition, reading: Reading, labels: Labels): Series[] {
-  const toSeries = (value: unknown, more?: Labels): Series[] =>
-    value === undefined ? [] : [{ labels: { ...labels, ...more }, value: Number(value) }];
+  const toSeries = (value: unknown, extraLabels?: Labels): Series[] =>
+    value === undefined ? [] : [{ labels: { ...labels, ...extraLabels }, value: Number(value) }];
   const { label } = definition;
   if (label === undefined) return toSeries(definition.read(reading));
   return definition.read(reading).flatMap(([key, value]) => toSeries(value, { [label]: key }));

@@ -1,6 +1,6 @@
 /**
- * The leader's side of reconfiguration: validates one change at a time, waits for the new members
- * to catch up, and then proposes a stop, the log value that ends the current configuration.
+ * The leader's side of reconfiguration. It validates one change at a time, waits for the new
+ * members to catch up, and then proposes a *stop*: the log value that ends the configuration.
  */
 import {
   isVoter,
@@ -54,11 +54,8 @@ export class ChangeCoordinator {
   #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
-  /**
-   * When this leader began a leadership transfer because a change takes away its vote. Reset in
-   * each configuration.
-   */
-  #transferredAtMs: number | undefined;
+  /** When this leader began to hand over because a change removes or demotes it. */
+  #transferStartedAtMs: number | undefined;
 
   constructor(context: ChangeCoordinatorContext) {
     this.#context = context;
@@ -82,7 +79,7 @@ export class ChangeCoordinator {
   onConfigurationStarted(): void {
     this.#change = undefined;
     this.#leaderSinceMs = Infinity;
-    this.#transferredAtMs = undefined;
+    this.#transferStartedAtMs = undefined;
   }
 
   onChangeRequest(from: ReplicaId, request: ChangeMessage, view: ReplicaView, nowMs: number): void {
@@ -103,6 +100,7 @@ export class ChangeCoordinator {
       const reason = `cannot go from configuration ${number} to ${target.number}`;
       return { rule: 'follows-the-newest', reason };
     }
+    // A caller's request preempts a change that the leader started itself.
     if (this.#change?.isAutomatic === true) this.#abandon();
     if (this.#change !== undefined && !isEquivalentMembership(this.#change.target, target)) {
       return { rule: 'one-at-a-time', reason: 'another change is in progress; retry later' };
@@ -131,7 +129,8 @@ export class ChangeCoordinator {
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
     // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
-    // Never refuse if `freeSlots` is 0: a stop may be in flight, and could still be decided.
+    // Never refuse while the leader cannot propose (`freeSlots` is 0). The stop may already be in
+    // flight, and the change could still take effect.
     const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
@@ -150,20 +149,20 @@ export class ChangeCoordinator {
   }
 
   /**
-   * If the change takes away this leader's vote, transfers leadership to a remaining voter, which
+   * If the change removes or demotes this leader, transfers leadership to a remaining voter, which
    * then makes the change. Returns true while waiting for the transfer. If the transfer times out,
-   * this leader proposes the stop itself, and the stop's `nextLeader` campaigns at once.
+   * returns false, so that this leader proposes the stop itself.
    */
   #handOverFirst({ target }: MembershipChange, { current, nowMs, self }: ChangeContext): boolean {
-    const staying = target.members
+    const remainingVoters = target.members
       .filter(({ id, role, store }) => role === 'voter' && isVoter(current, { self: id, store }))
       .map(({ id }) => id);
-    if (staying.length === 0 || staying.includes(self)) return false;
-    if (this.#transferredAtMs === undefined) {
-      this.#transferredAtMs = nowMs;
-      this.#context.transferLeadership(staying, nowMs);
+    if (remainingVoters.length === 0 || remainingVoters.includes(self)) return false;
+    if (this.#transferStartedAtMs === undefined) {
+      this.#transferStartedAtMs = nowMs;
+      this.#context.transferLeadership(remainingVoters, nowMs);
     }
-    return nowMs - this.#transferredAtMs < this.#context.electionTimeoutMs;
+    return nowMs - this.#transferStartedAtMs < this.#context.electionTimeoutMs;
   }
 
   /**
@@ -173,7 +172,7 @@ export class ChangeCoordinator {
    */
   refuseIfIncompatible(current: Membership, freeSlots: number, nowMs: number): boolean {
     const change = this.#change;
-    // Never refuse if `freeSlots` is 0: a stop may be in flight, and could still be decided.
+    // If `freeSlots` is 0, the stop may already be in flight, so it is too late to refuse.
     if (change === undefined || freeSlots === 0) return false;
     const refusal = checkCompatibility(current, change.target, this.#context);
     if (refusal !== undefined) this.#refuse(change, refusal, nowMs);
@@ -209,7 +208,7 @@ export class ChangeCoordinator {
     this.#lagging = [];
   }
 
-  /** Starts a change that replaces a member's old store ID with the new one that it reports. */
+  /** If a member reports a new store ID, starts a change that records the new ID. */
   #renewMemberWithNewStore({ current, nowMs, peers, self }: ChangeContext): void {
     if (!this.#context.renewsLostStores) return;
     const member = current.members.find(({ id }) => {

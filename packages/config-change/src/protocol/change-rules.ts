@@ -16,9 +16,11 @@ import type { MembersEdit, NewMember } from '../api.ts';
 export const anyStore: StoreId = '0000000000000000';
 
 /**
- * The rules for a change. docs/guide/reconfiguration.md explains what to do when one is broken. To
- * *move* a member is to change its addresses. To *renew* a member is to record its new store ID,
- * after its log was lost or rolled back. The *cookie* is opaque application data.
+ * The rules for a change. docs/guide/reconfiguration.md explains what to do when one is broken.
+ *
+ * - To *move* a member is to change its addresses.
+ * - To *renew* a member is to record its new store ID, after its log was lost or rolled back.
+ * - The *cookie* is opaque application data.
  */
 export const changeRules = {
   'known-member': 'only members can be removed, promoted, demoted, moved or renewed',
@@ -45,7 +47,10 @@ export interface Refusal {
 
 export const isRefusal = (result: Membership | Refusal): result is Refusal => 'rule' in result;
 
-/** Returns the edited membership. Its `group`, `firstSlot` and new store IDs are placeholders. */
+/**
+ * Returns the edited membership, or a refusal if the edit breaks a rule. The membership's `group`,
+ * `firstSlot` and new store IDs are placeholders.
+ */
 export function applyEdit(
   current: Membership,
   edit: MembersEdit,
@@ -89,7 +94,10 @@ export function validateMembership(target: Membership, membersMax: number): Refu
   return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
 }
 
-/** True if `next` equals `target`. `anyStore` in `target` matches any store ID not in `current`. */
+/**
+ * True if `next` is the membership that `target` requested. Where `target` has `anyStore`, the
+ * member may have any store ID except the one that it has in `current`.
+ */
 export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
   const members = target.members.map((member) => {
     const { id, store } = member;

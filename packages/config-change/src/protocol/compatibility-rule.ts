@@ -1,4 +1,7 @@
-/** Checks that no running replica would have to stop with RSL_INCOMPATIBLE because of a change. */
+/**
+ * Checks that a membership change would not make a running replica stop with RSL_INCOMPATIBLE.
+ * Compares the replicas' plug-ins (layers), `membersMax` limits and supported versions.
+ */
 import type { Capabilities, GroupSettings, LayerContext, Membership } from '@rsl/core/protocol';
 import { changeLayerName } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';

@@ -20,7 +20,7 @@ export class ConfigAnnouncer {
   readonly #quorum: Quorum;
   readonly #self: ReplicaId;
   readonly #unconfirmed: Set<ReplicaId>;
-  #hasConfirmed = false;
+  #hasSentOwnStatus = false;
   #announcedAtMs = -Infinity;
   #waitMs = intervalMsMin;
 
@@ -34,8 +34,8 @@ export class ConfigAnnouncer {
   }
 
   /**
-   * Marks the sender as confirmed if it has all earlier slots. The report must come from a later
-   * configuration, or carry the store ID (log ID) that this configuration lists for the sender.
+   * Marks the sender as confirmed if it has all earlier slots. A report from this configuration
+   * counts only if `store`, the ID of the sender's log, is the one listed in the membership.
    */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
@@ -65,8 +65,9 @@ export class ConfigAnnouncer {
    */
   takeOwnStatusIfDue(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
-    if (this.#hasConfirmed || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
-    this.#hasConfirmed = true;
+    if (this.#hasSentOwnStatus || !hasEarlierSlots || !this.#unconfirmed.has(this.#self))
+      return false;
+    this.#hasSentOwnStatus = true;
     return true;
   }
 

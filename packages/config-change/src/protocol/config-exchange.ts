@@ -41,11 +41,11 @@ export interface ConfigExchangeContext {
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
-  /** Switches to `next` without waiting to learn the stop. Safe only for a non-voter. */
+  /** Switches to `next` before this replica has learned the stop value. Unsafe for a voter. */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
-/** How often status is sent to peers, and the group view to the application. */
+/** How often `status` is sent to peers, and `group-view` to the application. */
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
@@ -68,11 +68,11 @@ export class ConfigExchange {
   #isRetired = false;
   #reportedAtMs = -Infinity;
   #reportedThrough = 0;
-  /** True if the last group view showed a change, so another view must still report its end. */
+  /** True if the last `group-view` showed a change in progress, whose end must be reported too. */
   #isChangeReported = false;
-  /** The target of the change that this replica has last broadcast as leader. */
-  #broadcastTarget: Membership | undefined;
-  #leaderlessAtMs = -Infinity;
+  /** The target membership of the change that this replica last broadcast as leader. */
+  #lastBroadcastTarget: Membership | undefined;
+  #lastLeaderlessAtMs = -Infinity;
   #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
   /** Every member has the slots of earlier configurations, so removed members are not needed. */
   #areAllMembersCaughtUp = false;
@@ -107,7 +107,7 @@ export class ConfigExchange {
     });
   }
 
-  /** A non-member is never idle, because it must poll for decided slots. */
+  /** True if no change needs further work. A non-member is never idle, because it must poll. */
   get isIdle(): boolean {
     const isLastChangeComplete =
       this.#announcer.waitingFor.length === 0 && this.#extraPeers.isEmpty;
@@ -130,6 +130,7 @@ export class ConfigExchange {
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
+  /** True if the change only updates this replica's store ID in the configuration. */
   #isOwnRenewal({ edit, isForced }: ChangeSubmission): boolean {
     const target = applyEdit(this.#membership, edit, Infinity);
     if (isForced || isRefusal(target)) return false;
@@ -164,7 +165,7 @@ export class ConfigExchange {
     this.#peers.onConfigurationStarted(next);
     this.#coordinator.onConfigurationStarted();
     this.#extraPeers.onConfigurationStarted(next);
-    this.#broadcastTarget = undefined;
+    this.#lastBroadcastTarget = undefined;
     this.#pending.onConfigurationStarted(next);
     this.#areAllMembersCaughtUp = false;
     this.#reportedAtMs = -Infinity;
@@ -216,8 +217,8 @@ export class ConfigExchange {
   }
 
   /**
-   * Handles an announced configuration. A non-voter switches to it at once. A voter switches only
-   * when it learns the stop, because peers may need its votes until then.
+   * Handles an announced configuration. A non-voter switches to it at once. A voter first has to
+   * learn the stop value of its current configuration, because peers may need its votes until then.
    */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
@@ -245,6 +246,7 @@ export class ConfigExchange {
   #sendLeaderInfo(to: ReplicaId): void {
     const view = this.#context.view();
     const { leader, promised, dispatchedThrough: through } = view;
+    // A proposer of 0 means that no leader is known.
     const knownBallot = leader?.ballot ?? { ...promised, proposer: 0 };
     const ballot = view.role === 'phase2' ? view.ballot : knownBallot;
     this.#context.outbox.send(to, { kind: 'leader-info', ballot, through });
@@ -278,7 +280,8 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    // Like a peer, this replica reports that it has caught up only once its writes are durable.
+    // Send our status to ourselves too, so that we count as caught up only once our writes are
+    // durable.
     if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
@@ -302,18 +305,18 @@ export class ConfigExchange {
   }
 
   /**
-   * Gives the replicas that a pending change adds (joiners) access to this replica's log. Every
-   * member does this, because a joiner may catch up from any member.
+   * Lets the replicas that are being added (joiners) read this replica's log. Every member does
+   * this, because a joiner may catch up from any member.
    */
   #admitJoiners({ leader, role }: ReplicaView, nowMs: number): void {
-    if (leader === undefined) this.#leaderlessAtMs = nowMs;
+    if (leader === undefined) this.#lastLeaderlessAtMs = nowMs;
     const active = this.#coordinator.activeChange;
-    if (active?.target !== this.#broadcastTarget) {
+    if (active?.target !== this.#lastBroadcastTarget) {
       // Broadcast only while leading. A deposed leader must not report that the change has ended,
       // because the next leader may continue it.
       if (role === 'phase2')
         this.#broadcast(active ?? { target: this.#membership, lagging: [] }, nowMs);
-      this.#broadcastTarget = active?.target;
+      this.#lastBroadcastTarget = active?.target;
     }
     const change = active ?? this.#changeReportedByLeader(nowMs);
     this.#extraPeers.setPendingChange(change?.target, this.#membership);
@@ -326,8 +329,9 @@ export class ConfigExchange {
   }
 
   /**
-   * Tells the removed members that all members have caught up. They cannot always find out by
-   * asking: a member that skipped configurations does not know them, and never answers them.
+   * Tells the removed replicas that all members have caught up. A removed replica cannot always
+   * find this out by asking, because a member that skipped configurations may not know the replica,
+   * and then ignores it.
    */
   #reportHandOver(): void {
     if (!this.#areAllMembersCaughtUp || !this.#isMember) return;
@@ -357,7 +361,7 @@ export class ConfigExchange {
     const { layerContext, outbox } = this.#context;
     const isFirstReport = this.#reportedAtMs === -Infinity;
     const peers = this.#peers.statuses(nowMs);
-    const change = this.#broadcastChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
+    const change = this.#broadcastActiveChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
     this.#isChangeReported = change !== undefined;
     this.#reportedAtMs = nowMs;
     if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
@@ -370,7 +374,7 @@ export class ConfigExchange {
   }
 
   /** Broadcasts and returns the change that this replica is driving as leader, if any. */
-  #broadcastChange(nowMs: number): ActiveChange | undefined {
+  #broadcastActiveChange(nowMs: number): ActiveChange | undefined {
     const change = this.#coordinator.activeChange;
     if (change !== undefined) this.#broadcast(change, nowMs);
     return change;
@@ -389,7 +393,7 @@ export class ConfigExchange {
   #changeReportedByLeader(nowMs: number): ActiveChange | undefined {
     const last = this.#lastChangeStatus;
     if (last === undefined || nowMs - last.atMs >= leaderlessChangeTtlMs) return undefined;
-    if (nowMs - Math.max(last.atMs, this.#leaderlessAtMs) >= changeStatusTtlMs) {
+    if (nowMs - Math.max(last.atMs, this.#lastLeaderlessAtMs) >= changeStatusTtlMs) {
       this.#lastChangeStatus = undefined;
       return undefined;
     }

@@ -59,9 +59,11 @@ export class ConfigurationChain implements Protocol {
   readonly #earlyMessages = new EarlyMessageBuffer();
   readonly #carriedInputs = new CarriedInputs();
   readonly #exchange: ConfigExchange;
+  /** The protocol instance of the current configuration. */
   #inner: Protocol;
   #membership: Membership;
   #isLeader = false;
+  /** True while the replica awaits or loads a snapshot. */
   #isLoading = false;
   /** When the last heartbeat of this configuration arrived. */
   #lastHeartbeatMs = -Infinity;
@@ -125,9 +127,9 @@ export class ConfigurationChain implements Protocol {
         return this.#stepInner(input, nowMs);
       case 'tick':
         this.#stepInner(input, nowMs);
-        // Send no periodic reports while awaiting or loading a snapshot. A replica that has lost
-        // its snapshots counts its truncated slots as dispatched. If it reported having those
-        // slots, removed members could shut down while they hold the only copy.
+        // Skip the exchange's periodic progress reports while awaiting or loading a snapshot. A
+        // replica that has lost its snapshots would report its truncated slots as present, so
+        // removed members could shut down while they hold the only copy of those slots.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -142,12 +144,13 @@ export class ConfigurationChain implements Protocol {
     this.#carriedInputs.record(input);
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
-    const stop = this.#scanEffects(effects);
+    const stop = this.#observeEffects(effects);
     this.#outbox.addAll(effects);
     if (stop !== undefined) this.#onStop(stop, nowMs);
   }
 
-  #scanEffects(effects: readonly Effect[]): DispatchedStop | undefined {
+  /** Tracks leadership and completed reads. Returns the stop, if the effects dispatch one. */
+  #observeEffects(effects: readonly Effect[]): DispatchedStop | undefined {
     let stop: DispatchedStop | undefined;
     let value: Value | undefined;
     for (const effect of effects) {
@@ -177,8 +180,9 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#startConfiguration(next, slot, nowMs);
-    // The stop's `nextLeader` campaigns at once, to shorten the pause. It skips the campaign if it
-    // reached the stop late, because it could depose a leader that was elected in the meantime.
+    // The stop's `nextLeader` campaigns at once, so that commands resume quickly. If it reached the
+    // stop late, it does not campaign, because another leader may have been elected in the
+    // meantime.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }

@@ -6,8 +6,9 @@ import { ConfigurationChain } from './configuration-chain.ts';
 export interface ChangeEngineOptions {
   /**
    * Whether to re-add a member automatically after its data was lost or rolled back. Such a replica
-   * gets a new store ID (the random ID of its log), and so stops being a member. If true, it is
-   * re-added once it has caught up. By default, you must call `change({ renew })`.
+   * gets a new store ID (the random ID of its log). The configuration still lists the old ID, so
+   * the replica is no longer a member. If true, the replica is re-added once it has caught up. By
+   * default, you must call `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
   /**

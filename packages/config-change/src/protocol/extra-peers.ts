@@ -1,8 +1,10 @@
 /**
  * Decides which non-members have access to this replica:
- * - *Joiners*, which a pending change adds.
- * - *Leaving* members, which were removed but still serve their log and their clients. Their
- *   *hand-over* is complete once every member has the slots of earlier configurations.
+ * - *Joiners* are being added by a pending membership change.
+ * - *Leaving* members were removed, but still serve their log and their clients.
+ *
+ * The *hand-over* from the leaving members is complete once every current member has the slots of
+ * earlier configurations.
  */
 import {
   type ExtraPeer,
@@ -25,7 +27,7 @@ export class ExtraPeers {
   readonly #context: ExtraPeersContext;
   #joiners: readonly Member[] = [];
   #leaving: readonly Member[] = [];
-  /** When every member was first known to have the slots of earlier configurations. */
+  /** When the hand-over was first known to be complete. */
   #handedOverAtMs = Infinity;
 
   constructor(context: ExtraPeersContext) {
@@ -57,17 +59,17 @@ export class ExtraPeers {
   }
 
   /**
-   * Revokes each leaving member's access once it disconnects or its linger period has passed.
-   * Called on each tick after the hand-over.
+   * Revokes each leaving member's access once it disconnects, or once `lingerMs` plus the peer
+   * timeout have passed. Called on each tick after the hand-over.
    */
   onHandedOver(nowMs: number): void {
     this.#handedOverAtMs = Math.min(this.#handedOverAtMs, nowMs);
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;
-    const isOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
-    // Drop a disconnected member early. If it has stopped, it has no commands left to complete,
-    // even after a restart.
-    const kept = this.#leaving.filter(({ id }) => !isOver && peers.isConnected(id));
+    const isLingerOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
+    // Drop a disconnected member early. It needs access to complete its pending commands, but a
+    // stopped process has lost those commands, even if it restarts.
+    const kept = this.#leaving.filter(({ id }) => !isLingerOver && peers.isConnected(id));
     if (kept.length < this.#leaving.length) this.#set(this.#joiners, kept);
   }
 

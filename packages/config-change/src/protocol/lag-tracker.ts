@@ -1,4 +1,7 @@
-/** Lets the leader measure a replica's lag as a time, because a lag in slots varies with load. */
+/**
+ * Tells the leader whether a replica is caught up. Lag is measured in time, because the same delay
+ * amounts to more slots under heavier load.
+ */
 import type { Slot } from '@rsl/core/protocol';
 
 /** At time `atMs`, the slots up to `through` were decided. */

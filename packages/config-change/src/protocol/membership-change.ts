@@ -1,8 +1,10 @@
 /**
- * A change that the leader has accepted but not yet proposed as a *stop* (the log value that ends a
- * configuration). New voters must catch up first, or the next configuration would wait for them.
- * A member is identified by its *store ID*, the random ID of its log. The target configuration has
- * the placeholder `anyStore` for a new member, until the leader learns that member's store ID.
+ * A membership change that the leader has accepted but not yet proposed. The leader first lets new
+ * voters catch up, so that they do not stall the next configuration. It then proposes a *stop*, the
+ * log value that ends the current configuration.
+ *
+ * A configuration lists each member's *store ID*, the random ID of its log. In the target
+ * configuration, the placeholder `anyStore` stands for a store ID that the leader must find out.
  */
 import { requires } from '@rsl/contracts';
 import { Quorum, createStopValue } from '@rsl/core/internal';
@@ -123,9 +125,7 @@ export class MembershipChange {
     return this.#isCaughtUp(id, context);
   }
 
-  /**
-   * True if the replica is up. If the target lists a store ID for a peer, the peer must have it.
-   */
+  /** True if the replica is up. A peer must also have the store ID in the target, if any. */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);
@@ -147,7 +147,7 @@ export class MembershipChange {
 }
 
 /**
- * Returns the store ID that replaces `anyStore`, or undefined in these cases:
+ * Returns the store ID that the peer reported, to replace `anyStore`. Returns undefined if:
  * - The current configuration already lists the peer with that store ID.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
@@ -159,9 +159,9 @@ function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): 
 }
 
 /**
- * Chooses the next configuration's first leader. Prefers the current leader, and then the live
- * current voter with the most slots. New voters come last, because they do not learn promptly that
- * the stop has been decided.
+ * Chooses the next configuration's first leader. Prefers the current leader, and then the most
+ * up-to-date of the existing voters that are up. New voters come last, because they do not learn
+ * promptly that the stop has been decided.
  */
 function chooseNextLeader(members: readonly Member[], context: ChangeContext): ReplicaId {
   const voters = members.filter(({ role }) => role === 'voter');

@@ -12,13 +12,12 @@ export interface PeerState {
   lastContactMs: number;
   /** True from a disconnect until the next report, because the store ID may change meanwhile. */
   isStale: boolean;
-  /** When this replica last replied to the peer about a mismatch of their configurations. */
+  /** When `shouldReplyToMismatch` last returned true for this peer. */
   lastMismatchReplyMs: number;
 }
 
 /** The most peers to track, including non-members. The least recently seen is evicted first. */
 const peersMax = 256;
-/** A peer times out after `electionTimeoutMsMin` or after this long, whichever is longer. */
 const peerTimeoutMsMin = 1_500;
 /** The shortest time between two replies to a peer that is in another configuration. */
 const mismatchReplyIntervalMs = 100;
@@ -33,7 +32,7 @@ export class PeerTracker {
     this.#timings = timings;
   }
 
-  /** A peer that is silent for this long is considered down. `setElectionTimeout` can change it. */
+  /** How long a peer may be silent before it is considered down. Can change at run time. */
   get peerTimeoutMs(): number {
     return Math.max(peerTimeoutMsMin, this.#timings.electionTimeoutMsMin);
   }

@@ -20,7 +20,7 @@ import type {
 } from '../messages.ts';
 import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
 
-/** The leader abandons a change if its request is not repeated, so requests are resent. */
+/** How often a request is resent. The leader abandons a change whose request is not repeated. */
 const resendIntervalMs = 500;
 /** The limit on concurrent `change` calls on one replica. */
 export const pendingChangesMax = 64;
@@ -41,13 +41,17 @@ interface PendingChange {
   hasLeaderChanged?: boolean;
 }
 
-/** Returns the configuration numbered `target.number`, if known. It may differ from `target`. */
+/**
+ * Returns the configuration that was actually decided with the target's number, which may differ
+ * from the target. Returns undefined if it cannot be derived from `latest`.
+ */
 function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
-  // `latest` records the previous members but not the previous cookie (opaque application data).
-  // If those members match the target but `latest` has a different cookie, the outcome is unknown.
+  // `latest` records the previous members but not the previous cookie (opaque application data). If
+  // those members match the target but the cookie of `latest` does not, the change may or may not
+  // have taken effect.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
   const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
@@ -56,13 +60,15 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
 }
 
 /**
- * Returns whether the call must wait for member `id` to catch up. A caller may shut down removed
- * members once the call resolves, so a removal waits for every member. Other changes do not wait
- * for an existing member that is down, because it may never return.
+ * Returns whether the call must wait for member `id` to catch up. A change that removes a member
+ * waits for every member, because the caller may shut down the removed member afterwards. Any other
+ * change does not wait for an existing member that is down, which may never return.
  */
 function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
-  const keepsAll = base.members.every((old) => memberOf(target, old.id, old.store) !== undefined);
-  return !isDown || !keepsAll || !base.members.some((old) => old.id === id);
+  const keepsAllMembers = base.members.every(
+    (old) => memberOf(target, old.id, old.store) !== undefined,
+  );
+  return !isDown || !keepsAllMembers || !base.members.some((old) => old.id === id);
 }
 
 export class PendingChanges {
@@ -131,7 +137,8 @@ export class PendingChanges {
       change.isApplied = outcome !== undefined && matchesTarget(outcome, target, base);
       if (change.isApplied) continue;
       this.#changes.delete(requestId);
-      // This replica skipped configurations, and the target may have been one of them.
+      // Report an unknown outcome if this replica skipped a configuration that may have been the
+      // target.
       if (outcome === undefined) {
         this.#notify({ kind: 'unfinished', requestId, lagging: [] });
         continue;
@@ -141,7 +148,10 @@ export class PendingChanges {
     }
   }
 
-  /** Answers each call that has timed out, or whose change is applied and waits for no member. */
+  /**
+   * Answers each call that has timed out or is done. A call is done once its change is applied and
+   * it need not wait for any of `waitingFor`, the members that have not caught up.
+   */
   finishCalls(
     membership: Membership,
     waitingFor: readonly ReplicaId[],

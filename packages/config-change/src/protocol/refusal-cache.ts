@@ -1,6 +1,7 @@
 /**
  * Remembers the membership changes that the leader recently refused. A refusal assures the caller
- * that nothing changed, so a retry of the same request that is still in flight must be refused too.
+ * that nothing changed. Retries of the request may still be in flight, and the leader must refuse
+ * them too.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '@rsl/core/protocol';
@@ -10,7 +11,7 @@ import type { Refusal } from './change-rules.ts';
 /** These fields and the ID of the requesting replica together identify a `change` call. */
 export type ChangeRequestKey = Pick<ChangeMessage, 'requestId' | 'target'>;
 
-/** Long enough for every retry sent before the refusal to have arrived. */
+/** How long a refusal is remembered: long enough for any retry in flight to arrive. */
 const ttlMs = 10_000;
 const entriesMax = 64;
 

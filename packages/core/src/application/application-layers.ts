@@ -1,4 +1,7 @@
-/** Runs the application side of each layer (protocol plug-in). A layer also has an engine side. */
+/**
+ * Runs the application side of each layer. A layer is a protocol plug-in, such as snapshots. Its
+ * application side runs with the state machine, and its engine side runs with the protocol.
+ */
 import type { Alarm } from '../api.ts';
 import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -58,7 +61,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
-  /** Starts every layer. Starting the snapshot layer is what loads the latest snapshot. */
+  /** Starts every layer. The snapshot layer loads the latest snapshot when it starts. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;

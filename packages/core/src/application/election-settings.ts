@@ -1,6 +1,6 @@
 /**
- * Holds a replica's election settings on the calling thread, and polls the `canLead` and
- * `acceptLeader` hooks. The engine gets only the results, so it never waits for the user's code.
+ * Holds a replica's election settings, and polls the `canLead` and `acceptLeader` hooks. The
+ * engine, which runs Paxos, receives only the resulting policy, so it never waits for user code.
  */
 import type { LeaseOptions } from '../api.ts';
 import type { Engine } from '../boundary.ts';
@@ -33,22 +33,22 @@ export interface ElectionSettingsOptions extends Pick<ElectionOptions, 'acceptLe
 export class ElectionSettings implements ElectionControls {
   readonly #options: ElectionSettingsOptions;
   readonly #canLeadHook: PolledHook<boolean> | undefined;
-  /** Its answer is the list of members that `acceptLeader` refuses. */
+  /** Polls `acceptLeader`, and holds the IDs of the members that it refuses. */
   readonly #acceptLeaderHook: PolledHook<readonly ReplicaId[]> | undefined;
   readonly #stopPolling: (() => void) | undefined;
   /** The configured policy, before the hooks' answers are applied to it. */
-  #settings: ElectionPolicy;
-  #lastSent: string;
+  #configuredPolicy: ElectionPolicy;
+  #lastSentJson: string;
 
   constructor(options: ElectionSettingsOptions) {
     const { acceptLeader, canLead, clock, logger, policy, timings } = options;
     this.#options = options;
-    this.#settings = { ...policy, canLead: canLead !== false };
+    this.#configuredPolicy = { ...policy, canLead: canLead !== false };
     const common = { clock, logger, onAnswer: () => this.#sendIfChanged() };
     if (typeof canLead === 'function') {
       const call = async (): Promise<boolean> => checkFlag('canLead()', await canLead());
       this.#canLeadHook = new PolledHook({ ...common, name: 'canLead', initial: false, call });
-      this.#answerHandovers(this.#canLeadHook).catch(ignoreStoppedError);
+      this.#pollOnHandovers(this.#canLeadHook).catch(ignoreStoppedError);
     }
     if (acceptLeader !== undefined) {
       const call = (): Promise<readonly ReplicaId[]> => this.#findRefused(acceptLeader);
@@ -60,7 +60,7 @@ export class ElectionSettings implements ElectionControls {
         call,
       });
     }
-    this.#lastSent = JSON.stringify(this.#policy());
+    this.#lastSentJson = JSON.stringify(this.#effectivePolicy());
     if (this.#canLeadHook === undefined && this.#acceptLeaderHook === undefined) return;
     this.#stopPolling = clock.everyMs(timings.heartbeatMs, () => {
       void this.#canLeadHook?.poll();
@@ -91,26 +91,26 @@ export class ElectionSettings implements ElectionControls {
 
   #change(changes: Partial<ElectionPolicy>): Promise<void> {
     this.#options.throwIfClosed();
-    this.#settings = { ...this.#settings, ...changes };
-    return this.#send(this.#policy());
+    this.#configuredPolicy = { ...this.#configuredPolicy, ...changes };
+    return this.#send(this.#effectivePolicy());
   }
 
-  #policy(): ElectionPolicy {
-    const { canLead, withholdsVotesFrom: listed } = this.#settings;
+  #effectivePolicy(): ElectionPolicy {
+    const { canLead, withholdsVotesFrom: listed } = this.#configuredPolicy;
     const refused = this.#acceptLeaderHook?.answer ?? [];
     const isAllowed = (this.#canLeadHook?.answer ?? true) && !refused.includes(this.#options.self);
     const withholdsVotesFrom = listed === 'all' ? listed : [...new Set([...listed, ...refused])];
-    return { ...this.#settings, canLead: canLead && isAllowed, withholdsVotesFrom };
+    return { ...this.#configuredPolicy, canLead: canLead && isAllowed, withholdsVotesFrom };
   }
 
   /** Sends the policy only if it has changed, because every call wakes up an idle engine. */
   #sendIfChanged(): void {
-    const policy = this.#policy();
-    if (JSON.stringify(policy) !== this.#lastSent) this.#send(policy).catch(ignoreStoppedError);
+    const policy = this.#effectivePolicy();
+    if (JSON.stringify(policy) !== this.#lastSentJson) this.#send(policy).catch(ignoreStoppedError);
   }
 
   #send(policy: ElectionPolicy): Promise<void> {
-    this.#lastSent = JSON.stringify(policy);
+    this.#lastSentJson = JSON.stringify(policy);
     return this.#options.engine.call('setElectionPolicy', policy);
   }
 
@@ -118,7 +118,7 @@ export class ElectionSettings implements ElectionControls {
    * Polls `canLead` whenever a leader asks this replica to take over, because the hook's last
    * answer may be out of date.
    */
-  async #answerHandovers(hook: PolledHook<boolean>): Promise<void> {
+  async #pollOnHandovers(hook: PolledHook<boolean>): Promise<void> {
     for (;;) {
       await this.#options.engine.call('awaitHandover');
       await hook.poll();
@@ -127,7 +127,7 @@ export class ElectionSettings implements ElectionControls {
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // Skip any member that has never replied, because its `leaderCookie` is still unknown.
+    // Skip members that have not reported their `election` status, because their cookie is unknown.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];
@@ -139,7 +139,5 @@ export class ElectionSettings implements ElectionControls {
   }
 }
 
-/**
- * Ignores a failed engine call. The only cause is a stopped replica, which is reported elsewhere.
- */
+/** Ignores a failed engine call. It means that the replica stopped, which is reported elsewhere. */
 function ignoreStoppedError(): void {}

@@ -34,7 +34,7 @@ export class ExecutedSlots {
   #bytes = 0;
   #first: Slot = 1;
   #next: Slot = 1;
-  #closed: ClosedError | undefined;
+  #closedError: ClosedError | undefined;
 
   constructor(limits: Pick<Limits, 'streamBytesMax' | 'streamsMax'>) {
     this.#limits = limits;
@@ -98,7 +98,7 @@ export class ExecutedSlots {
    * it was evicted, and RSL_CLOSED if the replica has stopped.
    */
   at(slot: Slot): RetainedSlot | undefined {
-    if (this.#closed !== undefined) throw this.#closed;
+    if (this.#closedError !== undefined) throw this.#closedError;
     if (slot < this.#first) throw new StreamBehindError(slot, this.#first);
     return this.#slots.get(slot);
   }
@@ -123,7 +123,9 @@ export class ExecutedSlots {
 
   close(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    this.#closed = new ClosedError(`the replica ${reason}; resume on another replica`, { cause });
+    this.#closedError = new ClosedError(`the replica ${reason}; resume on another replica`, {
+      cause,
+    });
     this.reset(this.#next - 1);
     this.#wake();
   }

@@ -43,7 +43,10 @@ export async function* streamExecutedSlots<C>(
   }
 }
 
-/** Decodes the commands that executed. `positions` holds their indexes; undefined means all. */
+/**
+ * Decodes the commands of a slot that executed. `positions` holds their indexes in the batch, or is
+ * undefined if all commands executed.
+ */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,

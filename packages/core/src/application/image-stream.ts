@@ -23,7 +23,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
       Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
     // A generator's body does not run until the first `next()`, so call `next()` before another
     // slot executes. Otherwise the generator would capture a later state than the header describes.
-    this.#firstChunk = this.#nextChunk();
+    this.#firstChunk = this.#requestChunkAsync();
     // A failure surfaces later, in `next` or `return`. Prevent an unhandled rejection until then.
     this.#firstChunk?.catch(() => {});
   }
@@ -56,8 +56,8 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
     return doneResult;
   }
 
-  /** This is async so that an exception from a synchronous iterator becomes a rejection. */
-  async #nextChunk(): Promise<IteratorResult<Uint8Array>> {
+  /** Like `#requestChunk`, but turns an exception from a synchronous iterator into a rejection. */
+  async #requestChunkAsync(): Promise<IteratorResult<Uint8Array>> {
     return this.#requestChunk();
   }
 

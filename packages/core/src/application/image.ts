@@ -51,7 +51,7 @@ const headerBytesMax = 1024 * 1024 * 1024;
 export function encodeImageHeader(image: ImageHeader): Uint8Array {
   const { slot, timeMs, highestBatchBallot, sessions, settings, checksums } = image;
   const out = new ByteWriter();
-  out.u32(0);
+  out.u32(0); // The length and the checksum are filled in below.
   out.u32(0);
   out.u8(format);
   writeGroupSettings(settings, out);

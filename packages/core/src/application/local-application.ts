@@ -173,7 +173,7 @@ export class LocalApplication implements Application, ProposalSink {
     }
   }
 
-  /** Logs a refused call. The caller may be remote, so the operator might never see the error. */
+  /** Logs a refused call, because the operator would not see an error sent to a remote caller. */
   #logOverload({ limit, message }: OverloadedError): void {
     const { clock, logger } = this.#options;
     if (clock.nowMs() - this.#overloadLoggedAtMs < overloadLogIntervalMs) return;
@@ -265,7 +265,7 @@ export class LocalApplication implements Application, ProposalSink {
     return [{ kind: 'diverged', member, message: error.message }, ...others];
   }
 
-  /** The part of a layer's context that does not involve the engine. */
+  /** The services that the application gives to layers. */
   get layerServices(): Pick<
     ApplicationLayersOptions,
     'divergence' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence' | 'state'
@@ -336,8 +336,8 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    // A snapshot load may have begun while the engine's `ReadGate` was holding this read. If so,
-    // defer the read until the state is valid again.
+    // If a snapshot load began while this read was waiting in the engine, defer the read until the
+    // state is valid again.
     if (this.isLoading) this.#barriers.deferRead(read);
     else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
@@ -351,7 +351,10 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs, explain);
   }
 
-  /** Does nothing. Events need flushing only if the engine runs on another thread. */
+  /**
+   * Called after each iteration of the engine's loop. Does nothing, because events need flushing
+   * only if the engine runs on another thread.
+   */
   onTurnEnd(): void {}
 
   /** Rejects new calls and unsent commands. Commands that were sent may still get their results. */
@@ -386,9 +389,9 @@ export class LocalApplication implements Application, ProposalSink {
 
 function recordedDivergenceError({ after, of, slot }: RecordedDifference): DivergedError {
   const remedy =
-    'it serves again once a quorum agrees with its rebuilt state; if this error persists, stop ' +
-    'it, delete the state that its state machine persists, move away its snapshots of slots ' +
-    `after ${after}, and start it`;
+    'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
+    'persists, stop the replica, delete the state that its state machine persists, move away its ' +
+    `snapshots of slots after ${after}, and start it`;
   return new DivergedError({ slot, of, verdict: 'unknown', others: [] }, remedy);
 }
 

@@ -17,10 +17,13 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly #api: ProposalApi<C, R>;
   readonly #relay: SessionRelay;
   readonly #clock: Clock;
-  readonly #controller = new AbortController();
+  readonly #endedController = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
-  /** Finished commands that cannot be acknowledged until an earlier command finishes too. */
+  /**
+   * The sequence numbers of finished commands. Acknowledgements are cumulative, so these must wait
+   * for an earlier command to finish.
+   */
   readonly #finished = new Set<number>();
   #nextSequence = 1;
   #lastUsedMs: number;
@@ -44,7 +47,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   }
 
   get ended(): AbortSignal {
-    return this.#controller.signal;
+    return this.#endedController.signal;
   }
 
   async propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
@@ -101,7 +104,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   /** Ends the session on this replica only, without proposing a command to close it. */
   end(reason: RslError): void {
     this.#stopTicks();
-    this.#controller.abort(reason);
+    this.#endedController.abort(reason);
   }
 
   async #close(options: CallOptions): Promise<void> {

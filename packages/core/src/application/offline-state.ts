@@ -21,7 +21,7 @@ export class OfflineState {
     this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Starts before slot 1. `skip` lists the slots not to execute, as on the replicas. */
+  /** Creates a state with no slots executed. `skip` must match the replicas' `skip` option. */
   static async open(
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),

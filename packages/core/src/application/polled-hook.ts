@@ -1,9 +1,9 @@
-/** Calls a user's hook repeatedly. Keeps the last answer if the hook throws or hangs. */
+/** Polls a user's callback (hook). Keeps the last answer if the hook throws or hangs. */
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 
 /** If a call has been pending for this long, the next poll starts a new call anyway. */
-const answerMsMax = 5_000;
+const answerTimeoutMs = 5_000;
 
 export interface PolledHookOptions<T> {
   readonly name: string;
@@ -37,8 +37,8 @@ export class PolledHook<T> {
   poll(): Promise<void> {
     const nowMs = this.#options.clock.nowMs();
     const running = this.#running;
-    if (running !== undefined && nowMs - running.sinceMs < answerMsMax) return running.done;
-    if (running !== undefined) this.#onFailure(new Error(`no answer within ${answerMsMax} ms`));
+    if (running !== undefined && nowMs - running.sinceMs < answerTimeoutMs) return running.done;
+    if (running !== undefined) this.#onFailure(new Error(`no answer within ${answerTimeoutMs} ms`));
     this.#callCount += 1;
     this.#running = { sinceMs: nowMs, done: this.#call(this.#callCount) };
     return this.#running.done;
@@ -61,7 +61,7 @@ export class PolledHook<T> {
 
   #onFailure(err: unknown): void {
     const { logger, name } = this.#options;
-    if (!this.#isFailing) logger.warn({ err, hook: name }, 'a hook failed; its last answer stands');
+    if (!this.#isFailing) logger.warn({ err, hook: name }, 'a hook failed; using its last answer');
     this.#isFailing = true;
   }
 }

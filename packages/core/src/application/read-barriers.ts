@@ -17,7 +17,7 @@ import type { Slot } from '../paxos/slot.ts';
 interface Waiter {
   readonly deadlineMs: number;
   /** The awaited slot, or undefined for a linearizable read. */
-  readonly atLeast: Slot | undefined;
+  readonly awaitedSlot: Slot | undefined;
   readonly resolve: (slot: Slot) => void;
   readonly reject: (error: RslError) => void;
   settled: boolean;
@@ -80,7 +80,7 @@ export class ReadBarriers {
     for (const waiter of waiters) this.#resolve(waiter, slot);
   }
 
-  /** Resolves a ready read once the next slot has executed or a snapshot has been installed. */
+  /** Delays a ready read until the next slot has executed or a snapshot has been installed. */
   deferRead(read: ReadId): void {
     this.#deferredReads.push(read);
   }
@@ -104,7 +104,10 @@ export class ReadBarriers {
     }
   }
 
-  /** Removes and returns the read requests with no waiters left. Then fails overdue waiters. */
+  /**
+   * Fails overdue waiters. Also removes the read requests whose waiters had all settled before this
+   * call, and returns their IDs.
+   */
   expire(nowMs: number, explain: Explain = () => undefined): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
@@ -119,7 +122,7 @@ export class ReadBarriers {
   #expireWaiters(nowMs: number, explain: Explain): void {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
-    for (const waiter of this.#all()) {
+    for (const waiter of this.#allWaiters()) {
       if (waiter.settled) continue;
       if (waiter.deadlineMs > nowMs) {
         this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, waiter.deadlineMs);
@@ -128,13 +131,13 @@ export class ReadBarriers {
   }
 
   rejectAll(error: RslError): void {
-    for (const waiter of this.#all()) this.#fail(waiter, error);
+    for (const waiter of this.#allWaiters()) this.#fail(waiter, error);
     this.#inFlight.clear();
     this.#queued = [];
   }
 
   #wait(
-    atLeast: Slot | undefined,
+    awaitedSlot: Slot | undefined,
     deadlineMs: number,
     signal: AbortSignal | undefined,
     enqueue: (waiter: Waiter) => void,
@@ -149,7 +152,7 @@ export class ReadBarriers {
     if (signal?.aborted) return Promise.reject(new AbortedError(signal.reason));
     return new Promise((resolve, reject) => {
       const cleanUp = (): void => {};
-      const waiter: Waiter = { deadlineMs, atLeast, resolve, reject, settled: false, cleanUp };
+      const waiter: Waiter = { deadlineMs, awaitedSlot, resolve, reject, settled: false, cleanUp };
       enqueue(waiter);
       this.#waiterCount += 1;
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
@@ -176,7 +179,7 @@ export class ReadBarriers {
     waiter.settled = true;
     waiter.cleanUp();
     this.#waiterCount -= 1;
-    if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);
+    if (waiter.awaitedSlot !== undefined) this.#removeFromSlot(waiter.awaitedSlot, waiter);
   }
 
   /** Removes a settled waiter immediately, because its slot may not execute for a long time. */
@@ -186,15 +189,15 @@ export class ReadBarriers {
     if (waiters?.size === 0) this.#waitersBySlot.delete(slot);
   }
 
-  *#all(): Iterable<Waiter> {
+  *#allWaiters(): Iterable<Waiter> {
     for (const waiters of this.#inFlight.values()) yield* waiters;
     for (const waiters of this.#waitersBySlot.values()) yield* waiters;
     yield* this.#queued;
   }
 }
 
-function deadlineError({ atLeast }: Waiter, explain: Explain): RslError {
-  if (atLeast !== undefined) return new SlotNotReachedError(atLeast);
+function deadlineError({ awaitedSlot }: Waiter, explain: Explain): RslError {
+  if (awaitedSlot !== undefined) return new SlotNotReachedError(awaitedSlot);
   const message = 'no leader with a quorum responded before the deadline; try again';
   const explanation = explain();
   return new NotLeaderError(explanation === undefined ? message : `${message}. ${explanation}`);

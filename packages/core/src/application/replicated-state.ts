@@ -1,6 +1,8 @@
 /**
- * Saves and loads images. An image is the content of a snapshot: the state machine's state, the
- * client sessions, the group's settings, the running checksums, the time and the batch ballot.
+ * Saves and loads images. An *image* is the content of a snapshot. It holds:
+ * - the state machine's state, the client sessions and the group's settings;
+ * - the running checksums of all executed slots, which replicas compare to detect divergence;
+ * - the replicated time, and the highest ballot of any executed batch.
  */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
@@ -57,8 +59,8 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   /**
-   * True if other replicas would save the same bytes. False while a client session on this replica
-   * is missing one of the command results that it should retain.
+   * True if other replicas would save the same bytes. Sessions cache command results, so this is
+   * false while this replica lacks a result that should be cached.
    */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;
@@ -66,8 +68,8 @@ export class LocalReplicatedState implements ReplicatedState {
 
   /**
    * True if the state machine persists its own state. Such a state machine does not re-execute the
-   * log, so the running checksums are lost at every restart. Its images always omit the checksums,
-   * so that they are identical on all replicas.
+   * log, so a replica loses its running checksums when it restarts. To keep images identical on all
+   * replicas, `save` then always omits the checksums.
    */
   get #isPersistent(): boolean {
     return this.#machine.open !== undefined;
@@ -107,6 +109,7 @@ export class LocalReplicatedState implements ReplicatedState {
     if (slot <= runner.executedThrough) {
       throw new FrameError(`cannot load an image of slot ${slot}, which has already executed`);
     }
+    // Neither the ballot nor leader time (the clock for session timeouts) may go backward.
     if (
       sessions.leaderTimeMs < runner.sessions.leaderTimeMs ||
       compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0

@@ -11,7 +11,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 
 const replayReadBytesMax = 1024 * 1024;
-/** The replay lets the event loop run this often, because other replicas may share the process. */
+/** The replay yields to the event loop at this interval, so that other replicas can run. */
 const replaySliceMs = 10;
 
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
@@ -39,8 +39,8 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // Check for a gap before the log even if the state machine persists its own state. That state
-    // does not include the sessions, or the timestamp and ballot of the latest batch.
+    // The snapshot must reach the start of the log, even if the state machine persists its own
+    // state. That state lacks the sessions, and the timestamp and ballot of the latest batch.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot')

@@ -3,8 +3,8 @@
  * hashes the slot's outcomes, which replicas compare to detect divergence. Errors are always
  * hashed, but results are hashed only in a sample of the slots.
  *
- * A `position` is an index into all commands of the slot. `i` is an index into only the commands
- * that execute.
+ * Some commands, such as duplicates, do not execute. A `position` is an index into all commands of
+ * the slot, whereas `i` is an index into the commands that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import { crc32 } from '../codec/checksum.ts';
@@ -26,8 +26,8 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
   /**
-   * True if the `skip` option lists any slots. A command that appears to be a duplicate may then
-   * never have executed, because its first copy may have been skipped.
+   * True if the operator has listed slots in the `skip` option. A duplicate command may then never
+   * have executed, because the original may have been in a skipped slot.
    */
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
@@ -183,7 +183,10 @@ export class ResultDispatcher implements BatchResults {
   }
 }
 
-/** Sampling aims at an average of this many commands, or bytes of commands, per executed slot. */
+/**
+ * The sampling budget: the number of commands, and of command bytes, to sample per slot on average.
+ * A slot that is n times this size is sampled with probability 1/n.
+ */
 const sampledCommandsPerSlot = 2;
 const sampledBytesPerSlot = 1_024;
 /** On average, at least one in this many slots is sampled, however large the slots are. */

@@ -88,7 +88,7 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
-    this.#api.computeDeadline(timeoutMs); // An invalid timeout must throw.
+    this.#api.computeDeadline(timeoutMs); // Called only to throw if the timeout is invalid.
     const options = timeoutMs === undefined ? {} : { timeoutMs };
     const sessionRef = { slot, offset, acknowledged };
     const guarded = this.#api.guard(results);
@@ -98,18 +98,18 @@ export class LocalSessionRelay implements SessionRelay {
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     if (skipsRoleCheck && (admitCommand ?? decodeCommand) === undefined)
       this.#proposeRun(call, 0, commands);
-    else this.#proposeAdmitted(call, commands, skipsRoleCheck ? undefined : role);
+    else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
   }
 
-  /** Like `admit`, but first checks that `role` allows the command. */
-  #admitAs(role: Role, command: Uint8Array): Uint8Array | RslError {
-    const admitted = this.#refusalOf(role, command) ?? admit(command, this.#codec);
-    if (admitted === command || admitted instanceof RslError) return admitted;
+  /** Like `validate`, but first checks that `role` allows the command. */
+  #validateForRole(role: Role, command: Uint8Array): Uint8Array | RslError {
+    const validated = this.#roleErrorOf(role, command) ?? validate(command, this.#codec);
+    if (validated === command || validated instanceof RslError) return validated;
     // The codec rewrote the command. Check the role again for the bytes that will execute.
-    return this.#refusalOf(role, admitted) ?? admitted;
+    return this.#roleErrorOf(role, validated) ?? validated;
   }
 
-  #refusalOf(role: Role, command: Uint8Array): RslError | undefined {
+  #roleErrorOf(role: Role, command: Uint8Array): RslError | undefined {
     try {
       checkRole(role, 'read-write', 'a command');
       checkRole(role, this.#machine.commandRole?.(command) ?? 'read-write', 'this command');
@@ -120,26 +120,26 @@ export class LocalSessionRelay implements SessionRelay {
   }
 
   /**
-   * Validates each command and proposes the valid ones. A rejected command leaves a gap in the
-   * session's sequence numbers, which is allowed.
+   * Validates each command and proposes the valid ones. An undefined `role` skips the role check. A
+   * rejected command leaves a gap in the session's sequence numbers, which is allowed.
    */
-  #proposeAdmitted(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
+  #validateAndPropose(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
     const count = commandCountOf(commands);
     let run: Uint8Array[] = [];
     for (let i = 0; i < count; i += 1) {
       const command = commandAt(commands, i);
-      const admitted =
-        role === undefined ? admit(command, this.#codec) : this.#admitAs(role, command);
-      if (admitted instanceof RslError) {
+      const validated =
+        role === undefined ? validate(command, this.#codec) : this.#validateForRole(role, command);
+      if (validated instanceof RslError) {
         this.#proposeRun(call, i - run.length, run);
         run = [];
-        call.results.error(i, admitted);
-      } else run.push(admitted);
+        call.results.error(i, validated);
+      } else run.push(validated);
     }
     this.#proposeRun(call, count - run.length, run);
   }
 
-  /** Proposes consecutive commands of a call. The first has the index `from` in that call. */
+  /** Proposes `run`: consecutive commands of `call`, starting at index `from`. */
   #proposeRun(call: RelayedCall, from: number, run: CommandList): void {
     const count = commandCountOf(run);
     if (count === 0) return;
@@ -147,7 +147,7 @@ export class LocalSessionRelay implements SessionRelay {
     const placement = call.isExclusive ? 'exclusive' : undefined;
     const tag: SessionTag = { session, firstSessionSequence: firstSequence + from, placement };
     try {
-      this.#api.proposeMany(run, from === 0 ? results : shifted(results, from), options, tag);
+      this.#api.proposeMany(run, from === 0 ? results : shiftIndexes(results, from), options, tag);
     } catch (thrown) {
       const error = asRslError(thrown);
       // Proposing the commands one by one confines the error to the command that caused it.
@@ -194,7 +194,7 @@ const commandErrorCodes: ReadonlySet<string> = new Set([
  * Validates a command. Returns the bytes to propose, or the error to reject it with. An undecodable
  * command must stay out of the log, because a state machine that throws on it stops the replica.
  */
-function admit(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
+function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
   try {
     if (codec.admitCommand !== undefined) return codec.admitCommand(command);
     codec.decodeCommand?.(command);
@@ -205,7 +205,7 @@ function admit(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
   }
 }
 
-const shifted = (results: Required<ResultListener>, by: number): ResultListener => ({
+const shiftIndexes = (results: Required<ResultListener>, by: number): ResultListener => ({
   result: (i, result) => results.result(by + i, result),
   resultRange: (i, bytes, start, end) => results.resultRange(by + i, bytes, start, end),
   error: (i, error) => results.error(by + i, error),

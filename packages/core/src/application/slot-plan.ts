@@ -1,8 +1,10 @@
 /**
  * Decides which commands of a slot execute, and presents them to the state machine as a batch.
- * Control commands (such as opening a session), duplicates and rejected commands are
- * excluded. A `position` is an index into all commands of the slot; `i` is an index into those that
- * execute. A slot consists of segments, each holding consecutive commands from one sender.
+ * Control commands (such as opening a session), duplicates and rejected commands are excluded. A
+ * slot consists of segments, each holding consecutive commands from one sender.
+ *
+ * A `position` is an index into all commands of the slot. A parameter `i` is an index into the
+ * commands that execute.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import { type GroupSettings, initialGroupSettings } from '../codec/group-settings.ts';
@@ -51,7 +53,7 @@ export class SlotPlan implements Batch {
   readonly #sessions: SessionTable;
   readonly results = new SlotResults();
   /** The positions of the commands that execute. Unused if `#executesAll` is true. */
-  #included = new Uint32Array(16);
+  #includedPositions = new Uint32Array(16);
   #includedCount = 0;
   /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
@@ -107,13 +109,13 @@ export class SlotPlan implements Batch {
   }
 
   positionOf(i: number): number {
-    return this.#executesAll ? i : (this.#included[i] as number);
+    return this.#executesAll ? i : (this.#includedPositions[i] as number);
   }
 
   /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
     const isAll = this.#executesAll || this.#includedCount === this.#reader.count;
-    return isAll ? undefined : this.#included.slice(0, this.#includedCount);
+    return isAll ? undefined : this.#includedPositions.slice(0, this.#includedCount);
   }
 
   // ---- before execution
@@ -146,10 +148,10 @@ export class SlotPlan implements Batch {
     this.#runs = [];
     this.#runNumbers.fill(0, 0, count);
     this.#hasResult.fill(0, 0, count);
-    if (this.#included.length >= count) return;
+    if (this.#includedPositions.length >= count) return;
     this.#runNumbers = new Uint32Array(2 * count);
     this.#hasResult = new Uint8Array(2 * count);
-    this.#included = new Uint32Array(2 * count);
+    this.#includedPositions = new Uint32Array(2 * count);
   }
 
   #planSegment({ count, isControl, session, version }: SegmentHeader, first: number): void {
@@ -198,7 +200,7 @@ export class SlotPlan implements Batch {
   }
 
   #include(position: number, count: number): void {
-    const included = this.#included;
+    const included = this.#includedPositions;
     const before = this.#includedCount;
     for (let i = 0; i < count; i += 1) included[before + i] = position + i;
     this.#includedCount += count;

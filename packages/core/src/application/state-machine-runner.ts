@@ -1,6 +1,6 @@
 /**
  * Executes decided slots on the state machine. Also tracks the rest of the replicated state: the
- * time, the client sessions, the group's settings and the running checksums.
+ * time, the client sessions, the group's settings, and the checksums that reveal divergence.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
@@ -40,7 +40,7 @@ export type ExecutingMachine = Pick<
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** Stands in for the hash of a skipped slot's results and errors. A no-op uses 0 instead. */
+/** Used for a skipped slot in place of the hash of its results and errors. A no-op uses 0. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -112,8 +112,8 @@ export class StateMachineRunner {
   }
 
   /**
-   * Suspends execution until a snapshot is installed, because the local state is lost. After that,
-   * the slots up to `replayThrough` count as log replay, in which no caller awaits a result.
+   * Suspends execution until a snapshot is installed, because the local state is lost. When
+   * execution resumes, the slots up to `replayThrough` are treated as log replay.
    */
   awaitSnapshot(replayThrough: Slot): void {
     this.#isAwaitingSnapshot = true;
@@ -180,11 +180,11 @@ export class StateMachineRunner {
    * Each batch carries the ballot of the leader that created it. If an earlier slot held a batch
    * with a higher ballot, this batch is *void*: every replica ignores it. That happens when an
    * acceptor votes for an old leader's batch after a newer leader has taken over, and a still newer
-   * leader adopts the vote. Once a newer leader's batch has executed, the commands still pending
-   * with the old leader can therefore never execute, so it is safe to resend them.
+   * leader adopts the vote. This rule makes resending safe: once a newer leader's batch has
+   * executed, the commands still pending with the old leader can never execute.
    *
-   * Any exception from the state machine is rethrown as StateMachineFailedError, which is fatal.
-   * So is IncompatibleError, thrown if the slot moves the group to a version that is too new.
+   * Throws StateMachineFailedError if the state machine throws, and IncompatibleError if the slot
+   * moves the group to a version that is too new. Both errors are fatal.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
     requires(() => slot === this.executedThrough + 1, 'executed-1 slots execute in order (P7)');
@@ -202,17 +202,17 @@ export class StateMachineRunner {
       if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
     } catch (error) {
       const code = error instanceof RslError ? error.code : undefined;
-      const isExplained = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
-      throw isExplained ? error : new StateMachineFailedError(slot, error);
+      const isKnownError = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
+      throw isKnownError ? error : new StateMachineFailedError(slot, error);
     }
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // Restart the running checksums if this slot's hash cannot be computed. That happens if the
-    // state machine applied the slot before the restart, so its outcomes are unknown. It also
-    // happens up to the first batch of a truncated log: whether results are hashed depends on the
-    // time before the slot, and that time is unknown.
-    const lacksTime = previousTimeMs === 0 && !this.checksums.isComplete;
-    if (slot <= this.#appliedThrough || lacksTime) this.checksums.restart(slot, undefined);
+    // Restart the checksums if this slot's results and errors cannot be hashed:
+    // - If the state machine applied the slot before the replica started, they are unknown.
+    // - Results are hashed only in some slots, chosen partly by `previousTimeMs`. When replaying a
+    //   truncated log, that time is unknown until a batch has executed.
+    const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
+    if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(

@@ -30,8 +30,7 @@ export class TransferApi {
     this.#application.throwIfClosed();
     if (signal?.aborted) throw new AbortedError(signal.reason);
     const id = (this.#lastCallId += 1);
-    // Ignore a failure to cancel. It means that the engine has stopped, which ends the transfer
-    // too.
+    // Cancelling fails only if the engine has stopped, which also ends the transfer.
     const cancel = (): void => void this.#engine.call('cancelTransfer', id).catch(() => {});
     signal?.addEventListener('abort', cancel, { once: true });
     try {

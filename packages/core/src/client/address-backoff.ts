@@ -1,13 +1,14 @@
 /**
- * Tracks a cooldown for each address that a client has disconnected from. Without it, the client
- * would keep following redirects to a leader that is down, or that only this client cannot reach.
+ * Tracks a cooldown for each address that a client has disconnected from. Without cooldowns, the
+ * client would keep following redirects to a leader that is down or that this client cannot reach.
  */
 import type { ClientTimings } from './client-options.ts';
 
 /**
- * A cooldown resets once a connection has lasted this many times the previous cooldown. The factor
- * exceeds 1 because, if two replicas keep redirecting the client to each other, each connection
- * lasts for the other address's cooldown. The cooldowns must keep growing in that case.
+ * An address's cooldown doubles with each disconnect, but resets if the connection lasted longer
+ * than this multiple of the previous cooldown. A factor of 1 would be too low. If two replicas keep
+ * redirecting the client to each other, each connection lasts about one cooldown, and the cooldowns
+ * must still grow.
  */
 const resetFactor = 4;
 

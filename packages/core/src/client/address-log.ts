@@ -1,4 +1,7 @@
-/** Records the result of a client's last attempt at each address, and builds errors from them. */
+/**
+ * Records the result of a client's last attempt to connect to each address, and builds errors that
+ * list these results.
+ */
 import {
   ClientRefusedError,
   ConnectError,
@@ -72,26 +75,26 @@ export class AddressLog {
     if (mayExecute) return this.#outcomeUnknownError('the command timed out');
     if (isReached) {
       const problem = `no leader of group ${this.#group} answered before the timeout`;
-      return new NotLeaderError(...this.#report(problem, 'Try again'));
+      return new NotLeaderError(...this.#buildErrorArgs(problem, 'Try again'));
     }
     const problem = `no replica of group ${this.#group} was reached before the timeout`;
     const advice = [...this.#configured.values()].some(({ kind }) => kind === 'refusal')
       ? 'Some addresses refused this client; check the options `group`, `addresses` and `tls`'
       : 'Check the addresses, and that the replicas are running';
-    return new UnreachableError(...this.#report(problem, advice));
+    return new UnreachableError(...this.#buildErrorArgs(problem, advice));
   }
 
   /** The error for a call that fails because `isRefusedEverywhere` is true. */
   refusalError(mayExecute: boolean): RslError {
-    const isTls = [...this.#configured.values()].some(
+    const hasTlsError = [...this.#configured.values()].some(
       ({ error }) => error instanceof ConnectError && error.reason === 'tls',
     );
-    const problem = isTls
+    const problem = hasTlsError
       ? `TLS prevents a connection to group ${this.#group}`
       : `no address serves group ${this.#group}`;
-    const advice = isTls ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
+    const advice = hasTlsError ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
     if (mayExecute) return this.#outcomeUnknownError(problem);
-    return new ClientRefusedError(...this.#report(problem, advice));
+    return new ClientRefusedError(...this.#buildErrorArgs(problem, advice));
   }
 
   /** The error for a call that fails because a replica has refused the login with `denial`. */
@@ -101,14 +104,14 @@ export class AddressLog {
 
   #outcomeUnknownError(problem: string): RslError {
     const advice = 'It was sent and may still execute; check its effect before sending it again';
-    return new OutcomeUnknownError(...this.#report(problem, advice));
+    return new OutcomeUnknownError(...this.#buildErrorArgs(problem, advice));
   }
 
   /**
    * Returns the constructor arguments for an error that lists each address's answer. Its `cause` is
    * the connection error, or an AggregateError if several addresses had errors.
    */
-  #report(problem: string, advice: string): [message: string, options: ErrorOptions] {
+  #buildErrorArgs(problem: string, advice: string): [message: string, options: ErrorOptions] {
     const answers = [...this.#configured, ...this.#redirects];
     const lines = answers.map(([address, { description }]) => `${address}: ${description}`);
     const message = `${problem}. ${advice}. The client tried:\n  ${lines.join('\n  ')}`;

@@ -29,16 +29,20 @@ interface Usage {
   readonly extraBytesMax: number;
   bytes: number;
   /**
-   * The budget's update count when the connection last made progress: it completed work, or `bytes`
-   * doubled or halved. `progressBytes` is the value of `bytes` after the last doubling or halving.
+   * The value of `BufferBudget.#updates` when the connection last made progress. Progress means
+   * that the connection completed work, or that `bytes` doubled or halved.
    */
   progressAt: number;
+  /** The value of `bytes` when it last doubled or halved. */
   progressBytes: number;
 }
 
 /** One connection's part of a {@link BufferBudget}. */
 export interface BufferAccount {
-  /** True if the connection should take on no more work until its earlier work is done. */
+  /**
+   * True if memory is scarce and the connection holds more than its share. It should then accept no
+   * more work until its earlier work is done.
+   */
   isOverShare(): boolean;
   /** Measures the connection. This may evict any connection, including this one. */
   update(): void;
@@ -128,6 +132,7 @@ export class BufferBudget {
       bytes * (1 + this.#updates - progressAt);
     const bySize = [...this.#usages].sort((a, b) => a.bytes - b.bytes);
     for (const usage of [...bySize].sort((a, b) => score(b) - score(a))) {
+      // Find the largest remaining connection. Those evicted so far have 0 bytes.
       while (bySize.at(-1)?.bytes === 0) bySize.pop();
       this.#largest = bySize.at(-1);
       if (this.#countedBytes <= (7 / 8) * this.bytesMax) return;

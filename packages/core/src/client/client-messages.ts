@@ -31,7 +31,7 @@ export interface LeaderHint {
   readonly kind: 'leader';
   /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
   readonly address: string;
-  /** Describes the sender for error messages, as in `knows no leader`. */
+  /** The replica's condition, such as `knows no leader`. The client quotes it in error messages. */
   readonly condition: string;
 }
 
@@ -65,7 +65,9 @@ export interface ClientResults {
   readonly segment: Uint8Array;
 }
 
-/** One command failed. `slot` and `offset` locate the command that opened its session. */
+/**
+ * One command failed. `slot` and `offset` identify its session, by where the session was opened.
+ */
 export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;

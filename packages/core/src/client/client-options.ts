@@ -24,8 +24,7 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /**
    * The maximum number of commands from the oldest pending command to the newest, including
-   * finished commands in between. The client sends the first 4,096 of them and queues the
-   * remainder.
+   * finished commands in between. Only the oldest 4,096 are sent; newer commands wait in a queue.
    */
   pendingCommandsMax: 65_536,
   pendingQueriesMax: 65_536,
@@ -48,7 +47,7 @@ export const defaultClientLimits = {
 /** The limits of a client: integers from 1 to 2^31. */
 export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
 
-/** The timeout that a replica applies to a client's command before it reports a failure. */
+/** How long a replica waits for a client's command to finish before it reports a failure. */
 export const relayTimeoutMs = 10_000;
 
 /** The default timings of a client, in milliseconds of a monotonic clock. */
@@ -67,8 +66,9 @@ export const defaultClientTimings = {
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,
   /**
-   * After disconnecting from an address, the client ignores redirects to it for this long. Each
-   * disconnect doubles this cooldown. It resets if a connection lasts over 4 times the cooldown.
+   * After disconnecting from an address, the client ignores redirects to that address for a
+   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. A connection that
+   * lasts over 4 times the previous cooldown resets it to the minimum.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,

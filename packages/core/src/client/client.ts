@@ -30,14 +30,18 @@ import { checkCallOptions, noOptions } from '../options.ts';
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
    * Executes a command once and resolves with its result. The client resends the command across
-   * leader changes and reconnects, and its session prevents duplicates. Rejects with
-   * RSL_OUTCOME_UNKNOWN on a timeout after the command was sent, RSL_SESSION_EXPIRED if the session
-   * ends first, or RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`). If a
-   * replica rejects a resent command whose earlier copy may execute, the error is
-   * RSL_OUTCOME_UNKNOWN, and its `cause` is the rejection.
+   * leader changes and reconnects, and its session prevents duplicates. Rejects with:
+   * - RSL_OUTCOME_UNKNOWN if the call times out after the command was sent.
+   * - RSL_OUTCOME_UNKNOWN if a replica rejects a resent command, but an earlier attempt may
+   *   execute. The error's `cause` is the rejection.
+   * - RSL_SESSION_EXPIRED if the session ends before the result arrives.
+   * - RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
    */
   propose(command: C, options?: Omit<ProposeOptions, 'last'>): Promise<R>;
-  /** Like `propose`, but takes encoded commands and a listener. If it throws, nothing is sent. */
+  /**
+   * Like `propose`, but takes encoded commands and a listener. If this method throws, nothing is
+   * sent.
+   */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -52,13 +56,13 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
    * Like `query`, but takes encoded queries and passes the encoded results to a listener. A large
    * call is split into several requests, so later queries may see a later state than earlier ones.
-   * If it throws, nothing is sent.
+   * If this method throws, nothing is sent.
    */
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
   /**
-   * The highest slot reflected by any query result so far, or 0. Pass it as `consistency:
-   * { atLeast }` to get monotonic reads across replicas. Linearizable queries see all completed
-   * writes. For `atLeast` to see a write, pass the slot of that command, taken from its result.
+   * The highest slot reflected by any query result so far, or 0. Pass it as
+   * `consistency: { atLeast }` to get monotonic reads across replicas. To be sure to see a write,
+   * use a linearizable query, or have the command return its slot and pass that slot as `atLeast`.
    */
   readonly seenThrough: Slot;
   /** Fetches the status of the connected replica. */

@@ -70,10 +70,10 @@ const timeoutMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead of a queued message, and of a pending request. */
 const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
-/** While memory is scarce, a send queue of this size counts as a client that is not reading. */
+/** While memory is scarce, a client with this much queued output is treated as not reading. */
 const slowReaderBytes = 1024 * 1024;
 const emptyBytes = new Uint8Array(0);
-const loginEvents: Readonly<Record<string, RefusalEvent>> = {
+const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
   RSL_OVERLOADED: 'auth-overloaded',
   RSL_PERMISSION_DENIED: 'permission-denied',
 };
@@ -86,7 +86,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
   #backlog: OutgoingMessage[] = [];
   #hasHello = false;
-  /** Undefined until the client has logged in. Until then it is sent nothing but a refusal. */
+  /** The logged-in user. While this is undefined, the client is sent nothing but a refusal. */
   #principal: Principal | undefined;
   #loginTicks = 0;
   /**
@@ -103,14 +103,12 @@ export class GatewayConnection implements ClientConnectionEvents {
   #hasResultBacklog = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
-  /** The commands in `#pendingCount` whose results wait for the scheduled flush. */
+  /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
   readonly #account: BufferAccount;
   /** The memory used by `#backlog`, `#held` and the pending requests. */
   #messageBytes = 0;
-  /**
-   * Callbacks that resume query requests, which wait until the client has read earlier responses.
-   */
+  /** The resume callbacks of query requests that are waiting for `#backlog` to empty. */
   #waitingQueries: (() => void)[] = [];
   /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
@@ -119,7 +117,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context = context;
     const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
     this.#account = context.budget.open(
-      { measure: () => this.#measure(), evict: (reason) => this.#evict(reason) },
+      { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
       sendQueueBytesMax + 2 * frameBytesMax,
     );
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
@@ -174,7 +172,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.connection.close();
   }
 
-  #measure(): number {
+  #measureMemory(): number {
     const { queuedBytes, receiveBufferBytes = 0 } = this.#context.connection;
     return queuedBytes + receiveBufferBytes + this.#results.memoryBytes + this.#messageBytes;
   }
@@ -244,12 +242,12 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { access, connection } = this.#context;
     const error = asRslError(thrown);
     const fields = { certificate: connection.identity?.name, error: error.message };
-    access.logRefusal(loginEvents[error.code] ?? 'auth-failed', connection.remote, fields);
+    access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
     this.#sendOrQueue({ kind: 'denied', number: 0, error: toWireError(error) });
     this.end();
   }
 
-  /** Disconnects a removed or changed user, who must log in again under the new users file. */
+  /** Disconnects the client if its user is removed or changed, so that it must log in again. */
   readonly #onRevoked = (): void => this.end();
 
   #onLoggedIn(principal: Principal): void {
@@ -265,9 +263,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
   }
 
-  /**
-   * Throws unless the client may write, and `session` either belongs to the client or has ended.
-   */
+  /** Throws if the client may not write, or if `session` may belong to another user. */
   #checkSession(session: string, { name, owner, role }: Principal): void {
     checkRole(role, 'read-write', 'a command');
     if (name === undefined) return;
@@ -302,7 +298,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       for (const next of held) this.#onMessage(next, principal);
       this.#updatePending(0);
     } catch {
-      // The replica is still behind, or a held message is invalid. The client resends elsewhere.
+      // The replica is still behind, or a held message is invalid. Disconnect, so that the client
+      // resends its commands to another replica.
       this.end();
     }
   }
@@ -414,7 +411,7 @@ export class GatewayConnection implements ClientConnectionEvents {
         return { slot: 0, bytes: emptyBytes };
       case 'close':
         await relay.close(body.session, options);
-        // The client disconnects on this response, so the last results must precede it.
+        // Send the last results first, because the client disconnects when it gets this response.
         this.#flush();
         return { slot: 0, bytes: emptyBytes };
       case 'status':
@@ -446,7 +443,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       await replica.barrier('local', barrierOptions);
     }
     if (this.#isClosed) return;
-    const bytes = executeQueryBatch(queries, this.#restrict(query, role));
+    const bytes = executeQueryBatch(queries, this.#withRoleCheck(query, role));
     // Report the current slot, because more slots may have executed since the barrier resolved.
     const slot = replica.executedThrough;
     this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
@@ -459,7 +456,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /** Wraps `query` so that it first checks the role that each query needs. */
-  #restrict(query: Query, role: Role): Query {
+  #withRoleCheck(query: Query, role: Role): Query {
     const { queryRole } = this.#context;
     if (queryRole === undefined || role === 'admin') return query;
     return (bytes) => {

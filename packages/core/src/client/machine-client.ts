@@ -1,19 +1,18 @@
 /** Calls the commands and queries of a machine from `defineMachine` through a remote client. */
-import { callsOfAnyName } from '../machine/calls.ts';
+import { createCallProxy } from '../machine/calls.ts';
 import type { Commands, Machine, Queries } from '../machine/define-machine.ts';
 import type { Invocation } from '../machine/machine-codec.ts';
 import type { Client } from './client.ts';
 
 /**
- * Returns typed functions that call the commands and queries of machine `M`. `client` must have
- * been created with `machineCodec()`. `connect` from @rsl/node creates both the client and these
- * functions.
+ * Returns typed functions that call the commands and queries of machine `M`. `client` must use
+ * `machineCodec()`. `connect` from @rsl/node creates both the client and these functions.
  */
 export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,
 ): { readonly commands: Commands<M>; readonly queries: Queries<M> } {
   return {
-    commands: callsOfAnyName((call, options) => client.propose(call, options)) as Commands<M>,
-    queries: callsOfAnyName((call, options) => client.query(call, options)) as Queries<M>,
+    commands: createCallProxy((call, options) => client.propose(call, options)) as Commands<M>,
+    queries: createCallProxy((call, options) => client.query(call, options)) as Queries<M>,
   };
 }

@@ -42,7 +42,7 @@ export interface SentBatch {
 
 export class PendingQueries {
   readonly #limits: ClientLimits;
-  readonly #nextNumber: () => number;
+  readonly #nextRequestNumber: () => number;
   readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
   readonly #sent = new Map<number, SentBatch>();
   /**
@@ -53,13 +53,13 @@ export class PendingQueries {
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   count = 0;
-  /** The highest slot that any response has reflected. */
+  /** The highest slot reported in any response. */
   seenThrough: Slot = 0;
 
   /** `nextNumber` returns an unused request number. */
   constructor(limits: ClientLimits, nextNumber: () => number) {
     this.#limits = limits;
-    this.#nextNumber = nextNumber;
+    this.#nextRequestNumber = nextNumber;
   }
 
   get hasInFlight(): boolean {
@@ -80,9 +80,9 @@ export class PendingQueries {
   add(query: PendingQuery): void {
     const { signal } = query;
     if (signal !== undefined) {
-      const sharing = this.#bySignal.get(signal);
-      if (sharing === undefined) signal.addEventListener('abort', this.#onAbort);
-      this.#bySignal.set(signal, (sharing ?? new Set<PendingQuery>()).add(query));
+      const queriesWithSignal = this.#bySignal.get(signal);
+      if (queriesWithSignal === undefined) signal.addEventListener('abort', this.#onAbort);
+      this.#bySignal.set(signal, (queriesWithSignal ?? new Set<PendingQuery>()).add(query));
     }
     this.count += 1;
     this.#pendingBytes += query.bytes.length;
@@ -102,12 +102,13 @@ export class PendingQueries {
       let countMax = this.#limits.frameCommandsMax;
       while (unsent.size > 0) {
         const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
-        const request = requestFor(queries, consistency, this.#nextNumber(), nowMs);
+        const request = requestFor(queries, consistency, this.#nextRequestNumber(), nowMs);
         try {
           if (!send(request)) return;
           this.#markSent(request.number, queries);
         } catch (error) {
           if (!(error instanceof RangeError)) throw error;
+          // The request is too large for the connection. Halve it, or fail its only query.
           if (queries.length > 1) countMax = queries.length >> 1;
           else for (const query of queries) this.#fail(query, tooLargeError(error));
         }
@@ -115,7 +116,7 @@ export class PendingQueries {
     }
   }
 
-  /** Marks every query as unsent, so that it is resent on the new connection. */
+  /** Marks every query as unsent, so that it is resent after a reconnect. */
   requeueAll(): void {
     for (const batch of this.#sent.values()) this.#requeue(batch, 0);
   }
@@ -140,7 +141,10 @@ export class PendingQueries {
     }
   }
 
-  /** Returns true if the queries will be resent, in which case the caller should back off. */
+  /**
+   * Requeues or fails the queries of a denied request. Returns true if they were requeued, in which
+   * case the caller should back off.
+   */
   onDenied({ error, number }: RequestDenied): boolean {
     const batch = this.#sent.get(number);
     if (batch === undefined) return false;
@@ -167,9 +171,7 @@ export class PendingQueries {
     for (const query of this.#all()) this.#fail(query, error);
   }
 
-  /**
-   * Returns all pending queries as a copy, because listeners may add or abort queries meanwhile.
-   */
+  /** Returns a copy of the pending queries, which is safe to iterate while callbacks run. */
   #all(): PendingQuery[] {
     const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
     const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
@@ -189,7 +191,7 @@ export class PendingQueries {
     const batch = { number, queries, pendingCount: queries.length };
     this.#sent.set(number, batch);
     for (const query of queries) {
-      this.#leavePlace(query);
+      this.#detach(query);
       query.place = batch;
     }
   }
@@ -198,12 +200,12 @@ export class PendingQueries {
   #requeue(batch: SentBatch, from: number): void {
     for (const query of batch.queries.slice(from)) {
       if (query.place !== batch) continue;
-      this.#leavePlace(query);
+      this.#detach(query);
       this.#enqueue(query);
     }
   }
 
-  #leavePlace(query: PendingQuery): void {
+  #detach(query: PendingQuery): void {
     const { place } = query;
     query.place = undefined;
     if (place instanceof Set) {
@@ -222,7 +224,7 @@ export class PendingQueries {
   /** Removes the query. Returns false if it has already ended. */
   #end(query: PendingQuery): boolean {
     if (query.place === undefined) return false;
-    this.#leavePlace(query);
+    this.#detach(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
     if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
@@ -235,9 +237,9 @@ export class PendingQueries {
   }
 
   #forgetSignal(query: PendingQuery, signal: AbortSignal): void {
-    const sharing = this.#bySignal.get(signal);
-    sharing?.delete(query);
-    if (sharing?.size !== 0) return;
+    const queriesWithSignal = this.#bySignal.get(signal);
+    queriesWithSignal?.delete(query);
+    if (queriesWithSignal?.size !== 0) return;
     this.#bySignal.delete(signal);
     signal.removeEventListener('abort', this.#onAbort);
   }
@@ -265,7 +267,7 @@ function requestFor(
   number: number,
   nowMs: number,
 ): ClientRequest {
-  // The replica waits for the latest deadline. The client enforces the earlier ones.
+  // Send the latest deadline to the replica. The client enforces the earlier deadlines itself.
   const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
   const consistency = typeof level === 'number' ? { atLeast: level } : level;
   const body = { what: 'queries', consistency } as const;

@@ -92,7 +92,9 @@ export class PendingRequests {
     this.#remove(response.number)?.resolve(response);
   }
 
-  /** Returns true if the request will be retried, in which case the caller should back off. */
+  /**
+   * Retries or fails a denied request. Returns true for a retry; the caller should then back off.
+   */
   onDenied({ number, error }: RequestDenied): boolean {
     const pending = this.#pending.get(number);
     if (pending === undefined) return false;

@@ -102,7 +102,7 @@ class AwaitedQuery implements PendingQuery {
   }
 }
 
-/** Query number `index` of a call to `queryMany`. */
+/** One query of a `queryMany` call. Its result goes to `listener`, together with its `index`. */
 class ListenerQuery implements PendingQuery {
   readonly bytes: Uint8Array;
   readonly consistency: Consistency;

@@ -17,13 +17,11 @@ import { checkWireError, parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 import { fromWireError, toWireError } from './wire-error.ts';
 
-/** In a segment of commands, these fields identify the sender. Queries do not use them. */
+/** The segment header fields that identify the sender of commands. Queries do not use them. */
 const blankHeader = { origin: 0, runId: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
-/**
- * The limits of one response. The client resends any queries that the response leaves unanswered.
- */
+/** The limits of one response. The client resends any queries that are left unanswered. */
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
 const errorMessageLengthMax = 8_192;
@@ -84,7 +82,7 @@ export interface QueryResponse {
   readonly failures: ReadonlyMap<number, RslError>;
 }
 
-/** Parses the response to `countMax` queries. Throws FrameError if it is malformed. */
+/** Parses a response with at most `countMax` results. Throws FrameError if it is malformed. */
 export function readResponse(bytes: Uint8Array, countMax: number): QueryResponse {
   const [header, failuresHeader] = checkSegments(bytes);
   if (header === undefined || header.count === 0 || header.count > countMax) {

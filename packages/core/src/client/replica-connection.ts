@@ -64,13 +64,14 @@ export class ReplicaConnection {
   #upSinceMs = 0;
   #leaderAddress = ''; // As reported by the connected replica.
   readonly #backoff: AddressBackoff;
-  readonly #log: AddressLog;
-  /** The ID of the connected replica, and how it last described itself. */
-  #replica = 0;
+  readonly #addressLog: AddressLog;
+  /** The ID of the connected replica. */
+  #replicaId = 0;
+  /** The replica's last description of itself, which completes "replica 1, which …". */
   #condition = '';
   /** The error with which the last login was refused. Cleared before the next attempt. */
-  #denial: RslError | undefined;
-  #hasLoggedDenial = false;
+  #loginError: RslError | undefined;
+  #hasLoggedLoginError = false;
   /** The last leader address that was not dialed because the password would travel unencrypted. */
   #plaintextLeader = '';
 
@@ -78,7 +79,7 @@ export class ReplicaConnection {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
-    this.#log = new AddressLog(options.group, options.addresses);
+    this.#addressLog = new AddressLog(options.group, options.addresses);
   }
 
   get address(): string | undefined {
@@ -93,28 +94,28 @@ export class ReplicaConnection {
     return this.#connection?.partialFrameBytes ?? 0;
   }
 
-  /** True if the client is connected, or the last attempt at some address reached a replica. */
+  /** True if the client is connected, or if any address reached a replica when last dialed. */
   get hasReachedReplica(): boolean {
-    return this.#isUp || this.#log.hasReachedReplica;
+    return this.#isUp || this.#addressLog.hasReachedReplica;
   }
 
   /** Returns an error that says what each address answered. */
   timeoutError(mayExecute: boolean): RslError {
-    return this.#log.timeoutError(mayExecute, this.hasReachedReplica);
+    return this.#addressLog.timeoutError(mayExecute, this.hasReachedReplica);
   }
 
   refusalError(mayExecute: boolean): RslError {
-    if (this.#denial !== undefined) return this.#log.loginError(mayExecute, this.#denial);
-    return this.#log.refusalError(mayExecute);
+    if (this.#loginError !== undefined)
+      return this.#addressLog.loginError(mayExecute, this.#loginError);
+    return this.#addressLog.refusalError(mayExecute);
   }
 
-  /**
-   * Forgets earlier refusals and redials soon, so that a new call does not fail on a stale refusal.
-   */
+  /** Forgets earlier refusals and redials soon, so that they do not fail a new call. */
   recheckRefusals(): void {
-    if (this.#isUp || (this.#denial === undefined && !this.#log.isRefusedEverywhere)) return;
-    this.#denial = undefined;
-    this.#log.expireRefusals();
+    if (this.#isUp || (this.#loginError === undefined && !this.#addressLog.isRefusedEverywhere))
+      return;
+    this.#loginError = undefined;
+    this.#addressLog.expireRefusals();
     this.#failureCount = 0;
     const { clock, timings } = this.#options;
     this.#retryAtMs = Math.min(this.#retryAtMs, clock.nowMs() + timings.retryMsMin);
@@ -122,13 +123,13 @@ export class ReplicaConnection {
 
   /** Records an error that the client retries, so that a later timeout can report it. */
   onRetryableError(error: RslError): void {
-    this.#recordReplica(`it last answered: ${error.message}`, error);
+    this.#recordReplicaReached(`it last answered: ${error.message}`, error);
   }
 
-  #recordReplica(detail?: string, error?: Error): void {
-    const replica = `reached replica ${this.#replica}, which ${this.#condition}`;
+  #recordReplicaReached(detail?: string, error?: Error): void {
+    const replica = `reached replica ${this.#replicaId}, which ${this.#condition}`;
     const description = detail === undefined ? replica : `${replica}; ${detail}`;
-    this.#log.record(this.#address, { kind: 'replica', description, error });
+    this.#addressLog.record(this.#address, { kind: 'replica', description, error });
   }
 
   /** Returns false, and sends nothing, if the connection is down or its send queue is full. */
@@ -151,7 +152,7 @@ export class ReplicaConnection {
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
     this.#condition = condition;
-    this.#recordReplica();
+    this.#recordReplicaReached();
     this.#leaderAddress = address;
     this.#switchToLeader(this.#options.clock.nowMs());
   }
@@ -194,16 +195,16 @@ export class ReplicaConnection {
     this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
     if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
     this.#redirect = '';
-    this.#denial = undefined;
-    this.#log.onDial(this.#address);
+    this.#loginError = undefined;
+    this.#addressLog.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
-    const isSafe = canDial(this.#address, this.#options);
+    const isPasswordSafe = canDial(this.#address, this.#options);
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
       if (!hasClosed && this.#connection === connection) run();
     };
     const events: Parameters<ClientConnector['connect']>[1] = {
-      open: () => ifCurrent(() => this.#sendHello(isSafe)),
+      open: () => ifCurrent(() => this.#sendHello(isPasswordSafe)),
       frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
       drain: () => ifCurrent(() => this.#options.on.drain()),
       closed: (error) =>
@@ -217,13 +218,12 @@ export class ReplicaConnection {
   }
 
   /**
-   * Starts the handshake, unless that would expose the password. `wasSafe` is the result of that
-   * check at dial time. The check is repeated because a connector's TLS settings can change at any
-   * time.
+   * Starts the handshake, unless that would send the password unencrypted. This is checked both at
+   * dial time and now, because the connector's TLS settings may have changed in between.
    */
-  #sendHello(wasSafe: boolean): void {
+  #sendHello(wasSafeAtDial: boolean): void {
     const { auth, group } = this.#options;
-    if (!wasSafe || !canDial(this.#address, this.#options))
+    if (!wasSafeAtDial || !canDial(this.#address, this.#options))
       return this.#failLogin(exposedPasswordError(this.#address));
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
@@ -271,9 +271,9 @@ export class ReplicaConnection {
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#handshakeDeadlineMs = Infinity;
     this.#failureCount = 0;
-    this.#hasLoggedDenial = false;
-    this.#replica = message.replica;
-    this.#log.expireRefusals();
+    this.#hasLoggedLoginError = false;
+    this.#replicaId = message.replica;
+    this.#addressLog.expireRefusals();
     this.#options.on.up(message);
     // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint({ address: message.leader, condition: message.condition });
@@ -290,13 +290,12 @@ export class ReplicaConnection {
   #failLogin(error: RslError): void {
     const { clock, logger, on, timings } = this.#options;
     this.disconnect(error.message, { error });
-    // Wait a long time, because the same credentials would fail again. A new call cuts the wait
-    // short.
+    // Back off, as the same credentials would fail again. `recheckRefusals` shortens the wait.
     this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
-    this.#denial = error;
-    // Log the error, because a client that only watches the status has no call to reject with it.
-    if (!this.#hasLoggedDenial) logger?.warn({ event: 'login-refused' }, error.message);
-    this.#hasLoggedDenial = true;
+    this.#loginError = error;
+    // Log the error too, because there may be no pending call through which to report it.
+    if (!this.#hasLoggedLoginError) logger?.warn({ event: 'login-refused' }, error.message);
+    this.#hasLoggedLoginError = true;
     on.refused();
   }
 
@@ -307,9 +306,9 @@ export class ReplicaConnection {
     const wasUp = this.#isUp;
     this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
     const kind = isRefusal ? 'refusal' : 'none';
-    if (wasUp) this.#recordReplica(reason, error);
-    else this.#log.record(this.#address, { kind, description: reason, error });
-    const isRefused = isRefusal && this.#log.isRefusedEverywhere;
+    if (wasUp) this.#recordReplicaReached(reason, error);
+    else this.#addressLog.record(this.#address, { kind, description: reason, error });
+    const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
     this.#leaderAddress = '';
     this.#connection?.close();
     this.#connection = undefined;
@@ -317,11 +316,11 @@ export class ReplicaConnection {
     this.#handshakeDeadlineMs = Infinity;
     // After a refusal, use the shortest delay until every address has refused. Pending calls are
     // waiting to learn whether any address accepts the client.
-    const exponent = isRefusal && !isRefused ? 0 : this.#failureCount;
+    const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(16, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
     if (wasUp) on.down(reason);
-    if (isRefused) on.refused();
+    if (haveAllRefused) on.refused();
   }
 }

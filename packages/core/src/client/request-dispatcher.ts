@@ -1,7 +1,8 @@
 /**
- * Sends a client's commands in its session, which deduplicates them, and resends unanswered ones
- * after a reconnect. It reuses the replicas' ProposalQueue, which resends commands when the ballot
- * increases. To trigger that, each new connection is given a higher, made-up ballot.
+ * Sends a client's commands, and resends unanswered commands after a reconnect. The client's
+ * session ensures that a resent command executes at most once. Commands wait in a `ProposalQueue`,
+ * as they do on a replica. That class resends when the ballot increases, so each new connection is
+ * given a higher, made-up ballot.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -76,7 +77,7 @@ export class RequestDispatcher implements ProposalSink {
   readonly #requests: PendingRequests;
   readonly #queries: PendingQueries;
   readonly #responseTimeout: ResponseTimeout;
-  /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
+  /** The client's limits, with `commandBytesMax` capped at the connected replica's limit. */
   readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
   /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
@@ -86,9 +87,9 @@ export class RequestDispatcher implements ProposalSink {
   #replicaQueueLimits = { pendingBytesMax: 0, pendingCommandsMax: 0 };
   #isOpeningSession = false;
   #isWatching = false;
-  /** A frame of commands taken from the queue that the connection has not accepted yet. */
+  /** A frame whose commands have left the queue, but which the connection has not yet accepted. */
   #unsentFrame: ClientCommands | undefined;
-  #sessionUsedMs = 0;
+  #sessionUsedAtMs = 0;
   #pausedUntilMs = 0;
   #backoffMs = backoffMsMin;
   #isSendScheduled = false;
@@ -210,7 +211,7 @@ export class RequestDispatcher implements ProposalSink {
     if (callCount > 0) this.#connection.recheckRefusals();
     this.#connection.onTick();
     if (callCount > 0) this.#expire(nowMs);
-    if (nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();
+    if (nowMs - this.#sessionUsedAtMs >= this.#options.ttlMs / 3) this.#keepAlive();
     this.#sendPending();
   }
 
@@ -291,9 +292,9 @@ export class RequestDispatcher implements ProposalSink {
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
-    // A result proves that the session was renewed. Sending a command does not, because a rejected
-    // command never enters the log.
-    this.#sessionUsedMs = this.#options.clock.nowMs();
+    // Postpone the next keep-alive, because a result proves that the session was renewed. Sending a
+    // command is no proof: the replica may reject the command before it enters the log.
+    this.#sessionUsedAtMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
@@ -341,7 +342,7 @@ export class RequestDispatcher implements ProposalSink {
         const { slot, offset } = decodeSessionKey(bytes);
         this.#sessionRef.slot = slot;
         this.#sessionRef.offset = offset;
-        this.#sessionUsedMs = clock.nowMs();
+        this.#sessionUsedAtMs = clock.nowMs();
         this.#scheduleSend();
       },
       (error: RslError) => {
@@ -367,10 +368,10 @@ export class RequestDispatcher implements ProposalSink {
     const { session } = this;
     if (session === undefined) return;
     const { clock, ttlMs } = this.#options;
-    this.#sessionUsedMs = clock.nowMs();
+    this.#sessionUsedAtMs = clock.nowMs();
     const acknowledged = this.#proposals.doneThrough;
     const body = { what: 'use', session, acknowledged } as const;
-    this.#requests.add(body, this.#sessionUsedMs + ttlMs).catch((error: unknown) => {
+    this.#requests.add(body, this.#sessionUsedAtMs + ttlMs).catch((error: unknown) => {
       const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
       if (isExpired && this.session === session) this.#onSessionExpired(error);
     });
@@ -399,8 +400,8 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
-    // After a backoff, send commands before requests. Keep-alive requests share the replica's queue
-    // with commands, and could otherwise fill it before every retry.
+    // After a backoff, send commands before requests. Otherwise keep-alive requests, which share
+    // the replica's queue with commands, could fill that queue before every retry.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.pump(nowMs, send);
@@ -415,10 +416,10 @@ export class RequestDispatcher implements ProposalSink {
         this.#unsentFrame = undefined;
       }
       this.#sessionRef.acknowledged = this.#proposals.doneThrough;
-      const windowEnd = this.#sessionRef.acknowledged + this.#windowCommands;
-      const windowCount = windowEnd + 1 - this.#proposals.firstQueued;
-      if (windowCount <= 0) return;
-      const countMax = Math.min(windowCount, this.#options.limits.frameCommandsMax);
+      const windowEnd = this.#sessionRef.acknowledged + this.#windowSize;
+      const windowRemaining = windowEnd + 1 - this.#proposals.firstQueued;
+      if (windowRemaining <= 0) return;
+      const countMax = Math.min(windowRemaining, this.#options.limits.frameCommandsMax);
       const segment = this.#proposals.takeSegment(
         this.#connectionBallot,
         countMax,
@@ -434,7 +435,7 @@ export class RequestDispatcher implements ProposalSink {
    * The number of commands that may be sent past the last acknowledged result. More would be
    * refused, because they would exceed the session's window or overflow the replica's queue.
    */
-  get #windowCommands(): number {
+  get #windowSize(): number {
     const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueueLimits;
     const { pendingBytes, pendingCount } = this.#proposals;
     const averageBytes = Math.max(1, pendingBytes / Math.max(1, pendingCount));
@@ -479,10 +480,10 @@ export class RequestDispatcher implements ProposalSink {
   }
 }
 
-/** `mayExecute` is true for a command that was sent, and false for any other call. */
+/** Creates the error for a failed call. `mayExecute` is true only for a command that was sent. */
 type ErrorFactory = (mayExecute: boolean) => RslError;
 
-/** Creates each of the two errors at most once, because thousands of calls may fail together. */
+/** Caches one error per value of `mayExecute`, because thousands of calls may fail together. */
 function memoizeErrors(createError: ErrorFactory): ErrorFactory {
   const errors: RslError[] = [];
   return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));

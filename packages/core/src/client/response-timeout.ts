@@ -6,7 +6,7 @@
 import type { ClientTimings } from './client-options.ts';
 
 /** The lowest bandwidth that the timeout allows for: about 0.5 Mbit/s, or 16 s per MiB. */
-const linkBytesPerMs = 64;
+const bytesPerMsMin = 64;
 
 export class ResponseTimeout {
   readonly #timings: ClientTimings;
@@ -27,7 +27,7 @@ export class ResponseTimeout {
     this.#timeoutMs = timings.responseTimeoutMsMin;
   }
 
-  /** Sets the timeout to twice the wait for this response, within the configured range. */
+  /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
     // If several responses arrive together, only the first needs to update the timeout.
     if (this.#waitingSinceMs !== Infinity || this.#waitedMs === 0) {
@@ -43,7 +43,7 @@ export class ResponseTimeout {
    * sequence number of the frame's last command.
    */
   onCommandsSent(bytes: number, lastSequence: number): void {
-    const transferMs = bytes / linkBytesPerMs;
+    const transferMs = bytes / bytesPerMsMin;
     if (transferMs <= this.#timings.responseTimeoutMsMin) return;
     this.#transferMs = Math.max(this.#transferMs, transferMs);
     this.#lastLargeSequence = Math.max(this.#lastLargeSequence, lastSequence);

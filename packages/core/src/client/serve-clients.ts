@@ -33,9 +33,8 @@ export interface ServeClientsOptions {
    */
   readonly users?: string | Uint8Array | Users | undefined;
   /**
-   * Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. If
-   * more than eight connections are busy, a total of eight times this limit is divided equally
-   * among them.
+   * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
+   * default 16,384. If n > 8 connections are busy, each gets 8/n of this limit.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -205,8 +204,8 @@ class Gateway<C, R> implements ClientServer {
   }
 
   /**
-   * Disconnects clients, except status watchers, if the group refuses this replica. The replica
-   * cannot serve their calls, so they should try another replica instead of waiting for a timeout.
+   * Disconnects clients, except status watchers, while the group refuses this replica as a
+   * non-member. The clients then try another replica instead of waiting for a timeout.
    */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;

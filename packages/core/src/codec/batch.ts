@@ -1,6 +1,7 @@
 /**
- * A batch is a header followed by segments, each of which is a run of commands from one replica.
- * The leader concatenates the segments without parsing them. All fields are little-endian.
+ * Encodes and decodes batches. A batch is a header followed by segments, each of which holds
+ * consecutive commands from one replica. The leader concatenates the segments without parsing them.
+ * All fields are little-endian.
  *
  *    0  u8   value kind, 1 (batch)
  *    1  u8   format, 1
@@ -8,8 +9,9 @@
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
- *   26  u16  1 if no quorum of clocks agreed on the timestamp, else 0
- *   28  u32  ms that the leader was able to propose since the last batch; used to expire sessions
+ *   26  u16  `isTimeDisputed`: 1 if no quorum of clocks agreed on the timestamp, else 0
+ *   28  u32  `leaderTimeMs`: how long the leader has been able to propose since the last batch;
+ *            used to expire sessions
  *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';
@@ -37,7 +39,7 @@ export function sealBatch(
   let offset = batchHeaderBytes;
   for (const segment of segments) {
     bytes.set(segment, offset);
-    count += u32At(segment, 4);
+    count += u32At(segment, 4); // The segment's command count.
     offset += segment.length;
   }
   bytes[0] = batchByte;
@@ -67,7 +69,7 @@ export class BatchReader {
   #starts = new Uint32Array(1_024);
   #ends = new Uint32Array(1_024);
 
-  /** Throws FrameError if the value is not a valid batch, which indicates a bug. */
+  /** Parses a batch. Throws FrameError if it is invalid, which indicates a bug. */
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
@@ -78,6 +80,7 @@ export class BatchReader {
     this.ballot = reader.ballot();
     this.isTimeDisputed = reader.u16() === 1;
     this.leaderTimeMs = reader.u32();
+    // Each command needs at least 4 bytes, for its end offset.
     if (4 * count > reader.remaining) throw new FrameError('batch command count is too high');
     this.bytes = bytes;
     this.count = count;

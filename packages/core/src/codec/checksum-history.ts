@@ -30,10 +30,10 @@ export interface Comparison {
 }
 
 /** The distance between the slots that each level of the history retains. */
-const steps = [1, 16, 256, 4_096, 65_536] as const;
+const strides = [1, 16, 256, 4_096, 65_536] as const;
 const entriesPerLevel = 64;
 const entryBytes = 8;
-const historyBytes = steps.length * entriesPerLevel * entryBytes;
+const historyBytes = strides.length * entriesPerLevel * entryBytes;
 
 /** Mixes a 32-bit number into a hash. Different numbers always give different results. */
 export function mixHash(hash: number, value: number): number {
@@ -86,16 +86,19 @@ export class ChecksumHistory {
 
   #record(slot: Slot): void {
     this.through = slot;
-    for (let level = 0; level < steps.length; level += 1) {
-      const step = steps[level] as number;
-      if (slot % step !== 0) return;
-      const offset = offsetOf(level, slot / step);
+    for (let level = 0; level < strides.length; level += 1) {
+      const stride = strides[level] as number;
+      if (slot % stride !== 0) return;
+      const offset = offsetOf(level, slot / stride);
       put32(this.#entries, offset, this.#values);
       put32(this.#entries, offset + 4, this.#outcomes);
     }
   }
 
-  /** Returns undefined if the histories share no slot. */
+  /**
+   * Compares the checksums at the slots that both histories retain. Returns undefined if there are
+   * no such slots.
+   */
   compare(other: ChecksumHistory): Comparison | undefined {
     let after = this.isComplete && other.isComplete ? 0 : undefined;
     let equalThrough: Slot | undefined;
@@ -127,12 +130,12 @@ export class ChecksumHistory {
     const newest = Math.max(this.through, other.through);
     const shared: [Slot, number][] = [];
     let through = Math.min(this.through, other.through);
-    for (const [level, step] of steps.entries()) {
-      const oldestRetained = Math.floor(newest / step) - entriesPerLevel + 1;
-      const first = Math.max(Math.ceil(from / step), oldestRetained);
-      for (let multiple = Math.floor(through / step); multiple >= first; multiple -= 1) {
-        shared.push([multiple * step, offsetOf(level, multiple)]);
-        through = multiple * step - 1;
+    for (const [level, stride] of strides.entries()) {
+      const oldestRetained = Math.floor(newest / stride) - entriesPerLevel + 1;
+      const first = Math.max(Math.ceil(from / stride), oldestRetained);
+      for (let multiple = Math.floor(through / stride); multiple >= first; multiple -= 1) {
+        shared.push([multiple * stride, offsetOf(level, multiple)]);
+        through = multiple * stride - 1;
       }
     }
     return shared.reverse();

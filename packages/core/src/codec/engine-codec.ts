@@ -127,7 +127,10 @@ export interface NotAdmittedMessage {
   readonly reason: RefusalReason;
 }
 
-/** The version of the sender's store (its log). Peers use it to detect a restored older copy. */
+/**
+ * The version of the sender's store (its log). Peers record it in order to detect when the store is
+ * replaced by an older copy of itself.
+ */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
   /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
@@ -154,9 +157,12 @@ export interface StoreVersionReply {
 /** The wire code of a route is its index. */
 const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
 /**
- * Selects the lanes that a probe measures. A lane is one of the two ordered streams between
- * replicas: `bulk` for large messages, and `votes`. An `outbound` probe and an `inbound` echo use
- * the bulk lane. All other probes and echoes use the votes lane.
+ * Selects what a probe measures. Two replicas are connected by two ordered streams (*lanes*): the
+ * bulk lane for large messages, and the votes lane.
+ *
+ * - `votes`: both the probe and its echo use the votes lane.
+ * - `outbound`: only the probe uses the bulk lane.
+ * - `inbound`: only the echo uses the bulk lane.
  */
 export type ProbeRoute = (typeof probeRoutes)[number];
 
@@ -170,7 +176,7 @@ export interface LinkProbe {
   readonly sentAtMs: number;
 }
 
-/** The sender is slowly receiving a large frame from the recipient. */
+/** Tells a peer that a large frame from that peer is still arriving, though slowly. */
 export interface LinkProgress {
   readonly kind: 'link-progress';
 }

@@ -72,7 +72,7 @@ export class FrameWriter {
     this.fields.u8(frameVersion);
     this.fields.u8(channel);
     this.fields.u8(kind);
-    this.fields.u32(0);
+    this.fields.u32(0); // `end` fills in the checksum.
     if (group !== this.#cachedGroup) {
       this.#cachedGroup = group;
       this.#cachedGroupBytes = encodeGroupId(group);
@@ -80,7 +80,7 @@ export class FrameWriter {
     this.fields.raw(this.#cachedGroupBytes);
     this.fields.u32(configuration);
     this.fields.u32(fingerprint);
-    this.fields.u32(0);
+    this.fields.u32(0); // `end` fills in the two lengths.
     this.fields.u32(0);
   }
 
@@ -153,7 +153,7 @@ class ValueReader {
     return copyBytes(this.nextView(fields));
   }
 
-  /** Like `nextBytes`, but the result is valid only as long as the frame's own bytes are. */
+  /** Like `nextBytes`, but returns a view of the frame's buffer instead of a copy. */
   nextView(fields: ByteReader): Uint8Array {
     const bytes = this.#take(fields.u32());
     if (crc32(bytes) !== fields.u32()) throw new FrameError('payload checksum mismatch');

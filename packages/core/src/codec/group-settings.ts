@@ -7,7 +7,7 @@ import type { ByteReader, ByteWriter } from './bytes.ts';
 /** The newest version of the log, snapshot and message formats that this library understands. */
 export const protocolVersion = 1;
 
-/** The highest application version. An unknown command is marked as requiring this version + 1. */
+/** The highest valid application version. Unknown commands are given a higher one, so none runs. */
 export const applicationVersionMax = 65_535;
 
 /** The versions and the size limit that are in effect in a group. */

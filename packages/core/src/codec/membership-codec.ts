@@ -37,7 +37,7 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
  * ignores the local `membersMax`, so that a replica can still read a larger membership and report
  * that its limit is too low.
  */
-const idCount = 65_535;
+const replicaIdCount = 65_535;
 
 /** Decodes a membership. Throws FrameError if it is malformed. */
 export function decodeMembership(bytes: Uint8Array): Membership {
@@ -52,14 +52,14 @@ export function decodeMembership(bytes: Uint8Array): Membership {
     number: toInteger(number, 1, 2 ** 32 - 1),
     firstSlot: toInteger(firstSlot, 1, Number.MAX_SAFE_INTEGER),
     members: toUniqueMembers(members),
-    previous: toList(previous, idCount).map(toMember),
+    previous: toList(previous, replicaIdCount).map(toMember),
     ...(cookie === undefined ? {} : { cookie: toCookie(cookie) }),
     ...(hasState ? { initialState: toInitialState(state) } : {}),
   };
 }
 
 function toUniqueMembers(rows: unknown): readonly Member[] {
-  const members = toList(rows, idCount).map(toMember);
+  const members = toList(rows, replicaIdCount).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
     throw new FrameError('member list is empty or has duplicate IDs');
@@ -70,7 +70,7 @@ function toUniqueMembers(rows: unknown): readonly Member[] {
 /** The content of a stop value: the next configuration, which starts in the slot after the stop. */
 export interface Stop {
   readonly members: readonly Member[];
-  /** The member that starts an election at once: the current leader, if it remains a voter. */
+  /** The member that campaigns right after the stop: the leader, if it remains a voter. */
   readonly nextLeader: ReplicaId;
   /** The application data for the next configuration; see `Membership.cookie`. */
   readonly cookie: string | undefined;

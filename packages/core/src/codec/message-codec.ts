@@ -44,7 +44,8 @@ const kindByCode = indexByWireCode(messageKinds);
 
 /**
  * The states of a slot in a 1b, indexed by wire code. 'lost' means that the acceptor voted, but the
- * stored value is corrupt. 'logged' is a range of decided slots that it serves from its log.
+ * stored value is corrupt. 'logged' stands for a range of decided slots whose values are in the
+ * acceptor's log but not in the message.
  */
 const slotStates = ['voted', 'decided', 'lost', 'logged'] as const;
 
@@ -257,7 +258,7 @@ function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWri
   if (message.kind === 'transfer-reply') fields.u8(transferOutcomes.indexOf(message.outcome));
 }
 
-/** Reads the target of a leadership transfer. 0 is not a replica ID: it lets the leader choose. */
+/** Reads the target of a leadership transfer. 0 means no target, so the leader chooses one. */
 const readTarget = (fields: ByteReader): ReplicaId | undefined => fields.u16() || undefined;
 
 function readTransferReply(fields: ByteReader): Message {
@@ -299,7 +300,10 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
-/** Slots must ascend within `[fromSlot, nextSlot)`. A partial 1b must report at least one slot. */
+/**
+ * Throws unless the reported slots ascend within `[fromSlot, nextSlot)`. A 1b with a `nextSlot` is
+ * continued in another message, and must report at least one slot.
+ */
 function checkSlotOrder(
   fromSlot: Slot,
   reports: readonly SlotReport[],
@@ -336,7 +340,10 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
   return { slot, state, ballot: fields.ballot(), value: values.next(fields) };
 }
 
-/** Checks an item count against the remaining bytes, so a bad count cannot exhaust memory. */
+/**
+ * Reads an item count. Throws if that many items cannot fit in the rest of the frame, so that a bad
+ * count cannot exhaust memory.
+ */
 function readCount(fields: ByteReader, itemBytesMin: number): number {
   const count = fields.u32();
   if (count * itemBytesMin > fields.remaining) throw new FrameError('item count exceeds the frame');

@@ -13,7 +13,7 @@ export class ScratchBuffer {
     if (this.#bytes.length > retainedBytesMax) this.#bytes = new Uint8Array(0);
   }
 
-  /** The returned bytes are not zeroed. */
+  /** Returns a view of `length` bytes, which are not zeroed. */
   allocate(length: number): Uint8Array {
     const start = this.#usedBytes;
     this.#usedBytes += length;

@@ -25,13 +25,13 @@ export interface StatusRequestId {
 export interface StatusRequest {
   readonly kind: 'status-request';
   readonly id: StatusRequestId;
-  /** The last slot for which the requester has the recipient's checksums, or 0 if it has none. */
+  /** The requester already has the recipient's checksums up to this slot. 0 if it has none. */
   readonly checksumsThrough: Slot;
 }
 
 /** What a replica supports. It is fixed until the replica restarts. */
 export interface Capabilities {
-  /** The highest settings that the replica agrees to run with. */
+  /** The highest versions and size limit that the replica supports. */
   readonly supported: GroupSettings;
   readonly membersMax: number;
   /** The names of the replica's layers (plug-ins such as snapshots). */
@@ -49,10 +49,11 @@ export interface StatusReply extends Capabilities {
   /** The oldest slot in the sender's log. */
   readonly firstSlot: Slot;
   /**
-   * The sender's last executed slot, and (below) the vote payload that its application has set.
-   * Voters also report both values in heartbeat replies, but observers report them only here.
+   * The sender's last executed slot. Observers report this field and `votePayload` only here.
+   * Voters also report them in heartbeat replies.
    */
   readonly executedThrough: Slot;
+  /** An application-defined number that the leader shows in its status. */
   readonly votePayload: bigint;
   /** True if the free space in the sender's log is below the amount reserved for elections. */
   readonly isLogFull: boolean;

@@ -90,7 +90,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
   {
     name: 'retains the longest lease after truncation (Q2)',
     async run(open) {
-      // Append enough to force the store to reclaim space. The latest lease is not the longest.
+      // The longest lease is not the latest. The large votes force the store to reclaim space.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'lease', leaseMs: 100 },
@@ -110,7 +110,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
   {
     name: 'retains the latest skipped slots after truncation and changeStoreId',
     async run(open) {
-      // Append enough to force the store to reclaim space. The latest record omits slot 1.
+      // `latest` must replace the first record. The large votes force the store to reclaim space.
       const log = await openTestLog(open);
       const slots = Array.from({ length: 1_024 }, (_, i) => 2 + i * 2 ** 40);
       const latest: LogRecord = { kind: 'skipped-slots', slots };

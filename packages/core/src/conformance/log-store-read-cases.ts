@@ -120,7 +120,6 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
   {
     name: 'truncate retains the latest metadata record of each kind',
     async run(open) {
-      // Append enough to force the store to reclaim space.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'bootstrap', membership: membershipOf(1) },
@@ -132,6 +131,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
         { kind: 'promise', ballot: ballotOf(3) },
         { kind: 'decided-through', slot: 1 },
       ]);
+      // Append enough to force the store to reclaim space.
       for (const slot of range(1, 100)) {
         await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
         log.truncate(slot);

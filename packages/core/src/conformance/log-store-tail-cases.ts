@@ -13,9 +13,9 @@ import { openAndRecover, reopenLog, voteRecord, votesOf } from './log-store-fixt
 export interface LosableLogStore {
   readonly open: LogStoreFactory;
   /**
-   * Notes where the log ends now. Returns a function that destroys all records appended after that
-   * point. That function must preserve the end marker, in which the store separately records how
-   * far the log is durable. Both functions are called while the store is closed.
+   * Notes where the log ends now, and returns a function that destroys all later records. That
+   * function must leave intact the store's separate record of how far the log is durable (its end
+   * marker). Both `markEnd` and the returned function are called while the store is closed.
    */
   markEnd(this: void): () => void;
 }

@@ -59,8 +59,9 @@ export const expectedMeta = (slot: Slot, length: number): SnapshotMeta => ({
 });
 
 export async function writeInChunks(writer: SnapshotWriter, bytes: Uint8Array): Promise<void> {
-  const step = 40_000;
-  for (let i = 0; i < bytes.length; i += step) await writer.write(bytes.slice(i, i + step));
+  const chunkBytes = 40_000;
+  for (let i = 0; i < bytes.length; i += chunkBytes)
+    await writer.write(bytes.slice(i, i + chunkBytes));
 }
 
 export async function commitSnapshot(

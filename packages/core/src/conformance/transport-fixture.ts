@@ -99,8 +99,8 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // Keep a copy of each frame. This requires the transport to deliver a plain Uint8Array, because
-    // `slice` does not copy a Buffer.
+    // Copy each frame with `slice`. The transport must deliver a plain Uint8Array, because a
+    // Buffer's `slice` returns a view instead of a copy.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),

@@ -6,15 +6,18 @@
 import type { Slot } from '../paxos/slot.ts';
 
 /**
- * The leader waits only for a batch with at least this many commands. With fewer callers, waiting
- * would mostly split them into alternating batches, and could double their latency.
+ * The leader waits only if the batch in flight has at least this many commands. A smaller batch
+ * means few callers. Waiting would split them into alternating batches, and could double their
+ * latency.
  */
 const commandsMin = 8;
-/** The leader does not wait for a batch this large, as its per-slot overhead is already minor. */
+/**
+ * The leader does not wait if the batch in flight is this large, as slot overhead is then minor.
+ */
 const largeBatchBytes = 64 * 1024;
 /**
- * Round trips count as short if any slot was decided this fast within `observationMs`. An average
- * would not do, because it includes the queueing that batching is meant to reduce.
+ * Round trips count as short if any slot in the last `observationMs` was decided in less than this
+ * time. An average would be misleading, because it includes the queueing that batching reduces.
  */
 const shortRoundTripMs = 2;
 const observationMs = 10_000;

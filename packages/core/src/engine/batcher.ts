@@ -68,7 +68,7 @@ export class Batcher {
   readonly #pacer = new BatchPacer();
   /** Holds segments until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** Batches yet to be proposed in `#lastBallot`, left over from a split at exclusive segments. */
+  /** The remaining batches from `splitAtExclusive`, yet to be proposed in `#lastBallot`. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
@@ -76,7 +76,10 @@ export class Batcher {
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
-  /** The last slot that may change the settings. The next change waits until it has executed. */
+  /**
+   * The last proposed slot that may contain a settings change. No further change is proposed until
+   * that slot has executed.
+   */
   #settingsSlot: Slot = 0;
   #firstBatchDueAtMs: number | undefined;
 
@@ -133,7 +136,10 @@ export class Batcher {
     }
   }
 
-  /** Throws FrameError if forwarded commands are malformed or did not originate on `from`. */
+  /**
+   * Handles forwarded commands or their acknowledgement. Throws FrameError if the commands are
+   * malformed or did not originate on `from`.
+   */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
     if (message.kind === 'forward') this.#forwarded.onForward(from, message);
     else this.#forwarder.onAck(message, this.#options.clock.nowMs());
@@ -237,21 +243,24 @@ export class Batcher {
     if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwarded.isEmpty) {
       return this.#forwarded.take(1, batchBytesMax);
     }
-    const sources = this.#forwarded.isEmpty ? 1 : 2;
+    const sourceCount = this.#forwarded.isEmpty ? 1 : 2;
     this.#scratch.clear();
     const local = this.#options.proposals.takeSegments(
       ballot,
-      Math.max(1, Math.floor(batchCommandsMax / sources)),
-      Math.floor(batchBytesMax / sources),
+      Math.max(1, Math.floor(batchCommandsMax / sourceCount)),
+      Math.floor(batchBytesMax / sourceCount),
       this.#scratch,
     );
     if (local.length === 0) return this.#forwarded.take(batchCommandsMax, batchBytesMax);
     const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
     if (batchCommandsMax === 1 || bytesLeft <= 0) return local;
-    return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / sources), bytesLeft)];
+    return [
+      ...local,
+      ...this.#forwarded.take(Math.floor(batchCommandsMax / sourceCount), bytesLeft),
+    ];
   }
 
-  /** True if an expiry or timer is due, unless a batch in flight may already trigger it. */
+  /** True if a session expiry or timer is due and no batch is in flight that could trigger it. */
   #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
     const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;
@@ -268,11 +277,11 @@ const isShared = (segment: Uint8Array): boolean => placementOf(segment) === 'sha
 /** Groups the segments into batches. Copies them, as they may be views into the scratch buffer. */
 function splitAtExclusive(segments: readonly Uint8Array[]): Uint8Array[][] {
   const batches: Uint8Array[][] = [];
-  let open: Uint8Array[] | undefined;
+  let currentBatch: Uint8Array[] | undefined;
   for (const segment of segments) {
-    if (open === undefined || !isShared(segment)) batches.push((open = []));
-    open.push(new Uint8Array(segment));
-    if (!isShared(segment)) open = undefined;
+    if (currentBatch === undefined || !isShared(segment)) batches.push((currentBatch = []));
+    currentBatch.push(new Uint8Array(segment));
+    if (!isShared(segment)) currentBatch = undefined;
   }
   return batches;
 }

@@ -1,7 +1,7 @@
 /**
- * Bootstraps a group. One replica collects the store ID of every member (the random ID of its log)
- * and proposes these stores as the initial membership. Each store durably accepts at most one
- * initial membership in its lifetime, and no member votes until all have accepted. A replica that
+ * Bootstraps a group. One replica collects the random ID of every member's store (its log), and
+ * proposes an initial membership with these IDs. Each store durably accepts at most one initial
+ * membership in its lifetime, and no member votes until all members have accepted. A replica that
  * has no configuration yet requests one from its peers with `discover` messages.
  */
 import type {
@@ -85,7 +85,7 @@ interface Attempt {
   /** The initial membership that this replica proposes. */
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
-  readonly accepted: Set<number>;
+  readonly acceptedBy: Set<number>;
   /** Members that have reported the initial membership as their durable configuration. */
   readonly confirmed: Set<number>;
 }
@@ -94,10 +94,10 @@ export class Bootstrapper {
   readonly #context: BootstrapperContext;
   readonly #peers: readonly PeerAddress[];
   /** The members that the latest `bootstrap` call listed. */
-  #listed: readonly PeerAddress[] = [];
+  #listedMembers: readonly PeerAddress[] = [];
   #membership: Membership | undefined;
   /** The initial membership that this store has accepted, even if other members have not yet. */
-  #agreed: Membership | undefined;
+  #accepted: Membership | undefined;
   /** Identifies the backup that this replica's state was restored from, if any. */
   #initialState: InitialState | undefined;
   #snapshotMembership: Membership | undefined;
@@ -110,13 +110,13 @@ export class Bootstrapper {
   constructor(
     context: BootstrapperContext,
     membership: Membership | undefined,
-    agreed: Membership | undefined,
+    acceptedMembership: Membership | undefined,
     peers: readonly PeerAddress[] = [],
   ) {
     this.#peers = peers;
     this.#context = context;
     this.#membership = membership;
-    this.#agreed = agreed;
+    this.#accepted = acceptedMembership;
   }
 
   get isIdle(): boolean {
@@ -135,7 +135,10 @@ export class Bootstrapper {
     this.#areAllCaughtUp = true;
   }
 
-  /** Records the backup that the state came from. The replica joins only a group based on it. */
+  /**
+   * Records the backup that the state was restored from. The replica then joins only a group that
+   * started from the same backup.
+   */
   setInitialState(initialState: InitialState): void {
     this.#initialState = initialState;
   }
@@ -155,10 +158,10 @@ export class Bootstrapper {
     else if (current !== undefined) this.#context.onBootstrapped(current);
   }
 
-  /** Updates the *seeds*: the peers that may propose a group to this replica, or report one. */
+  /** Updates the *seeds*: the peers that may propose a new group or report an existing group. */
   #updateSeeds(): void {
-    const agreed = this.#membership === undefined ? (this.#agreed?.members ?? []) : [];
-    const peers = [...agreed, ...this.#peers, ...this.#listed];
+    const acceptedMembers = this.#membership === undefined ? (this.#accepted?.members ?? []) : [];
+    const peers = [...acceptedMembers, ...this.#peers, ...this.#listedMembers];
     const seeds = new Map(peers.map(({ id, addresses }) => [id, { id, addresses }]));
     this.#context.setSeeds([...seeds.values()]);
   }
@@ -166,13 +169,13 @@ export class Bootstrapper {
   /** Creates the group unless it already exists. `deadlineMs` is on the monotonic clock. */
   bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
     if (this.#attempt === undefined) {
-      this.#listed = addresses;
+      this.#listedMembers = addresses;
       this.#updateSeeds();
     }
     const current = this.#membership;
     if (current !== undefined && isCompatible(current, addresses))
       return Promise.resolve('already-bootstrapped');
-    const attempt = this.#attempt ?? this.#begin(addresses);
+    const attempt = this.#attempt ?? this.#beginAttempt(addresses);
     if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
       const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
       const message = `${problem} on this replica; wait for it to finish`;
@@ -185,14 +188,14 @@ export class Bootstrapper {
     });
   }
 
-  #begin(addresses: readonly PeerAddress[]): Attempt {
+  #beginAttempt(addresses: readonly PeerAddress[]): Attempt {
     this.#attempt = {
       addresses,
       callers: [],
       discoveryRounds: 0,
       conflict: undefined,
       membership: undefined,
-      accepted: new Set(),
+      acceptedBy: new Set(),
       confirmed: new Set(),
     };
     return this.#attempt;
@@ -211,7 +214,7 @@ export class Bootstrapper {
     const attempt = this.#attempt;
     if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
       return;
-    if (attempt !== undefined) this.#expire(attempt, nowMs);
+    if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
     if (nowMs - this.#lastDiscoverMs < intervalMs) return;
     this.#lastDiscoverMs = nowMs;
     for (const { id } of context.allConnectedPeers()) context.send(id, { kind: 'discover' });
@@ -232,7 +235,7 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
-        this.#checkConflict(from, message.membership);
+        this.#settleConflict(from, message.membership);
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, 1);
@@ -255,9 +258,11 @@ export class Bootstrapper {
   }
 
   /**
-   * Handles a refusal from a peer whose group does not include this replica. The refusal does not
-   * reveal the members. It proves a conflict only if the caller listed this replica and the group
-   * is still in its first configuration.
+   * Handles a refusal from a peer that does not accept this replica as a member:
+   * - `not-listed` is ignored, because the peer has no group yet.
+   * - `not-first-member` means that the group is in its first configuration. This is a conflict if
+   *   the caller listed this replica as an initial member.
+   * - In any other case, `bootstrap` reports that the group already exists.
    */
   #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
     const attempt = this.#attempt;
@@ -273,10 +278,10 @@ export class Bootstrapper {
     const reason = this.#refusalReason(membership);
     if (reason !== undefined) {
       this.#context.send(from.id, { kind: 'bootstrap-refused', group, reason });
-    } else if (this.#agreed?.group === group) {
+    } else if (this.#accepted?.group === group) {
       this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
     } else if (!this.#isWriting) {
-      this.#agree(membership, () =>
+      this.#accept(membership, () =>
         this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
       );
     }
@@ -284,7 +289,7 @@ export class Bootstrapper {
 
   #refusalReason(membership: Membership): string | undefined {
     const { id, store } = this.#context.self;
-    const current = this.#membership ?? this.#agreed;
+    const current = this.#membership ?? this.#accepted;
     if (current !== undefined && current.group !== membership.group) {
       return `replica ${id} already belongs to another group`;
     }
@@ -304,11 +309,11 @@ export class Bootstrapper {
     return undefined;
   }
 
-  #agree(membership: Membership, then: () => void): void {
+  #accept(membership: Membership, then: () => void): void {
     this.#isWriting = true;
     this.#context.persist({ kind: 'bootstrap', membership }, () => {
       this.#isWriting = false;
-      this.#agreed = membership;
+      this.#accepted = membership;
       this.#updateSeeds();
       then();
     });
@@ -319,7 +324,7 @@ export class Bootstrapper {
     const { membership } = attempt ?? {};
     if (attempt === undefined || membership?.group !== group) return;
     if (memberOf(membership, from.id, from.store) === undefined) return;
-    attempt.accepted.add(from.id);
+    attempt.acceptedBy.add(from.id);
     this.#advance(attempt);
   }
 
@@ -331,8 +336,9 @@ export class Bootstrapper {
 
   /**
    * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has
-   * stored it. A minority is not enough: if it failed, the remaining members could neither learn
-   * that everyone had accepted the membership, nor accept a different membership.
+   * stored it. A minority is not enough. If that minority failed, the remaining members would be
+   * stuck: they could not learn that every member had accepted, and may not accept another
+   * membership.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -344,12 +350,12 @@ export class Bootstrapper {
   }
 
   /**
-   * Checks a conflict against the configuration that a replica has reported. The caller's members
-   * differ from the first configuration, which is an error only if that configuration is still
-   * current. `bootstrap` succeeds on a report of a later one, and fails if a quorum reports the
-   * first.
+   * Tries to settle a conflict, using the configuration that a replica has reported. The caller's
+   * members differ from the first configuration, but that is an error only if the first
+   * configuration is still current. `bootstrap` therefore succeeds if any replica reports a later
+   * configuration, and fails if a quorum reports the first configuration.
    */
-  #checkConflict({ id, store }: Identity, reported: Membership): void {
+  #settleConflict({ id, store }: Identity, reported: Membership): void {
     const attempt = this.#attempt;
     const current = this.#membership;
     if (attempt?.conflict === undefined || reported.group !== current?.group) return;
@@ -369,8 +375,8 @@ export class Bootstrapper {
     // Every initial member logged its acceptance of this membership. If this replica is one of them
     // but has no such record, its log was rolled back to an older copy.
     const isMember = memberOf(membership, id, store) !== undefined;
-    if (isInitial && isMember && this.#agreed?.group !== membership.group) {
-      if (this.#agreed === undefined && !this.#isWriting) this.#context.onRollbackDetected();
+    if (isInitial && isMember && this.#accepted?.group !== membership.group) {
+      if (this.#accepted === undefined && !this.#isWriting) this.#context.onRollbackDetected();
       return;
     }
     this.#enterConfiguration(membership);
@@ -402,28 +408,29 @@ export class Bootstrapper {
     if (attempt.membership === undefined && !this.#mayPropose(attempt)) return;
     attempt.membership ??= this.#buildMembership(attempt.addresses);
     // If this store accepted the same members earlier, reuse that membership and its addresses.
-    if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
+    if (this.#accepted?.group === attempt.membership?.group) attempt.membership = this.#accepted;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
-    if (this.#agreed !== undefined && this.#agreed.group !== membership.group) {
-      const message = `this store already accepted group ${this.#agreed.group}, with other members`;
+    if (this.#accepted !== undefined && this.#accepted.group !== membership.group) {
+      const { group } = this.#accepted;
+      const message = `this store already accepted group ${group}, with other members`;
       attempt.conflict ??= { message };
       return;
     }
-    if (this.#agreed === undefined) {
-      if (!this.#isWriting) this.#agree(membership, () => this.#advance(attempt));
+    if (this.#accepted === undefined) {
+      if (!this.#isWriting) this.#accept(membership, () => this.#advance(attempt));
       return;
     }
-    attempt.accepted.add(this.#context.self.id);
-    const missing = membership.members.filter((member) => !attempt.accepted.has(member.id));
+    attempt.acceptedBy.add(this.#context.self.id);
+    const missing = membership.members.filter((member) => !attempt.acceptedBy.has(member.id));
     for (const { id } of missing) this.#context.send(id, { kind: 'bootstrap-request', membership });
     if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
   /**
-   * True if this replica may propose a new group now. A listed member that already has a group will
-   * refuse the proposal, but unlisted peers are never asked. If there are unlisted peers, they
-   * first get two discovery intervals to report an existing group.
+   * True if this replica may propose a new group now. If a group already exists, its members refuse
+   * the proposal. However, the proposal goes only to the members that the caller listed, so any
+   * other peers first get two discovery intervals to report an existing group.
    */
   #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
     const isListed = ({ id }: { readonly id: number }): boolean =>
@@ -465,8 +472,9 @@ export class Bootstrapper {
         this.#context.send(id, { kind: 'bootstrapped', membership });
       const attempt = this.#attempt;
       if (attempt === undefined) return;
-      const isProposed = attempt.membership?.group === membership.group && membership.number === 1;
-      if (isProposed) return this.#onConfirmed(this.#context.self, membership);
+      const isOwnProposal =
+        attempt.membership?.group === membership.group && membership.number === 1;
+      if (isOwnProposal) return this.#onConfirmed(this.#context.self, membership);
       attempt.membership = undefined;
       attempt.confirmed.clear();
       this.#compareMembers(attempt, membership);
@@ -478,15 +486,16 @@ export class Bootstrapper {
     if (isCompatible(membership, addresses)) return this.#finish('already-bootstrapped');
     const message = `the group has members ${idsOf(membership.members)}, not ${idsOf(addresses)}`;
     attempt.conflict = { message };
-    this.#checkConflict(this.#context.self, membership);
+    this.#settleConflict(this.#context.self, membership);
   }
 
-  #expire(attempt: Attempt, nowMs: number): void {
+  #rejectExpiredCalls(attempt: Attempt, nowMs: number): void {
     const { callers, conflict } = attempt;
     if (conflict !== undefined) conflict.sinceMs ??= nowMs;
     // Do not fail on a conflict during a write, as the membership being written may resolve it.
-    const isFinal = !this.#isWriting && nowMs - (conflict?.sinceMs ?? nowMs) >= conflictWaitMs;
-    const expired = callers.filter(({ deadlineMs }) => isFinal || nowMs >= deadlineMs);
+    const isConflictFinal =
+      !this.#isWriting && nowMs - (conflict?.sinceMs ?? nowMs) >= conflictWaitMs;
+    const expired = callers.filter(({ deadlineMs }) => isConflictFinal || nowMs >= deadlineMs);
     for (const { reject } of expired) reject(this.#errorOf(attempt));
     attempt.callers = callers.filter((caller) => !expired.includes(caller));
     if (attempt.callers.length === 0) this.#attempt = undefined;

@@ -16,15 +16,15 @@ type CatchUpContext = Pick<
 >;
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
-/** After a slot fails to be read, it is not retried or warned about for this long. */
-const unreadableMs = 5_000;
+/** How long to wait before trying again to read a slot that was unreadable. */
+const rereadDelayMs = 5_000;
 
 export class CatchUpServer {
   readonly #context: CatchUpContext;
-  /** Replicas with a read in progress. Their further requests are dropped, and they will retry. */
+  /** Replicas for which a log read is in progress. Their requests are dropped, and they retry. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
   /** The slots that could not be read recently, and when. */
-  readonly #unreadable = new Map<Slot, number>();
+  readonly #unreadableSinceMs = new Map<Slot, number>();
 
   constructor(context: CatchUpContext) {
     this.#context = context;
@@ -47,7 +47,7 @@ export class CatchUpServer {
         const firstSlot = stored === undefined ? fromSlot + 1 : effect.firstSlot;
         context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
       },
-      // The slots were just truncated. Another replica may still have them.
+      // The slots were just truncated. Send no reply; another replica may still have them.
       (error: unknown) => {
         this.#replicasBeingServed.delete(to);
         this.#onFailure(fromSlot, error);
@@ -62,16 +62,16 @@ export class CatchUpServer {
   async #readIntactPrefix(effect: ServeEffect): Promise<readonly StoredValue[] | undefined> {
     const { fromSlot, bytesMax } = effect;
     const { clock, log, metrics } = this.#context;
-    for (const [slot, atMs] of this.#unreadable)
-      if (clock.nowMs() - atMs >= unreadableMs) this.#unreadable.delete(slot);
-    if (this.#unreadable.has(fromSlot)) return undefined;
+    for (const [slot, atMs] of this.#unreadableSinceMs)
+      if (clock.nowMs() - atMs >= rereadDelayMs) this.#unreadableSinceMs.delete(slot);
+    if (this.#unreadableSinceMs.has(fromSlot)) return undefined;
     for (let { through } = effect; ; through = Math.floor((fromSlot + through) / 2)) {
       try {
         return await metrics.measureReads(log).read(fromSlot, through, bytesMax);
       } catch (error) {
         if (error instanceof RslError && error.code === 'RSL_LOG_TRUNCATED') throw error;
         if (through > fromSlot) continue;
-        this.#unreadable.set(fromSlot, clock.nowMs());
+        this.#unreadableSinceMs.set(fromSlot, clock.nowMs());
         this.#onFailure(fromSlot, error);
         return undefined;
       }

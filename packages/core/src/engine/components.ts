@@ -60,8 +60,8 @@ export function createComponents(
   const { application, clock, limits, metrics, timings } = options;
   const { membership, bootstrapMembership, storeVersions } = options.recovered;
   const { commands: proposals, progress: execution } = application;
-  const group = new MemberMonitor(context, options);
-  const logSpace = new LogSpace(context, options, group);
+  const memberMonitor = new MemberMonitor(context, options);
+  const logSpace = new LogSpace(context, options, memberMonitor);
   const groupCommit = new GroupCommit(
     logSpace.appends,
     limits,
@@ -71,7 +71,15 @@ export function createComponents(
   );
   const links = new LinkMonitor(context, timings, endpoint);
   const { send } = context;
-  const batcher = new Batcher({ group, limits, clock, execution, proposals, send, links });
+  const batcher = new Batcher({
+    group: memberMonitor,
+    limits,
+    clock,
+    execution,
+    proposals,
+    send,
+    links,
+  });
   const membershipTracker = new MembershipTracker(options.self);
   const admission = new Admission(context, {
     tracker: membershipTracker,
@@ -81,7 +89,7 @@ export function createComponents(
     executedThrough: () => application.progress.executedThrough,
     setPeers: (peers) => endpoint()?.setPeers(peers),
     onReaderConnection,
-    onAlarms: (alarms) => group.setAdmissionAlarms(alarms),
+    onAlarms: (alarms) => memberMonitor.setAdmissionAlarms(alarms),
   });
   const election = new ElectionControl(context, options.election, groupCommit);
   return {
@@ -93,7 +101,7 @@ export function createComponents(
     groupCommit,
     links,
     logSpace,
-    memberMonitor: group,
+    memberMonitor,
     membershipTracker,
     outbound: new Outbound(endpoint, (id) => admission.classesOf(id)),
     quiescence: new Quiescence(context, timings),

@@ -15,7 +15,7 @@ import type { LocalEngineOptions } from './engine-options.ts';
 
 /** The callbacks from `EffectPerformer` into the event loop. */
 interface EffectHost {
-  /** False once the engine has stopped, or has found that its log is an older copy. */
+  /** False once the engine has stopped, or has detected that its log was rolled back. */
   isActive(): boolean;
   onConfigured(membership: Membership): void;
   /** Queues an input for the protocol and schedules a turn. */
@@ -26,8 +26,8 @@ export class EffectPerformer {
   readonly #components: EngineComponents;
   readonly #options: LocalEngineOptions;
   readonly #host: EffectHost;
-  /** The slot that ended the configuration. Cleared when a layer starts the next configuration. */
-  #unhandledStop: Slot | undefined;
+  /** The last slot of a configuration that has ended. Undefined once the next one has started. */
+  #configurationEndSlot: Slot | undefined;
 
   constructor(components: EngineComponents, options: LocalEngineOptions, host: EffectHost) {
     this.#components = components;
@@ -55,20 +55,22 @@ export class EffectPerformer {
         counters.increment('snapshotsNeeded');
         return this.#components.memberMonitor.onSnapshotNeeded(effect.neededSlot);
       case 'stopped':
-        this.#unhandledStop = effect.slot;
+        this.#configurationEndSlot = effect.slot;
         return counters.increment('configurationsEnded');
       case 'configured':
-        this.#unhandledStop = undefined;
+        this.#configurationEndSlot = undefined;
         return this.#host.onConfigured(effect.membership);
       case 'reconfiguration-complete':
         return this.#onReconfigurationComplete();
       case 'set-extra-peers':
         return this.#components.admission.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
-        // drop those slots before a later record marks them as decided.
+        // Truncate without waiting for pending writes. After installing a peer's snapshot, the
+        // replica may lack the decided values of slots that the snapshot covers. The log must drop
+        // those slots before a later record marks them as decided.
         return log.truncate(effect.before);
       case 'leave-free':
+        // Ask the log to leave disk space free for snapshots.
         return log.leaveFree?.(effect.volume, effect.bytes);
       case 'leading':
       case 'recovered':
@@ -94,9 +96,9 @@ export class EffectPerformer {
   }
 
   /** Call after each `protocol.step`. Throws if a configuration ended and no new one started. */
-  checkStopHandled(): void {
-    if (this.#unhandledStop === undefined) return;
-    const problem = `the group changed its members in slot ${this.#unhandledStop}`;
+  checkNextConfigurationStarted(): void {
+    if (this.#configurationEndSlot === undefined) return;
+    const problem = `the group changed its members in slot ${this.#configurationEndSlot}`;
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 

@@ -1,9 +1,9 @@
-/** Routes each call that the application makes with `Engine.call` to the component that owns it. */
+/** Routes each `Engine.call` from the application to the engine component that handles it. */
 import type { EngineCalls } from '../boundary.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
-/** The calls that do not wake an idle group, because monitoring makes them every second. */
+/** The calls that must not wake an idle group. Monitoring makes these calls every second. */
 export const passiveCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
 
 export function createEngineCalls(

@@ -1,8 +1,9 @@
 /**
  * The services that `LocalEngine` offers its components. A *turn* is one pass of the engine's loop.
- * A *store version* consists of the replica's start count and its log's write position. Peers
- * remember this version. In the *rollback check* at each start, they use it to confirm that the
- * replica's log was not replaced by an older copy.
+ *
+ * A *store version* records how many times the replica has started and how far its log is written.
+ * Peers remember this version. In the *rollback check* at each start, they use it to confirm that
+ * the replica's log was not replaced by an older copy, such as a backup.
  */
 import type { PeerStatus } from '../api.ts';
 import type { EngineMessage, RefusalReason } from '../codec/engine-codec.ts';
@@ -27,7 +28,9 @@ export interface EngineContext extends Instrumentation {
   readonly versionAtStart: StoreVersion;
   /** The current store version. Its position counts only durable writes. */
   currentVersion(): StoreVersion;
-  /** Undefined until the replica has joined its group, and after a rollback is detected. */
+  /**
+   * Returns the protocol, or undefined if the replica has not joined or has detected a rollback.
+   */
   protocol(): Protocol | undefined;
   /** The connected peers that may read the log. */
   connectedReaders(): Iterable<PeerIdentity>;
@@ -37,7 +40,10 @@ export interface EngineContext extends Instrumentation {
   isMember(id: ReplicaId): boolean;
   /** Why the peer denies this replica access, if it has sent a refusal recently. */
   refusalBy(id: ReplicaId): RefusalReason | undefined;
-  /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
+  /**
+   * True if an untrusted peer has recently sent a frame from an unknown configuration, which
+   * suggests that an existing group regards this replica as a member.
+   */
   isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
   /** Replaces the peers that are trusted to report the group's configuration. */
@@ -46,8 +52,8 @@ export interface EngineContext extends Instrumentation {
   /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
   deliver(to: ReplicaId, message: Message): void;
   /**
-   * Appends a record at once, not with the turn's other records. Calls `then` once it is durable,
-   * and stops the replica if `then` throws.
+   * Appends a record at once, without batching it with the turn's other records. Calls `then` once
+   * the record is durable, and stops the replica if `then` throws.
    */
   persist(record: LogRecord, then: () => void): void;
   /** Queues an input for the protocol, without scheduling a turn. */

@@ -27,7 +27,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
-  /** A random 48-bit number that identifies this run of the replica. */
+  /** A random number that identifies this run of the replica. */
   readonly runId: number;
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;

@@ -27,9 +27,9 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
 /**
- * Returns the size of the largest segment that may join a batch. A frame holds twice
- * `payloadBytesMax` plus `frameOverheadBytes`. The rest of the batch is smaller than
- * `payloadBytesMax`, so half of `frameOverheadBytes` remains for headers.
+ * Returns the size of the largest segment that may join a batch. The batch must still fit in a
+ * frame, whose limit is `2 * payloadBytesMax + frameOverheadBytes`. The other half of the frame is
+ * enough for the headers and the rest of the batch, which is smaller than `payloadBytesMax`.
  */
 const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
@@ -45,7 +45,7 @@ export class Forwarder {
   readonly #proposals: ForwardedCommands;
   readonly #send: SendEngineMessage;
   #ballot: Ballot = zeroBallot;
-  #number = 0; // The sequence number of the newest frame.
+  #lastFrameNumber = 0;
   #unacknowledged: ForwardMessage[] = [];
   /** How many unacknowledged frames were sent since the last timeout, and their size. */
   #sentCount = 0;
@@ -102,15 +102,21 @@ export class Forwarder {
     const bytesMax = Math.min(batchBytesMax, this.#roomBytes - this.#sentBytes);
     const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, bytesMax);
     if (taken.length === 0) return undefined;
-    this.#number += 1;
+    this.#lastFrameNumber += 1;
     const segments = concatSegments(taken);
-    const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
+    const forward: ForwardMessage = {
+      kind: 'forward',
+      ballot,
+      number: this.#lastFrameNumber,
+      segments,
+    };
     this.#window.add(segments.length, nowMs);
     this.#unacknowledged.push(forward);
     invariant(
       () =>
         this.#unacknowledged.every(
-          (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
+          (frame, i) =>
+            frame.number === this.#lastFrameNumber - this.#unacknowledged.length + 1 + i,
         ),
       'forward-1 unacknowledged frames are numbered consecutively',
     );
@@ -137,7 +143,7 @@ export class Forwarder {
   onAck({ ballot, runId, received, roomBytes }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
-    if (received < this.#number - countBefore) return;
+    if (received < this.#lastFrameNumber - countBefore) return;
     this.#roomBytes = roomBytes;
     this.#roomAtMs = nowMs;
     for (const { number, segments } of this.#unacknowledged) {
@@ -154,7 +160,7 @@ export class Forwarder {
 
   #reset(ballot: Ballot): void {
     this.#ballot = ballot;
-    this.#number = 0;
+    this.#lastFrameNumber = 0;
     this.#unacknowledged = [];
     this.#sentCount = this.#sentBytes = 0;
     this.#roomBytes = initialRoomBytes;
@@ -224,8 +230,8 @@ export class ForwardQueue {
     // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
     if (number !== source.received + 1) return;
     const { forwardedBytesMax, frameBytesMax } = this.#limits;
-    // A frame that can never be proposed is dropped but counts as received, or it would block all
-    // later frames forever.
+    // Drop a frame with a segment that is too large to propose, but count the frame as received.
+    // Otherwise it would block all later frames forever.
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
     const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
     // An empty queue accepts a frame even above `forwardedBytesMax`, because the sender may have
@@ -266,7 +272,10 @@ export class ForwardQueue {
     return taken;
   }
 
-  /** Acknowledges every source that has sent a frame since the last call, or whose room doubled. */
+  /**
+   * Sends an ack to each source that has sent a frame since the last call, or whose room has more
+   * than doubled since its last ack.
+   */
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
@@ -297,7 +306,10 @@ export class ForwardQueue {
 const isFrom = (header: SegmentHeader, from: ReplicaId, runId: number): boolean =>
   header.origin === from && header.runId === runId && header.count > 0;
 
-/** Throws if a control command is malformed. Once decided, it would crash every replica. */
+/**
+ * Throws if a control command (one that the library itself executes) is malformed. If such a
+ * command were decided, it would crash every replica.
+ */
 function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
   let offset = 0;
   for (const header of headers) {

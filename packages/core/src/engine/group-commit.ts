@@ -28,7 +28,7 @@ interface Write {
 
 /** An allowance for a record's header and objects, so that the limits also bound tiny records. */
 const recordOverheadBytes = 128;
-/** Limits the number of appends. Heartbeats cause empty ones, which pile up if the disk stalls. */
+/** Limits the appends in flight. Heartbeats cause empty appends, which pile up on a slow disk. */
 const appendsInFlightMax = 4_096;
 
 export class GroupCommit {

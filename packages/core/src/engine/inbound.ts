@@ -17,8 +17,8 @@ export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
   /**
-   * For the layers (protocol plug-ins): a layer message, or a Paxos message from another
-   * configuration.
+   * For the protocol's plug-ins (layers). They receive their own messages, and also Paxos messages
+   * from other configurations.
    */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /**
@@ -36,6 +36,7 @@ export type RoutedFrame =
 
 /** What this replica knows of the sender and of its own group. */
 export interface RoutingContext {
+  /** The sender's relationships to this replica, such as `member`. An unknown peer is a `guest`. */
   readonly classes: ReadonlySet<PeerClass>;
   /** Identifies the local group and configuration. */
   readonly envelope: Envelope;
@@ -56,8 +57,8 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // Report `otherGroup` only for peers that may read the log. The resulting alarm ends when the
-  // peer disconnects, and the disconnections of other peers are not reported.
+  // `otherGroup` raises an alarm that lasts until the peer disconnects. Set it only for a peer that
+  // may read the log, because disconnections are reported only for those peers.
   if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
@@ -84,6 +85,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
   if (message.kind !== 'learn-reply' || classes.has('member') || classes.has('successor'))
     return { to: 'protocol', message };
+  // A former member is trusted only for the slots from before the current configuration.
   const earlierSlots = withEarlierSlotsOnly(message, membership);
   return earlierSlots === undefined ? denied : { to: 'protocol', message: earlierSlots };
 }
@@ -117,7 +119,7 @@ export function foreignConfigurationOf(routed: RoutedFrame): number {
   return routed.input.configuration;
 }
 
-/** True if only the proposer of its ballot may send `message`, and `from` is not that proposer. */
+/** True if `message` must come from its ballot's proposer, but came from another replica. */
 function isWrongProposer(message: Message, from: ReplicaId): boolean {
   switch (message.kind) {
     case '1a':

@@ -108,7 +108,7 @@ export class LocalEngine implements Engine, TransportEvents {
       allConnectedPeers: () => this.#components.admission.allConnectedPeers,
       isMember: (id) => this.#components.admission.classesOf(id).has('member'),
       refusalBy: (id) => this.#components.admission.refusalBy(id),
-      isClaimedByUnknownGroup: () => this.#components.admission.isClaimed,
+      isClaimedByUnknownGroup: () => this.#components.admission.hasClaim,
       setSeeds: (peers) => this.#components.admission.setSeeds(peers),
       send: (to, message) => this.#components.outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
@@ -144,7 +144,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#application.progress.executedThrough;
   }
 
-  /** See `LayerContext.capabilitiesOf`. */
+  /** Returns what a replica supports. A peer must have reported it on the current connection. */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
     const { memberMonitor } = this.#components;
     const isCurrent = id === this.#options.self || memberMonitor.hasStatusOf(id);
@@ -247,7 +247,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#scheduleTurn();
   }
 
-  /** Dispatches a message. Throws FrameError, which the transport handles, for a bad `forward`. */
+  /** Dispatches a message. A malformed `forward` throws FrameError, which the transport handles. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
     const { rollbackDetector } = this.#components;
@@ -289,6 +289,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#components.admission.onConnection(peer, up);
   }
 
+  /** Called when a peer that is allowed to read the log connects or disconnects. */
   #onReaderConnection(peer: PeerIdentity, up: boolean): void {
     const { memberMonitor, rollbackDetector } = this.#components;
     this.wake();
@@ -341,8 +342,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // Ticks are paused, so update leader time (the clock for session expiry) first. Otherwise the
-    // pause would count toward the age of a session that is renewed in this turn.
+    // No ticks run during a sleep, so update leader time (the clock for session expiry) here.
+    // Otherwise the sleep would count toward the age of a session that is renewed in this turn.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
@@ -374,12 +375,12 @@ export class LocalEngine implements Engine, TransportEvents {
     ticker.onTurnEnd(isTick);
   }
 
-  /** True if too many writes are pending. No new values are accepted then. */
+  /** True if too many log writes are pending for the replica to accept new values. */
   #isLogQueueFull(): boolean {
     return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
   }
 
-  /** Returns false if the log or its queue is too full for `message`. `bytes` is its frame size. */
+  /** Returns false if the log or its queue has no room for `message`, a frame of size `bytes`. */
   #tryReserveLogSpace(message: Message, bytes: number): boolean {
     const { logSpace } = this.#components;
     if (logSpace.appends.isOverfull) return false;
@@ -413,7 +414,7 @@ export class LocalEngine implements Engine, TransportEvents {
     election.onTick(nowMs);
     this.#advanceLeaderTime(nowMs);
     logSpace.onTick(nowMs);
-    // Do not retry after a rollback: changing the store ID must be the log's last operation.
+    // Do not retry appends after a rollback: the store ID change must be the log's last operation.
     if (!this.#isRolledBack) logSpace.appends.retryIfDue(nowMs);
     if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
@@ -453,7 +454,7 @@ export class LocalEngine implements Engine, TransportEvents {
     }
     for (const effect of protocol.step(input, nowMs)) this.#effects.perform(effect);
     admission.flush();
-    this.#effects.checkStopHandled();
+    this.#effects.checkNextConfigurationStarted();
   }
 
   // ---- services for the components
@@ -552,7 +553,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.stop();
   }
 
-  /** Rejects all pending calls. Does not close the log or the transport; their owner does that. */
+  /** Stops the engine and rejects all pending calls. Does not close the log or the transport. */
   stop(): void {
     if (this.#stopped) return;
     const { admission, bootstrapper, rollbackDetector, ticker, transferCalls } = this.#components;

@@ -15,21 +15,26 @@ import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 export class MembershipTracker {
   readonly #self: ReplicaId;
   #membership: Membership = emptyMembership;
-  /** The latest configuration that a trusted peer has reported, until this replica enters it. */
-  #later: Membership | undefined;
-  /** The latest configuration whose members all have the slots of the earlier configurations. */
+  /** A later configuration that a trusted peer has reported, but this replica has not entered. */
+  #laterMembership: Membership | undefined;
+  /**
+   * The number of the latest configuration whose handover is complete, which means that all of its
+   * members have the slots of the earlier configurations.
+   */
   #handedOverNumber = 0;
+  /** Non-members that have access because they are joining or leaving the group. */
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs that are no longer trusted as seeds: removed members, and replicas that were members
-   * while this replica was in contact with the group. The configuration takes precedence for these
-   * IDs, because an operator's list usually still includes members after their removal.
+   * The IDs that are no longer trusted as seeds, because an operator's list usually still includes
+   * members after their removal. The set holds removed members, and every replica that was a member
+   * while this replica was in contact with the group.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**
-   * The replicas being added by a membership change whose outcome this replica has not seen. They
-   * are treated as seeds: if the change succeeded, they may be the only replicas left to report it.
+   * The replicas that a membership change is adding, until this replica learns the outcome. They
+   * are treated as seeds, because after a successful change they may be the only replicas left that
+   * can report the new configuration.
    */
   #possibleMembers: readonly PeerAddress[] = [];
   /** Whether this replica lacks slots from before its configuration. */
@@ -47,7 +52,7 @@ export class MembershipTracker {
 
   /** The number of the latest configuration that this replica knows of. */
   get latestNumber(): number {
-    return (this.#later ?? this.#membership).number;
+    return (this.#laterMembership ?? this.#membership).number;
   }
 
   /** The seeds that are trusted now. */
@@ -65,7 +70,7 @@ export class MembershipTracker {
 
   setMembership(membership: Membership): void {
     this.#membership = membership;
-    if (membership.number >= this.latestNumber) this.#later = undefined;
+    if (membership.number >= this.latestNumber) this.#laterMembership = undefined;
     this.#possibleMembers = [];
     const { members, previous } = membership;
     const removed = previous.filter(({ id }) => !members.some((member) => member.id === id));
@@ -90,7 +95,7 @@ export class MembershipTracker {
   /** Records a configuration that a trusted peer has reported. */
   onReported(reported: Membership): void {
     const isLater = reported.number > this.latestNumber;
-    if (isLater && reported.group === this.#membership.group) this.#later = reported;
+    if (isLater && reported.group === this.#membership.group) this.#laterMembership = reported;
   }
 
   onHandedOver(number: number): void {
@@ -102,8 +107,8 @@ export class MembershipTracker {
     const isListedIn = (list: readonly Member[]): boolean =>
       list.some((member) => member.id === id && member.store === store);
     if (isListedIn(members)) return memberClasses;
-    // Distrust a peer that uses a member's store ID under another replica ID. Log positions are
-    // tracked by store ID, so its reports could make that member's log appear to be rolled back.
+    // Distrust a peer that uses a member's store ID under another replica ID. Rollback detection
+    // tracks log positions by store ID, so the peer could make the member's log look rolled back.
     if (members.some((member) => member.store === store)) return guestClasses;
     const classes = new Set<PeerClass>();
     if (isListedIn(this.#successors)) classes.add('successor');
@@ -142,7 +147,7 @@ export class MembershipTracker {
   }
 
   get #successors(): readonly Member[] {
-    const later = this.#later;
+    const later = this.#laterMembership;
     return later === undefined ? [] : [...this.#membersHandingOverTo(later), ...later.members];
   }
 

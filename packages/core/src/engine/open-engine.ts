@@ -65,7 +65,10 @@ export async function openEngineResources(
   }
 }
 
-/** Opens and recovers the log. A copied log gets a new store ID, which makes it a new acceptor. */
+/**
+ * Opens and recovers the log. If the log's files are a copy, changes its store ID (the random ID by
+ * which peers recognize the log), so that the replica becomes a new acceptor.
+ */
 async function openLog(
   factory: Factory<LogStore>,
   context: OpenContext,
@@ -77,7 +80,7 @@ async function openLog(
       await claimLog(log, recovered.migration);
       log = withMigration(log, recovered.migration);
     }
-    const { copyStatus, store } = recovered.info; // `store` is the store ID, the log's random ID.
+    const { copyStatus, store } = recovered.info;
     if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
@@ -122,9 +125,9 @@ export function createEngine(
   const { created: isNewStore, store: storeId } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos: ProtocolFactory = (membership, restored) => {
-    // Fail if the log's first slots are gone and no snapshot replaces them, because starting from
-    // an empty state would diverge. The snapshot layer must be missing: it would have fetched a
-    // snapshot before this call.
+    // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
+    // started from an empty state would diverge. This happens only without the snapshot layer,
+    // which fetches a snapshot before it calls this factory.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };
@@ -180,8 +183,9 @@ export function startEngine(
 ): void {
   const { info, restored } = recovered;
   const { executedThrough } = engine;
-  // If the snapshot is ahead of the log, the log may hold losing votes for the slots in between.
-  // Truncate those slots, or a later `decided-through` record would mark such votes as decided.
+  // If the snapshot is ahead of the log, the slots in between may hold votes for values that were
+  // not chosen. Truncate those slots, or a later `decided-through` record would mark those
+  // values as decided.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
   const identity = { group, id: self, store: info.store, instance: runId };
   const state = advanceToSnapshot(restored, executedThrough);

@@ -18,6 +18,7 @@ import type { Endpoint, Lane } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
 import { isAllowed, isAnonymous, messageAccess } from './admission/message-access.ts';
 
+/** Returns a peer's classes, such as member or guest, which determine what it may receive. */
 type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
 
 const blankEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
@@ -54,6 +55,7 @@ export class Outbound {
   sendPaxosMessage(to: ReplicaId, message: Message): void {
     const classes = this.#classesOf(to);
     if (!isAllowed(messageAccess[message.kind].to, classes)) return;
+    // A peer that may not read the whole log gets only the slots of earlier configurations.
     const isRestricted = message.kind === 'learn-reply' && !isAllowed(readerClasses, classes);
     const allowed = isRestricted ? withEarlierSlotsOnly(message, this.#membership) : message;
     if (allowed !== undefined) this.#encodeAndSend(to, allowed);
@@ -85,6 +87,7 @@ export class Outbound {
     this.#send(to, laneOf(message), this.#writer.end());
   }
 
+  /** Sends a message of a protocol plug-in (a layer), such as snapshot transfer. */
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
     const classes = this.#classesOf(to);
     if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;
@@ -101,6 +104,7 @@ export class Outbound {
   }
 }
 
+/** Selects the stream for a message. A probe uses `bulk` only in the direction it measures. */
 function laneOf(message: EngineMessage): Lane {
   if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';
   if (message.kind === 'link-echo') return message.route === 'inbound' ? 'bulk' : 'votes';

@@ -1,12 +1,14 @@
 /**
- * Stops heartbeats, ticks and timers in an idle group (docs/decisions/0021). The leader sends
- * `quiesce` to every connected member. A follower acknowledges and quiesces once it is idle and has
- * executed every decided slot. The leader quiesces when all have acknowledged. The transport alone
- * then detects failures: a replica wakes whenever one of its connections goes up or down.
+ * Lets an idle group *quiesce*: stop its heartbeats, ticks and timers (docs/decisions/0021). The
+ * leader sends `quiesce` to every connected member. A follower acknowledges and quiesces once it is
+ * idle and has executed every decided slot. The leader quiesces when all have acknowledged. From
+ * then on, only the transport detects failures: a replica wakes whenever one of its connections
+ * goes up or down.
  *
  * Quiescence cannot affect safety, because a quiescent replica still handles every message as
- * usual. A follower that wakes notifies the leader, whose immediate heartbeat wakes the others. The
- * group then stays awake for at least `quiesceAfterMs`, which limits how often it can be woken.
+ * usual. A follower that wakes notifies the leader, which at once sends a heartbeat to wake the
+ * other followers. The group then stays awake for at least `quiesceAfterMs`, which limits how often
+ * it can be woken.
  */
 import { requires } from '@rsl/contracts';
 import type {
@@ -99,7 +101,8 @@ export class Quiescence {
   /** Records a message as activity if needed. Call before the protocol receives the message. */
   onPaxosMessage(from: ReplicaId, kind: MessageKind): void {
     if (!this.#isEnabled() || passiveKinds.has(kind)) return;
-    // A heartbeat is not activity, but it shows that the leader is awake and is not quiescing.
+    // A heartbeat does not count as activity on a follower that is awake. However, it shows that
+    // the leader has given up any attempt to quiesce, so drop the pending request.
     if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
     else this.#pendingRequest = undefined;
   }
@@ -113,7 +116,10 @@ export class Quiescence {
     this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
 
-  /** Returns whether to tick the protocol. A leader sends no heartbeats during an attempt. */
+  /**
+   * Returns whether to tick the protocol. While a leader is trying to quiesce, its ticks are
+   * skipped so that it sends no heartbeats.
+   */
   onTick(nowMs: number): boolean {
     if (this.#isQuiescent) return false;
     if (this.#attempt === undefined) return true;
@@ -123,7 +129,7 @@ export class Quiescence {
     return true;
   }
 
-  /** Handles a quiescence message. Only a `wake` that wakes the leader counts as activity. */
+  /** Handles a quiescence message. It counts as activity only if it wakes the leader. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
@@ -179,14 +185,15 @@ export class Quiescence {
     const nowMs = this.#context.clock.nowMs();
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
     if (request.ballot.proposer !== from.id) return;
-    const wasActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
-    if (!this.#isEnabled() || wasActive) return this.#decline(request);
+    const wasRecentlyActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
+    if (!this.#isEnabled() || wasRecentlyActive) return this.#decline(request);
     this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
   }
 
   /**
-   * Tells the leader to resume heartbeats now. Otherwise this replica could start an election
-   * before the attempt times out, because the leader may have a much longer election timeout.
+   * Declines a `quiesce` request, so that the leader resumes heartbeats now. The leader's timeouts
+   * may be much longer than this replica's. If the leader waited for its attempt to time out, this
+   * replica could start an election in the meantime.
    */
   #decline({ ballot }: QuiesceRequest): void {
     this.#pendingRequest = undefined;
@@ -209,7 +216,7 @@ export class Quiescence {
     if (!this.#isQuiescent) this.#quiesce(protocol);
   }
 
-  /** Ignores an ack of an earlier attempt, because its sender may have woken since then. */
+  /** Records an ack. Ignores acks for earlier attempts, whose senders may have woken since. */
   #onAck({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
     if (this.#attempt?.round !== round || !sameBallot(this.#attempt.ballot, ballot)) return;
     this.#attempt.unacked.delete(id);

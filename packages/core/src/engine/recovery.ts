@@ -29,11 +29,17 @@ export interface RecoveredState {
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
   /** Each peer's last reported start count and log position, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
-  /** The slots to skip, in ascending order. `openEngineResources` applies `skip` and `unskip`. */
+  /**
+   * The slots that an operator chose not to execute, in ascending order. `openEngineResources`
+   * later updates the list from the `skip` and `unskip` options.
+   */
   readonly skippedSlots: readonly Slot[];
-  /** Set if the state differed from another member's, and the last run did not resolve that. */
+  /** Set if the replica's state differed from another member's, and this is still unresolved. */
   readonly difference: RecordedDifference | undefined;
-  /** Set if the log was ever the source or target of `migrateLog`. `info` reflects it. */
+  /**
+   * Set if the log was ever the source or target of `migrateLog`. `info` is already adjusted to
+   * show the ID and log position by which peers know the replica.
+   */
   readonly migration?: LogMigration | undefined;
 }
 
@@ -46,17 +52,18 @@ const loadedSlotsMax = 64;
 const lostTailSlotsMax = 1_000_000;
 
 /**
- * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot is
- * corrupt ("lost"), the prefix ends before it, so that the replica fetches the slot from a peer.
- * The decided slots after it form the *backlog*, whose values are read only when they can execute.
+ * Scans the log and loads the votes and values of the slots above its decided prefix. The prefix
+ * ends before the first corrupt ("lost") slot, so that the replica fetches that slot from a peer.
+ * The decided slots after the corrupt slot form the *backlog*. Their values stay on disk until they
+ * can be executed.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
-  const ownInfo = await log.recover((record) => scan.visit(record));
-  const info = applyMigration(ownInfo, scan.migration, scan.startCount);
+  const rawInfo = await log.recover((record) => scan.visit(record));
+  const info = applyMigration(rawInfo, scan.migration, scan.startCount);
   // A group that was bootstrapped from a backup has no log for the slots in that backup.
   const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
-  // Truncated slots were decided, even if the record that marked them so never became durable.
+  // Treat truncated slots as decided, even if their `decided-through` record never became durable.
   scan.decideThrough(firstSlot - 1);
   const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
   // A vote with a corrupt value was still cast, so its ballot counts as promised.

@@ -1,8 +1,8 @@
 /**
- * Detects a store (a replica's log) that was rolled back to an earlier copy, and has therefore
- * forgotten promises and votes that it sent. Every replica periodically reports its *store version*
- * to its peers, which persist it. The version consists of the number of starts (`count`), a random
- * `nonce` for this start, and a counter of log writes (`position`).
+ * Detects that a store (a replica's log) was replaced by an older copy of itself, and has therefore
+ * lost promises and votes. Every replica periodically reports its *store version* to its peers,
+ * which persist it. The version consists of the number of starts (`count`), a random `nonce` for
+ * this start, and a counter of log writes (`position`).
  *
  * A starting replica is *admitted* (allowed to vote) once it passes this check: a quorum and all
  * connected voters must confirm that they have seen no later version of its store. `count` grows
@@ -40,12 +40,12 @@ type RollbackDetectorContext = Pick<
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** Peers' versions are persisted once their positions have grown this much and 10 s have passed. */
+/** Persist the peers' versions every 10 s, if their log positions have grown by this much. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
 /**
- * A lower threshold that applies after 60 s. It exceeds the growth caused by persisting versions,
- * so idle replicas do not keep triggering each other's writes.
+ * Persist every 60 s if the positions have grown by only this much. Persisting is itself a log
+ * write, but causes less growth than this, so idle replicas do not keep triggering each other.
  */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
@@ -98,7 +98,10 @@ export class RollbackDetector {
     this.#admitIfConfirmed();
   }
 
-  /** Called once this start is recorded on disk. Reports the version before any Paxos message. */
+  /**
+   * Admits the replica once its new start count is on disk. Reports the new store version at once,
+   * so that peers receive it before any Paxos message.
+   */
   onStartRecorded(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
@@ -134,7 +137,7 @@ export class RollbackDetector {
     const lastSeen = this.#versions.get(from.store);
     const isSameStart = lastSeen?.count === count && lastSeen.nonce === nonce;
     const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);
-    // Do not track a peer that wants a reply. It is not admitted, so its version may not be
+    // A peer that wants a reply is not admitted yet. Do not track its version, which may not be
     // durable.
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
@@ -214,7 +217,7 @@ export class RollbackDetector {
     const previous = this.#versions.get(version.store);
     const isSameStart = previous?.count === version.count && previous.nonce === version.nonce;
     const position = isSameStart ? Math.max(previous.position, version.position) : version.position;
-    // A peer's restart counts as `growthMin`, so that the peer's new version is persisted soon.
+    // Add `growthMin` when a peer has restarted, so that its new version is persisted soon.
     this.#positionGrowth += isSameStart ? position - previous.position : growthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });

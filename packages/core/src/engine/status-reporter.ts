@@ -56,7 +56,7 @@ export class StatusReporter {
       configuration: membership.number,
       members,
       peers: (membership.members.length > 0 ? [] : membershipTracker.seeds)
-        .slice(0, this.#options.limits.membersMax) // Bounds the status.
+        .slice(0, this.#options.limits.membersMax) // Limits the size of the status.
         .map((peer) => this.peerStatus(peer)),
       firstSlot: view?.firstSlot ?? firstSlot,
       proposedThrough: Math.max(dispatchedThrough, view?.proposedThrough ?? 0),

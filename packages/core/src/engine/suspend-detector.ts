@@ -1,8 +1,9 @@
 /**
  * Detects a machine suspend, which stops the monotonic clock and so makes a lease unsafe. The wall
- * clock keeps running, so a suspend increases the *offset*: wall time minus monotonic time. The
- * detector compares the offset with a *reference*, the lowest offset since the last detection, so
- * that it also catches many short suspends that add up. A suspend goes undetected if the wall clock
+ * clock keeps running, so a suspend increases the *offset*: wall time minus monotonic time.
+ *
+ * The detector compares the offset with a *reference*, the lowest offset since the last detection.
+ * It therefore also catches many short suspends that add up. It misses a suspend if the wall clock
  * is set back in the meantime by at least the duration of the suspend.
  */
 import { leaseMsMax, suspendMarginMs } from '../paxos/reads/lease.ts';
@@ -14,11 +15,12 @@ const resolutionMs = 1;
 const driftMax = 0.0005;
 /**
  * An offset this far above the reference indicates a suspend. A lease tolerates `suspendMarginMs`
- * of undetected suspend time, and clock errors count against that margin. The drift during the
- * longest lease counts twice: the reference may rise by that amount, and a slow wall clock may also
- * lower the offset by that amount.
+ * of undetected suspend time, so the threshold is that margin minus the possible clock errors. The
+ * drift during the longest lease is subtracted twice: the reference may rise by that amount, and a
+ * slow wall clock may lower the offset by the same amount.
  */
 const thresholdMs = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
+/** How many consecutive clock readings must show a jump before it counts as a suspend. */
 const attemptsMax = 3;
 
 export class SuspendDetector {

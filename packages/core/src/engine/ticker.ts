@@ -6,12 +6,10 @@ import type { Timings } from '../limits.ts';
 import type { Batcher } from './batcher.ts';
 import type { EngineContext } from './engine-context.ts';
 
-/** The longest interval between clock checks on a quiescent leader that has a timer pending. */
-const idleCheckMsMax = 500;
-/**
- * The longest sleep. Periodic checks, such as for free disk space, set no deadline of their own.
- */
-const checkIntervalMs = 100;
+/** A quiescent leader checks at least this often whether a pending timer is due. */
+const quiescentPollMsMax = 500;
+/** An idle replica ticks at least this often, to run periodic checks such as for disk space. */
+const idleTickMsMax = 100;
 
 export type TickerContext = Pick<
   EngineContext,
@@ -25,7 +23,7 @@ export class Ticker {
   readonly #batcher: Batcher;
   #cancelTimer: (() => void) | undefined;
   #isTicking = false;
-  /** When the next tick is due, if that is more than `tickMs` after the last one. */
+  /** When the current sleep ends. Undefined if the replica is not sleeping. */
   #sleepsUntilMs: number | undefined;
 
   constructor(
@@ -35,8 +33,8 @@ export class Ticker {
   ) {
     this.#context = context;
     this.#tickMs = timings.tickMs;
-    // A sleep delays a status request by at most a quarter of its interval.
-    this.#sleepMsMax = Math.min(checkIntervalMs, timings.statusIntervalMs / 4);
+    // Limit the sleep so that periodic status requests are at most a quarter of an interval late.
+    this.#sleepMsMax = Math.min(idleTickMsMax, timings.statusIntervalMs / 4);
     this.#batcher = batcher;
   }
 
@@ -67,6 +65,7 @@ export class Ticker {
     const protocol = this.#context.protocol();
     if (protocol?.isIdle !== true || !this.#context.isIdle()) return 0;
     const { idleDeadlineMs = nowMs, role } = protocol.view;
+    // A leader (role 'phase2') proposes an empty batch to expire a session or fire a timer.
     const batchDueInMs = role === 'phase2' ? this.#batcher.emptyBatchDueInMs : undefined;
     const dueInMs = Math.min(idleDeadlineMs - nowMs, batchDueInMs ?? Infinity, this.#sleepMsMax);
     // Add 1 ms, because a timer can fire that much too early, which would cost another tick.
@@ -104,8 +103,9 @@ export class Ticker {
   }
 
   /**
-   * Wakes a quiescent leader when a session expires or a state machine timer is due. It must poll,
-   * because `Batcher` treats a long gap between `onTick` calls as a stall and stops aging sessions.
+   * Wakes a quiescent leader when a session expires or a state machine timer is due. Polls instead
+   * of setting one long timer, because `Batcher` treats a long gap between `onTick` calls as a
+   * stall, which does not count toward session expiry.
    */
   #pollLeaderTimers(): void {
     this.stop();
@@ -113,7 +113,7 @@ export class Ticker {
     const { emptyBatchDueInMs } = this.#batcher;
     if (emptyBatchDueInMs === undefined) return;
     if (emptyBatchDueInMs <= 0) return this.#context.wake();
-    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(emptyBatchDueInMs)), () =>
+    this.#setTimer(Math.min(quiescentPollMsMax, Math.ceil(emptyBatchDueInMs)), () =>
       this.#pollLeaderTimers(),
     );
   }

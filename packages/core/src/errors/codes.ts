@@ -20,7 +20,7 @@ export const errorCodes = {
   RSL_UNREACHABLE: {
     class: 'UnreachableError',
     outcome: 'not-executed',
-    meaning: 'A client reached no replica in time, or no member served `fetchNow`.',
+    meaning: 'A client reached no replica in time, or no member sent a snapshot for `fetchNow`.',
     action: 'The message says what each address answered. Check the addresses and the replicas.',
   },
   RSL_CLIENT_REFUSED: {
@@ -269,7 +269,7 @@ export const errorCodes = {
       'The data directory belongs to another group or replica, has a different format version, ' +
       'or is left over from a group that disaster recovery has replaced with a new one. ' +
       'Or the log was migrated to another store, or replaced without a migration.',
-    action: 'Give each replica its own directory and its current log, and never copy them.',
+    action: 'Start each replica with its own directory and its current log, never with a copy.',
   },
   RSL_STORE_ROLLBACK: {
     class: 'StoreRollbackError',

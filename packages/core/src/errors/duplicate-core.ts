@@ -17,8 +17,9 @@ const moduleUrl = import.meta.url || 'bundle:/';
 export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
 
 /**
- * Throws RSL_DUPLICATE_CORE if the `coreUrl` of one of `objects` names another copy of @rsl/core.
- * The keys are option names, for the message. A value without a `coreUrl` is accepted.
+ * Throws RSL_DUPLICATE_CORE if any of `objects` has a `coreUrl` that differs from this copy's. The
+ * keys are option names, which appear in the error message. A value without a `coreUrl` is
+ * accepted.
  */
 export function checkSameCore(objects: Readonly<Record<string, unknown>>): void {
   for (const [option, object] of Object.entries(objects)) {

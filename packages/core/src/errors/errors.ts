@@ -54,7 +54,7 @@ export class AuthenticationError extends RslError {
   }
 }
 
-/** A client's role does not allow the call, or its certificate names no role. */
+/** A client's role does not allow the call, or its certificate specifies no role. */
 export class PermissionDeniedError extends RslError {
   override readonly name = 'PermissionDeniedError';
   constructor(message: string, options?: ErrorOptions) {
@@ -303,9 +303,7 @@ export class ApplicationError extends Error {
   }
 }
 
-/**
- * Describes a thrown value. Avoids `String`, which throws for `Object.create(null)`, for example.
- */
+/** Describes a thrown value without calling `String`, which throws for some objects. */
 function messageOf(cause: unknown): string {
   try {
     const message: unknown = cause instanceof Error ? cause.message : cause;
@@ -410,7 +408,7 @@ export class DivergedError extends RslError {
   /** Which side disagrees with a quorum. */
   readonly verdict: DivergenceFinding['verdict'];
 
-  /** Pass `remedy` (advice for the operator) only for a finding from before the last restart. */
+  /** Pass `remedy` (advice for the operator) only if the divergence was found before a restart. */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
@@ -437,7 +435,7 @@ export class DivergedError extends RslError {
   }
 }
 
-/** This replica's version, layers or limits do not let it take part in its group. */
+/** This replica's version, `layers` or `limits` are incompatible with its group. */
 export class IncompatibleError extends RslError {
   override readonly name = 'IncompatibleError';
   constructor(message: string) {
@@ -569,8 +567,9 @@ export class RetiredError extends RslError {
 }
 
 /**
- * Makes `instanceof` recognize the errors of another copy of this module. Otherwise a transport
- * that uses another copy would treat a FrameError as a bug, and crash the process.
+ * Makes `instanceof` work for errors from another installed copy of this package. Otherwise a
+ * transport that imports the other copy would not recognize a FrameError, and would crash the
+ * process.
  */
 function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: symbol): void {
   Object.defineProperty(baseClass.prototype, key, { value: baseClass });

@@ -2,20 +2,20 @@
 import { StorageError } from './errors.ts';
 
 /**
- * Returns advice for a full log. `isTruncated` is true if a layer, such as snapshots, compacts the
- * replica's log.
+ * Returns advice for a full log. `hasCompaction` is true if a feature such as snapshots compacts
+ * the replica's log.
  */
-export const logFullAdvice = (isTruncated: boolean): string =>
-  isTruncated
+export const logFullAdvice = (hasCompaction: boolean): string =>
+  hasCompaction
     ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. ' +
       'If the state itself fills half of the volume, stop all writers, save a snapshot on each ' +
       'member (saveNow or SAVE), and then delete data'
     : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
       'member, or add disk space';
 
-export const logFullError = (isTruncated: boolean): StorageError =>
+export const logFullError = (hasCompaction: boolean): StorageError =>
   new StorageError(
     'RSL_STORAGE_FULL',
     'the log is full on this replica, the leader or too many members (see their log-full ' +
-      `alarms); ${logFullAdvice(isTruncated)}`,
+      `alarms); ${logFullAdvice(hasCompaction)}`,
   );

@@ -1,6 +1,7 @@
 /**
- * One Paxos group's endpoint on a pair of transports, one per lane (traffic class): `votes` and
- * `bulk`. It routes each frame to a transport, and merges the two transports' peer up/down events.
+ * One Paxos group's endpoint on a pair of transports. It routes each frame to a transport, and
+ * merges the two transports' peer up/down events. Each transport is named after the lane (traffic
+ * class) that it normally carries: `votes` or `bulk`.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -21,20 +22,20 @@ import { PeerRoutes } from './peer-routes.ts';
 const tickMs = 250;
 const waitTicksMax = 4;
 /**
- * The size limit of `#needDrain`. No group has this many members, so the limit is reached only if
- * many unknown peers connect with different IDs.
+ * At this size, `#peersAwaitingDrain` is reset to the peers given to `setPeers`. No group has this
+ * many members, so the limit is reached only if many unknown peers connect with different IDs.
  */
-const needDrainMax = 1_024;
+const peersAwaitingDrainMax = 1_024;
 
 export class LanesEndpoint implements Endpoint {
   readonly #events: TransportEvents;
   readonly #clock: Clock;
   readonly #onClosed: (endpoint: LanesEndpoint) => void;
   readonly #routes = new Map<ReplicaId, PeerRoutes>();
-  /** Peers for which `send` returned false. `drain` is emitted for each when it next comes up. */
-  readonly #needDrain = new Set<ReplicaId>();
+  /** Peers for which `send` returned false. `drain` is emitted when such a peer next comes up. */
+  readonly #peersAwaitingDrain = new Set<ReplicaId>();
   readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
-  #listed: readonly PeerAddress[] = [];
+  #listedPeers: readonly PeerAddress[] = [];
   #stopTicks: (() => void) | undefined;
   #isDetached = false;
 
@@ -62,7 +63,7 @@ export class LanesEndpoint implements Endpoint {
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
-    this.#listed = peers;
+    this.#listedPeers = peers;
     this.#endpoints.votes.setPeers(peers);
     this.#endpoints.bulk.setPeers(peers);
   }
@@ -70,11 +71,11 @@ export class LanesEndpoint implements Endpoint {
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
-    if (this.#needDrain.size >= needDrainMax) {
-      this.#needDrain.clear();
-      for (const { id } of this.#listed) this.#needDrain.add(id);
+    if (this.#peersAwaitingDrain.size >= peersAwaitingDrainMax) {
+      this.#peersAwaitingDrain.clear();
+      for (const { id } of this.#listedPeers) this.#peersAwaitingDrain.add(id);
     }
-    if (!this.#isDetached) this.#needDrain.add(to);
+    if (!this.#isDetached) this.#peersAwaitingDrain.add(to);
     return false;
   }
 
@@ -118,7 +119,7 @@ export class LanesEndpoint implements Endpoint {
     this.#isDetached = true;
     this.#stopTicks?.();
     this.#routes.clear();
-    this.#needDrain.clear();
+    this.#peersAwaitingDrain.clear();
   }
 
   #createEvents(transport: Lane): TransportEvents {
@@ -158,7 +159,7 @@ export class LanesEndpoint implements Endpoint {
     if (routes.activePeer === undefined) this.#markUpOrWait(peer, routes);
   }
 
-  /** Reports the peer as up if both transports reach it, or else waits for the second one. */
+  /** Reports the peer as up if both transports reach it. Otherwise waits for both to connect. */
   #markUpOrWait(peer: ConnectedPeer, routes: PeerRoutes): void {
     const { votes, bulk } = routes.peerByTransport;
     if (routes.isSamePeerOnBoth) this.#markUp(routes, peer);
@@ -172,7 +173,7 @@ export class LanesEndpoint implements Endpoint {
     routes.ticksWaited = 0;
     routes.updateRoutes();
     this.#events.peer(peer, true);
-    if (this.#needDrain.delete(peer.id)) this.#events.drain(peer.id);
+    if (this.#peersAwaitingDrain.delete(peer.id)) this.#events.drain(peer.id);
   }
 
   /**

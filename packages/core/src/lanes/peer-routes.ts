@@ -1,6 +1,7 @@
 /**
- * Routes one peer's traffic over two transports. Traffic is divided into two *lanes*, `votes` and
- * `bulk`. Each lane has a preferred transport, so a `Lane` value also identifies that transport.
+ * Routes one peer's traffic over two transports. Traffic is divided into two *lanes*: `votes` for
+ * small messages and `bulk` for large ones. Each transport is named after the lane that prefers it,
+ * so the type `Lane` is used for both lanes and transports.
  */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
@@ -25,7 +26,7 @@ export class PeerRoutes {
     return isSameProcess(this.peerByTransport.votes, this.peerByTransport.bulk);
   }
 
-  /** Call after any field changes. A lane switches transports only if the preferred one is down. */
+  /** Gives each lane its preferred transport if that is up. Call after the peer fields change. */
   updateRoutes(): void {
     const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
     this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;

@@ -1,4 +1,7 @@
-/** Recreates, on a worker thread, a `lanes` transport: one transport for votes, one for bulk. */
+/**
+ * Recreates a `lanes` transport on a worker thread. It consists of one transport for consensus
+ * messages and another for bulk data.
+ */
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { factoryFromSpec, type FactorySpec } from '../ports/factory-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';

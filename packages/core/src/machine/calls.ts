@@ -1,4 +1,6 @@
-/** Presents the commands and queries of a machine as objects of functions. */
+/**
+ * Builds the objects through which callers use a machine, with one function per command or query.
+ */
 import type { CallOptions, ProposeOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { callOptionNames, proposeOptionNames } from '../options.ts';
@@ -50,7 +52,7 @@ export const callsByName = (names: readonly string[], invoke: Invoke): object =>
  * Returns a proxy that has a function for every name. Clients use it because they do not have the
  * machine's definition. The replica rejects unknown names.
  */
-export function callsOfAnyName(invoke: Invoke): object {
+export function createCallProxy(invoke: Invoke): object {
   return new Proxy(Object.freeze({}), {
     // `await` and `JSON.stringify` probe for `then` and `toJSON`, and must not send a command.
     get: (_, name) =>

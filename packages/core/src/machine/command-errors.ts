@@ -11,7 +11,7 @@ type ResultEncoder = Pick<MachineCodec, 'encodeResult'>;
 
 const emptyBytes = new Uint8Array(0);
 
-/** Fails a command whose decoding threw `exception`. */
+/** Fails a command that could not be decoded. `exception` is what the decoder threw. */
 export function pushUnreadable(
   exception: unknown,
   codec: ResultEncoder,

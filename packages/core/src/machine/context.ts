@@ -1,4 +1,4 @@
-/** Creates the context of a handler or hook. */
+/** Creates the context argument that `defineMachine` passes to a command handler or hook. */
 import type { Slot } from '../paxos/slot.ts';
 import type { SlotContext } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
@@ -25,11 +25,12 @@ export function createCommandContext(
 }
 
 /**
- * Gives each hook a separate stream of random numbers. A hook's numbers must not depend on which
- * other hooks are defined, because two releases of a machine execute the same slots during an
- * upgrade.
+ * Gives each hook a separate stream of random numbers. During an upgrade, replicas run different
+ * releases of the application, which may define different hooks. With a shared stream, a hook would
+ * then get different numbers on different replicas.
  */
 const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
+/** Exceeds every value in `hookStreams`, so that no two hook calls in a slot share a stream. */
 const streamsPerIndex = 8;
 
 export type HookName = keyof typeof hookStreams;
@@ -54,8 +55,8 @@ function lazyRandom(slot: Slot, stream: number, timeMs: number): () => number {
 }
 
 /**
- * The generator sfc32 (C. Doty-Humphrey, PractRand). Its output becomes part of replicated states,
- * so it must never change.
+ * Returns an sfc32 generator (C. Doty-Humphrey, PractRand). Its output becomes part of the
+ * replicated state, so the algorithm must never change.
  */
 function createRandom(slot: Slot, stream: number, timeMs: number): () => number {
   let a = slot | 0;
@@ -70,7 +71,7 @@ function createRandom(slot: Slot, stream: number, timeMs: number): () => number 
     c = (((c << 21) | (c >>> 11)) + output) | 0;
     return output;
   };
-  // Neighboring commands have similar seeds, so the first outputs are discarded.
+  // Discard the first outputs, which are correlated because adjacent commands have similar seeds.
   for (let i = 0; i < 15; i += 1) next();
   return () => ((next() >>> 5) * 2 ** 26 + (next() >>> 6)) / 2 ** 53;
 }

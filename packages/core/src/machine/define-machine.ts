@@ -28,12 +28,12 @@ import { RunningMachine } from './running-machine.ts';
 /** A machine's definition. `S` is its state; `C` and `Q` are its command and query functions. */
 export interface Machine<S = unknown, C = unknown, Q = unknown> {
   /**
-   * Creates the state machine of one replica, for `startReplica`. `startNode` does this itself.
-   * Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved, and RSL_INVALID_OPTION if
-   * `state()` returns a shared object or varies between calls.
+   * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
+   * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved, and
+   * RSL_INVALID_OPTION if `state()` returns a shared object or varies between calls.
    */
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
-  /** The definition's `classes`, which a client needs to send and receive their instances. */
+  /** The definition's `classes`. A client needs them to send and receive class instances. */
   readonly classes: Classes;
 }
 
@@ -51,7 +51,7 @@ export interface CreateMachineOptions {
 /** The state machine of one replica. */
 export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
   readonly codec: CommandCodec<Invocation, unknown>;
-  /** The current state, for tests and debugging. Never change it, and do not keep parts of it. */
+  /** The current state, for tests and debugging. Do not modify it or keep references into it. */
   readonly state: S;
   /** Returns the commands as functions that propose through a replica or one of its sessions. */
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
@@ -133,7 +133,7 @@ function checkDefinition(definition: AnyDefinition): void {
   checkTable('classes', definition.classes ?? {}, 'class');
   checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
-    checkDefined(`schemas.${name}`, name, Object.keys(commands));
+    checkHandlerExists(`schemas.${name}`, name, Object.keys(commands));
     if (typeof schema?.['~standard']?.validate !== 'function')
       throw new InvalidOptionError(`schemas.${name}`, 'expected a Standard Schema, as from zod');
   }
@@ -181,7 +181,7 @@ function checkFunction(option: string, value: unknown): void {
   throw new InvalidOptionError(option, reason);
 }
 
-function checkDefined(option: string, name: string, defined: readonly string[]): void {
+function checkHandlerExists(option: string, name: string, defined: readonly string[]): void {
   if (defined.includes(name)) return;
   throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
 }
@@ -196,7 +196,7 @@ function checkVersions(definition: AnyDefinition): void {
   };
   checkTable('introducedIn', introducedIn, 'version');
   for (const [name, introduced] of Object.entries(introducedIn)) {
-    checkDefined(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkHandlerExists(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
     checkVersion(`introducedIn.${name}`, introduced ?? 1, 1);
   }
   if (typeof migrate !== 'object' || migrate === null)
@@ -211,7 +211,7 @@ function checkVersions(definition: AnyDefinition): void {
 function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
   checkTable('roles', roles, 'role');
   for (const [name, role] of Object.entries(roles)) {
-    checkDefined(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkHandlerExists(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
     if (!isRole(role))
       throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
     if (role === 'read-only' && Object.hasOwn(commands, name))

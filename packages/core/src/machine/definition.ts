@@ -1,4 +1,4 @@
-/** The types of a machine's definition, and of the calls that are derived from it. */
+/** The types for `defineMachine`: a state machine's definition, and the calls derived from it. */
 import type { CallOptions, ProposeOptions, ReadLevel } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Role } from '../ports/client-transport.ts';
@@ -52,7 +52,7 @@ export type SchemaResult<Output> =
       }[];
     };
 
-/** The handlers of commands. A handler that has a schema receives the schema's output. */
+/** The command handlers for state `S` and schemas `V`. A handler receives its schema's output. */
 export type CommandHandlers<S, V> = {
   /** A handler without a schema declares the type of its argument. */
   readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
@@ -70,7 +70,7 @@ export type QueryHandlers<S> = Readonly<Record<string, (state: S, args: never) =
 /** Turns a handler that returns a promise into a type error. */
 export type Synchronous<H> = {
   readonly [K in keyof H]: H[K] extends (...args: never) => infer R
-    ? 0 extends 1 & R
+    ? 0 extends 1 & R // True only if `R` is `any`.
       ? unknown
       : [Extract<R, PromiseLike<unknown>>] extends [never]
         ? unknown
@@ -78,7 +78,7 @@ export type Synchronous<H> = {
     : unknown;
 };
 
-/** The result of a hook, which is ignored. Unlike `void`, it makes an async hook a type error. */
+/** A hook's return type. The value is ignored, but unlike `void`, this type rejects async hooks. */
 export type NotPromise =
   | void
   | null
@@ -114,9 +114,9 @@ export interface StoredPosition {
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**
-   * Creates the initial state. Every call must return a new object with the same data. This is the
-   * state at version 1, to which `migrate` is applied, so do not change the data once a group has
-   * run with it.
+   * Creates the initial state. Every call must return a new object with the same data. Do not
+   * change that data once a group has run with it: it is the state at version 1, and `migrate`
+   * derives later versions from it.
    */
   readonly state: () => S;
   /**

@@ -5,7 +5,7 @@ import { firstTokenAt } from '../values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
 
-/** A name of this length still fits in a MessagePack string with a one-byte length. */
+/** The maximum length of a handler's name. `findEncoded` needs the length to fit in one byte. */
 export const nameBytesMax = 64;
 
 export interface Handler {
@@ -15,9 +15,9 @@ export interface Handler {
   /** The application version that introduced the handler. */
   readonly version: number;
   readonly schema: Schema | undefined;
-  /** True only if the handler certainly cannot read an argument. */
+  /** True if the handler is known not to read its argument. */
   readonly ignoresArgument: boolean;
-  /** True only if the handler certainly cannot read its context. */
+  /** True if the handler is known not to read its context. */
   readonly ignoresContext: boolean;
 }
 
@@ -45,7 +45,7 @@ export function checkArgument({ ignoresArgument, name }: Handler, args: unknown)
 export class HandlerTable {
   readonly #kind: 'command' | 'query';
   readonly #byName = new Map<string, Handler>();
-  readonly #byLength: Handler[][] = Array.from({ length: nameBytesMax + 1 }, () => []);
+  readonly #byNameLength: Handler[][] = Array.from({ length: nameBytesMax + 1 }, () => []);
 
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
@@ -64,7 +64,7 @@ export class HandlerTable {
         ignoresContext: parameterCount <= 2,
       };
       this.#byName.set(name, handler);
-      this.#byLength[handler.nameBytes.length]?.push(handler);
+      this.#byNameLength[handler.nameBytes.length]?.push(handler);
     }
   }
 
@@ -98,7 +98,7 @@ export class HandlerTable {
     const from = position + (isShort ? 1 : 2);
     const length = isShort ? type - 0xa0 : (bytes[position + 1] ?? 0);
     if ((!isShort && type !== 0xd9) || from + length > end) throw new Error('the call has no name');
-    for (const handler of this.#byLength[length] ?? []) {
+    for (const handler of this.#byNameLength[length] ?? []) {
       let i = 0;
       while (i < length && handler.nameBytes[i] === bytes[from + i]) i += 1;
       if (i === length) return handler;

@@ -30,20 +30,21 @@ export function createState(create: () => unknown): object {
  */
 export function createPlainState(create: () => unknown, classes: ClassTable): object {
   const state = createState(create);
+  // Serialize the state and discard the output, to check that the state can be saved.
   for (const _ of saveState({ state, version: 1 }, classes));
-  const { path, pairs } = compareStates(state, createState(create));
+  const { path: diffPath, pairs } = compareStates(state, createState(create));
   const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
   if (shared !== undefined) throw sharedObjectError(pathOf(shared));
   const hasConstants = pairs.some(({ object, other }) => object === other);
-  if (path === undefined) return hasConstants ? restoredCopyOf(state, classes) : state;
-  const reason = `must return the same data on every call, but ${path} varies; set it in a command`;
-  throw new InvalidOptionError('state', reason);
+  if (diffPath === undefined) return hasConstants ? restoredCopyOf(state, classes) : state;
+  const problem = `must return the same data on every call, but ${diffPath} varies`;
+  throw new InvalidOptionError('state', `${problem}; set it in a command`);
 }
 
 /**
- * Copies `state` by saving and restoring it, which replaces frozen constants with copies. If a new
- * state held the constants themselves, `===` and the bytes of snapshots would depend on whether a
- * replica had restored a snapshot.
+ * Copies `state` by saving and restoring it. A state loaded from a snapshot holds copies of any
+ * frozen constants, so an initial state must hold copies too. Otherwise `===` comparisons and the
+ * bytes of later snapshots could differ between replicas.
  */
 function restoredCopyOf(state: object, classes: ClassTable): object {
   const loader = new StateLoader(classes);
@@ -51,7 +52,7 @@ function restoredCopyOf(state: object, classes: ClassTable): object {
   return loader.end().state as object;
 }
 
-/** Freezing does not protect the contents of collections, dates and binary values. */
+/** True for a frozen object, unless it is of a type whose contents can change even when frozen. */
 const isImmutable = (object: object): boolean =>
   !(isMap(object) || types.isSet(object) || types.isDate(object) || isBinary(object)) &&
   Object.isFrozen(object);

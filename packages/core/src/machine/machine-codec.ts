@@ -34,16 +34,16 @@ export const argumentDepthMax = 256;
 
 export const resultKinds = {
   value: 0,
-  applicationError: 1, // { code, message, data }
-  exception: 2, // The slot. The message is left out, as it varies with the version of Node.
-  unreadable: 3,
-  unsupportedResult: 4, // The reason.
+  applicationError: 1, // The value is { code, message, data }.
+  exception: 2, // The value is the slot. Error messages are omitted: they vary by Node version.
+  unreadable: 3, // The command could not be decoded.
+  unsupportedResult: 4, // The value says why the result could not be encoded.
 } as const;
 
 /** The first token of a bundle, in place of a call's name. */
 export const bundleHeader = true;
 const bundleHeaderByte = 0xc3; // `true` in MessagePack.
-/** Stands for the result of a bundled call that failed. */
+/** The placeholder that `decodeBundleResult` returns for a call that failed. */
 export const failedResult = Symbol('failed');
 
 /** Returns whether the encoded command is a bundle. Throws if it is not an array of tokens. */
@@ -53,8 +53,8 @@ export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean
 };
 
 /**
- * Returns the name of an encoded call. It uses the same decoder as execution, instead of comparing
- * bytes, because several byte sequences can decode to the same name.
+ * Returns the name of an encoded call. Decodes the call just as execution does: matching the raw
+ * bytes would be unreliable, because several byte sequences can decode to the same name.
  */
 export function callNameOf(bytes: Uint8Array): string {
   const [name] = unpackTokens(bytes, 0, bytes.length);
@@ -76,13 +76,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return packTokens(this.commandTokens(call));
   }
 
-  /** Validates a call and returns its tokens. Later changes to the argument do not affect them. */
+  /** Validates a call and returns its tokens, which stay the same if `args` is modified later. */
   commandTokens({ name, args }: Invocation): unknown[] {
     const handler = this.#commands?.get(name);
     if (handler !== undefined) checkArgument(handler, args);
     return this.#callTokens(name, handler?.schema === undefined ? args : validate(handler, args));
   }
 
+  /** Validates a remote client's command, and returns the bytes to propose. */
   admitCommand(bytes: Uint8Array): Uint8Array {
     let command: Invocation;
     try {
@@ -131,6 +132,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return writeValue([resultKinds.value], value, 'result', this.#classes);
   }
 
+  /** Decodes each call's result. `firstOffset` is the first call's index within its slot. */
   decodeBundleResult(bytes: Uint8Array): { firstOffset: number; values: unknown[] } {
     const tokens = unpackTokens(bytes, 0, bytes.length);
     const values = readTokenLists(tokens, (list) =>
@@ -171,7 +173,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     bytes: Uint8Array,
     start: number,
     end: number,
-    unusable: (reason: string, options?: ErrorOptions) => Error,
+    createError: (reason: string, options?: ErrorOptions) => Error,
   ): unknown {
     let kind: unknown;
     let value: unknown;
@@ -182,14 +184,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     } catch (cause) {
       const reason = (cause as Error).message;
       if (kind !== resultKinds.applicationError || !(cause instanceof UnknownClassError))
-        throw unusable(reason, { cause });
+        throw createError(reason, { cause });
       const tokens = unpackTokens(bytes, start, end);
       value = withoutData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
     if (kind === resultKinds.unreadable) throw new CommandUnreadableError();
-    if (kind !== resultKinds.applicationError) throw unusable(String(value));
+    if (kind !== resultKinds.applicationError) throw createError(String(value));
     const { code, message, data } = value as ErrorFields;
     throw new ApplicationError(code, message, data);
   }
@@ -207,9 +209,7 @@ export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknow
 
 export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
 
-/**
- * Returns an ApplicationError's fields, or undefined for other values or if reading them throws.
- */
+/** Returns an ApplicationError's fields, or undefined for any other value or if a getter throws. */
 export function applicationErrorOf(exception: unknown): ErrorFields | undefined {
   try {
     if (!(exception instanceof ApplicationError)) return undefined;
@@ -221,8 +221,8 @@ export function applicationErrorOf(exception: unknown): ErrorFields | undefined 
 }
 
 /**
- * Drops an error's `data` when it cannot be encoded or decoded, so that the caller still gets the
- * error. Reporting a lost result instead would suggest that the command had succeeded.
+ * Returns an error's fields without `data`, for use when `data` cannot be encoded or decoded. The
+ * caller then still gets the error, instead of an RSL_RESULT_GONE that would suggest success.
  */
 export const withoutData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
   code,
@@ -230,9 +230,7 @@ export const withoutData = ({ code, message }: ErrorFields, reason: string): Err
   data: undefined,
 });
 
-/**
- * Decodes every class instance as a plain object, so that a value with unknown classes is readable.
- */
+/** Decodes all class instances as plain objects, so that unknown classes cause no error. */
 class AnyClassTable extends ClassTable {
   override instantiate(): object {
     return {};
@@ -241,7 +239,10 @@ class AnyClassTable extends ClassTable {
 
 const shownIssuesMax = 5;
 
-/** Returns the schema's output, which is what enters the log. Throws RSL_INVALID_ARGUMENT. */
+/**
+ * Validates `args` and returns the schema's output, to be proposed in place of `args`. Throws
+ * RSL_INVALID_ARGUMENT.
+ */
 function validate({ name, schema }: Handler, args: unknown): unknown {
   let result;
   try {

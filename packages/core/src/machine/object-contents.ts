@@ -1,6 +1,6 @@
 /**
- * Lists what an object of the state holds, in order to compare states. This shares no code with the
- * encoder, so that a comparison can reveal the encoder's mistakes, and it calls no getters.
+ * Lists the contents of a state's objects, without calling getters, in order to compare states.
+ * This module shares no code with the encoder, so that a comparison can reveal the encoder's bugs.
  */
 import { types } from 'node:util';
 import { SnapshotMap } from '../values/snapshot-map.ts';
@@ -69,7 +69,7 @@ function stepOf(container: object, key: unknown): string {
 const textOf = (key: unknown): string =>
   isObject(key) ? '…' : `${String(key).slice(0, 100)}${typeof key === 'bigint' ? 'n' : ''}`;
 
-/** Pairs each object of one state with the corresponding object of another. */
+/** An object of one state, and the corresponding object of the other state. */
 export interface Pair extends Place {
   readonly other: object;
 }

@@ -46,11 +46,11 @@ export class RunningMachine implements StateMachine {
   readonly coreUrl = coreUrl;
   readonly version: number;
   readonly codec: MachineCodec;
-  /** Exists only if the definition has `open`: a replica then assumes that the state is on disk. */
+  /** Defined only if the definition has `open`, which means that the state is stored on disk. */
   declare readonly open?: () => Promise<Slot>;
   /**
-   * Return the role that a client needs for a call. They are defined only if the definition has
-   * `roles`, because they decode each call an extra time.
+   * These two methods return the role that a client needs for a call. They exist only if the
+   * definition has `roles`, because they decode each call an extra time.
    */
   declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
   declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
@@ -66,18 +66,18 @@ export class RunningMachine implements StateMachine {
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
   /**
-   * Used to detect a slot that executes twice. Like `#slot`, but reset to 0 by `open` and `load`,
-   * after which execution may resume at any slot.
+   * The slot of the last call to `execute`, used to detect a slot that executes twice. Reset to 0
+   * by `open` and `load`, after which execution may resume at any slot.
    */
-  #executedSlot: Slot = 0;
-  /** The numbers of commands and of ended sessions in the slot that is executing. */
+  #lastBatchSlot: Slot = 0;
+  /** How many calls have run, and how many sessions have ended, in the current slot. */
   #commandCount = 0;
   #endedSessionCount = 0;
   /**
    * True while commands, a hook or `load` change the state. It stays true if an exception from one
    * of them stops the replica.
    */
-  #isChanging = false;
+  #isMutatingState = false;
 
   constructor(definition: AnyDefinition, classes: ClassTable, checks: MachineChecks | undefined) {
     this.#definition = definition;
@@ -94,8 +94,8 @@ export class RunningMachine implements StateMachine {
       checks === undefined || definition.open !== undefined
         ? () => definition.state()
         : () => runDeterministically('state', () => definition.state());
-    const isPlain = definition.save === undefined;
-    this.#state = isPlain ? createPlainState(create, classes) : createState(create);
+    const usesDefaultSave = definition.save === undefined;
+    this.#state = usesDefaultSave ? createPlainState(create, classes) : createState(create);
     if (definition.open !== undefined) this.open = () => this.#open();
     const roles = new Map(Object.entries(definition.roles ?? {}));
     if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
@@ -113,15 +113,15 @@ export class RunningMachine implements StateMachine {
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
-    this.#executedSlot = 0;
+    this.#lastBatchSlot = 0;
     return slot;
   }
 
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    // Bundle calls only if `proposer` is a replica. A session must number each command and cache
-    // its result separately.
+    // Bundle calls only for a replica, which is recognized by its `proposalRoom` property. A
+    // session cannot use bundles, because it numbers each command and caches each result.
     const target = 'proposalRoom' in proposer ? (proposer as unknown as BundleTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
@@ -144,16 +144,16 @@ export class RunningMachine implements StateMachine {
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    if (batch.slot <= this.#executedSlot) throw reusedInstanceError(batch.slot);
-    this.#executedSlot = batch.slot;
+    if (batch.slot <= this.#lastBatchSlot) throw reusedInstanceError(batch.slot);
+    this.#lastBatchSlot = batch.slot;
     this.#migrate(batch);
     this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
-    this.#isChanging = true;
+    this.#isMutatingState = true;
     const { count } = batch;
     this.#commandCount = 0;
     if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
-    this.#isChanging = false;
+    this.#isMutatingState = false;
     this.#slot = batch.slot;
     this.#endedSessionCount = 0;
   }
@@ -179,9 +179,9 @@ export class RunningMachine implements StateMachine {
     if (hook === undefined) return;
     const context = createHookContext(slot, name, index);
     const run = (): unknown => hook.call(this.#definition, this.#state, context);
-    this.#isChanging = true;
+    this.#isMutatingState = true;
     checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run));
-    this.#isChanging = false;
+    this.#isMutatingState = false;
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
@@ -215,7 +215,8 @@ export class RunningMachine implements StateMachine {
       if (this.#definition.onException === 'stop') throw exception;
       return pushException(exception, batch.slot, this.codec, results);
     }
-    // A failure to encode is not recorded as an error, because not every replica encodes results.
+    // If encoding the result fails, `recordError` is not called. Replicas compare recorded errors,
+    // and not every replica encodes the result.
     if (results instanceof BundleResults) return results.pushValue(result);
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
@@ -292,9 +293,9 @@ export class RunningMachine implements StateMachine {
 
   #runQuery({ name, args }: Invocation): unknown {
     const { run, version } = this.#queries.get(name);
-    // Do not expose a partly updated state. A slot can fail halfway between the moment that a read
-    // becomes ready and the moment that its query runs.
-    if (this.#isChanging)
+    // Do not expose a partly updated state. While the query was waiting to run, a slot may have
+    // failed partway through.
+    if (this.#isMutatingState)
       throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
     if (version > this.#stateVersion) {
       throw new VersionNotActiveError(
@@ -343,17 +344,17 @@ export class RunningMachine implements StateMachine {
     for await (const chunk of chunks) loader.add(chunk);
     const { state, version } = loader.end();
     const { load } = this.#definition;
-    const hasOwnSave = Object.hasOwn(state as object, slotKey);
-    if (hasOwnSave !== (load !== undefined)) throw saveMismatchError(hasOwnSave);
+    const usedCustomSave = Object.hasOwn(state as object, slotKey);
+    if (usedCustomSave !== (load !== undefined)) throw saveMismatchError(usedCustomSave);
     if (load === undefined) this.#state = state as object;
     else {
       const { [slotKey]: slot, saved } = state as { [slotKey]: Slot; saved: never };
-      this.#isChanging = true;
+      this.#isMutatingState = true;
       checkSynchronous('load', load(this.#state, saved, { slot, version }));
-      this.#isChanging = false;
+      this.#isMutatingState = false;
       this.#slot = slot;
     }
-    this.#executedSlot = 0;
+    this.#lastBatchSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
   }
@@ -377,9 +378,9 @@ const reusedInstanceError = (slot: Slot): Error =>
       'has used it. Call create() for each start of each replica',
   );
 
-const saveMismatchError = (hasOwnSave: boolean): Error =>
+const saveMismatchError = (usedCustomSave: boolean): Error =>
   new Error(
-    `the snapshot was saved by a machine ${hasOwnSave ? 'with' : 'without'} \`save\`, unlike ` +
+    `the snapshot was saved by a machine ${usedCustomSave ? 'with' : 'without'} \`save\`, unlike ` +
       'this one. A release cannot add or remove `save` and `load`; run the earlier code',
   );
 

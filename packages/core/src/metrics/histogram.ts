@@ -9,7 +9,7 @@ const valueMax = 3_600_000_000;
 /** The range from one power of two to the next is divided into at most 2^10 buckets. */
 const bucketBits = 10;
 /** `totals()` uses only 2^2 buckets per power of two, since totals are read and copied often. */
-const totalBucketBits = 2;
+const coarseBucketBits = 2;
 /** A page holds 2^7 buckets, or 512 bytes. */
 const pageBits = 7;
 
@@ -19,7 +19,7 @@ export class Histogram {
   #sum = 0;
   #min = Infinity;
   #max = 0;
-  /** Unlike the fields above, these two survive a reset. */
+  /** The bucket counts and the sum that `totals()` reports. `reset` does not clear them. */
   readonly #totalCounts: number[] = [];
   #totalSum = 0;
 
@@ -40,7 +40,7 @@ export class Histogram {
   #addToTotals(value: number): void {
     const counts = this.#totalCounts;
     // Subtracting 1 makes a power of two the last value of its bucket, instead of the first.
-    const bucket = bucketOf(value - 1, totalBucketBits);
+    const bucket = bucketOf(value - 1, coarseBucketBits);
     while (counts.length <= bucket) counts.push(0);
     counts[bucket] = (counts[bucket] as number) + 1;
     this.#totalSum += value;
@@ -50,7 +50,7 @@ export class Histogram {
     const buckets: [number, number][] = [];
     let count = 0;
     this.#totalCounts.forEach((inBucket, bucket) => {
-      if (inBucket > 0) buckets.push([upperBoundOf(bucket, totalBucketBits) + 1, inBucket]);
+      if (inBucket > 0) buckets.push([upperBoundOf(bucket, coarseBucketBits) + 1, inBucket]);
       count += inBucket;
     });
     return { count, sum: this.#totalSum, buckets };

@@ -12,7 +12,7 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
 import type { SlowWarnings } from './slow-warnings.ts';
 
-/** The latency of one command in this many is measured. */
+/** Command latency is measured for one in every `commandsPerSample` commands. */
 export const commandsPerSample = 64;
 
 /** The maximum number of slots in flight whose decision latency is measured. */
@@ -44,7 +44,7 @@ export class Metrics {
   /** The number of commands to skip before the next sample. */
   #commandsUntilSample = 0;
   #pendingAppends = 0;
-  /** When an append last completed, or was started while none was pending. */
+  /** When the log last made progress: it completed an append, or started one after being idle. */
   #logProgressMs = 0;
   #resetAtMs: number;
 
@@ -64,6 +64,7 @@ export class Metrics {
       return undefined;
     }
     const first = this.#commandsUntilSample;
+    // The commands after this call's last sample count towards the gap before the next sample.
     this.#commandsUntilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
     return new CommandSample(first, this.#clock, this.#histograms.commandUs);
   }
@@ -141,13 +142,13 @@ export class Metrics {
     this.#lastTickMs = nowMs;
   }
 
-  /** Called when the tick timer is set, so that an idle period does not count as delay. */
+  /** Called when the tick timer is restarted. Time before the restart does not count as delay. */
   onTimerSet(periodMs: number): void {
     this.#tickMs = periodMs;
     if (this.#lastTickMs !== Infinity) this.#lastTickMs = this.#clock.nowMs();
   }
 
-  /** Called only for turns that handle a tick; other turns are not measured. */
+  /** Starts timing a turn. Only turns that handle a tick are measured. */
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
     this.#tickDelayMs += nowMs - this.#lastTickMs;

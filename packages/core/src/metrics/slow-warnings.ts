@@ -1,6 +1,4 @@
-/**
- * Warns of slow operations and large commands. Warnings are rate-limited, so they add little load.
- */
+/** Logs rate-limited warnings about slow operations and large commands. */
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -49,7 +47,7 @@ export class SlowWarnings {
     if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** Warns about an append that is still pending. It counts in `slowAppends` once it completes. */
+  /** Warns about an append that is still pending. `checkAppend` counts it once it completes. */
   checkPendingAppend(ms: number): void {
     if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });

@@ -1,8 +1,8 @@
 /**
- * The commit point of a migration from one log to another. Two logs cannot be written atomically,
- * so the name of an empty file decides which log is usable. The extension `.source` selects the
- * source log, and renaming the file to `.target` selects the target log. A missing file never makes
- * a log usable.
+ * The file that commits a migration from one log to another. Two logs cannot be updated in one
+ * atomic write, so the name of this empty file decides which log is usable. The extension `.source`
+ * selects the source log, and renaming the file to `.target` selects the target log. If the file is
+ * missing, neither log is selected.
  */
 import fs from 'node:fs/promises';
 import { dirname } from 'node:path';

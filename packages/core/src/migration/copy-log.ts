@@ -27,8 +27,8 @@ export async function copyLog(
   target.log.truncate(info.firstSlot);
   await appendDurably(target.log, [{ kind: 'promise', ballot: promised }, ...metadata.values()]);
   for await (const { values, through } of readBatches(source, target.decidedThrough + 1)) {
-    // End each batch with a `decided-through` record. When the log is opened, values stay in memory
-    // until such a record marks them as decided.
+    // End each batch with a `decided-through` record, to limit memory use when the log is next
+    // opened. Recovery keeps each value in memory until such a record marks it as decided.
     const slot = Math.min(through, decidedThrough);
     await appendDurably(target.log, [...values.map(toRecord), { kind: 'decided-through', slot }]);
     onBatch(through);
@@ -53,9 +53,7 @@ async function* readBatches({ location, log, slots }: LogSummary, firstSlot: Slo
   }
 }
 
-/**
- * Describes the first difference between the logs that is visible to a replica, if there is one.
- */
+/** Compares the logs as a replica sees them. Returns the first item that differs, if any. */
 export async function findDifference(
   source: LogSummary,
   target: LogSummary,

@@ -1,4 +1,7 @@
-/** Scans a log for everything except its values, which a migration reads in batches afterwards. */
+/**
+ * Summarizes a log for a migration to another store. The summary omits the slots' values, which the
+ * migration reads in batches afterwards.
+ */
 import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
 import type { LogRecord, LogRecordKind, LogMigration } from '../paxos/log-record.ts';
@@ -27,7 +30,7 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
   const metadata = new Map<LogRecordKind, LogRecord>();
   const totals = { isEmpty: true, promised: zeroBallot, decidedThrough: 0 };
   let migration: LogMigration | undefined;
-  const ownInfo = await log.recover((record) => {
+  const rawInfo = await log.recover((record) => {
     totals.isEmpty = false;
     if (record.kind === 'vote') totals.promised = higherBallot(totals.promised, record.vote.ballot);
     if (record.kind === 'vote' || record.kind === 'decided') slots.add(record.slot);
@@ -39,12 +42,13 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
     else if (rankOf(record) >= rankOf(metadata.get(record.kind))) metadata.set(record.kind, record);
   });
   const startCount = rankOf(metadata.get('start'));
-  const info = applyMigration(ownInfo, migration, startCount);
+  const info = applyMigration(rawInfo, migration, startCount);
   return { log, location, info, migration, startCount, slots, metadata, ...totals };
 }
 
 /**
- * Ranks records of the same kind. The highest rank is in effect, and the newest record wins a tie.
+ * Returns a number that orders records of the same kind. The record with the highest number is the
+ * current one, and the newest record wins a tie.
  */
 function rankOf(record: LogRecord | undefined): number {
   if (record?.kind === 'configuration') return record.membership.number;

@@ -41,8 +41,8 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // Close and reopen both logs before committing. A store records where its log ends when it
-  // closes, so damage to the last records cannot silently undo step 2.
+  // Close and reopen both logs before committing. On closing, a store records where its log ends.
+  // If the record from step 2 is later damaged, the store therefore detects the loss.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
@@ -76,7 +76,10 @@ async function withLogs<T>(
   }
 }
 
-/** Returns both migration records if step 2 is done and no replica has used the source since. */
+/**
+ * Returns both logs' migration records if `prepare` has completed and no replica has used the
+ * source since.
+ */
 function findPrepared({ migration: outgoing }: LogSummary, { migration: incoming }: LogSummary) {
   if (outgoing?.phase !== 'outgoing' && outgoing?.phase !== 'retired') return undefined;
   if (incoming?.phase !== 'incoming' && incoming?.phase !== 'active') return undefined;
@@ -129,9 +132,9 @@ async function prepare(
 }
 
 /**
- * Prepares a non-empty target for reuse. It must be an unfinished copy of the source, or a log that
- * this replica was migrated from. Its decided values are still correct and are kept.
- * `changeStoreId` discards its promise and undecided votes.
+ * Prepares a non-empty target for reuse. The target must be an unfinished copy of the source, or a
+ * log that this replica used before an earlier migration. Its decided values are still correct and
+ * are kept. `changeStoreId` discards its promise and undecided votes.
  */
 async function resetTarget(source: LogSummary, target: LogSummary): Promise<void> {
   const { migration } = target;

@@ -1,7 +1,7 @@
 /**
- * Interprets a log's `migration` record, which log stores keep but do not act on. These functions
- * decide whether a replica may use the log, and give a migrated log the identity of the log that it
- * replaced.
+ * Interprets the `migration` record, which is written when a replica moves to another log store.
+ * These functions decide whether a replica may use a log, and give the new log the identity of the
+ * old one. If a migration was interrupted, its *commit file* selects which log is usable.
  */
 import { StorageError } from '../errors/errors.ts';
 import { higherBallot } from '../paxos/ballot.ts';
@@ -11,8 +11,8 @@ import { CommitFile } from './commit-file.ts';
 
 /**
  * Adjusts a store's `info` to show the store ID and log position by which peers know the replica.
- * If `info` describes the log as it was opened, pass the log's `startCount` (its number of recorded
- * starts). Otherwise omit it.
+ * Pass `startCount`, the number of replica starts recorded in the log, only if `info` describes the
+ * log as it was when opened.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -20,11 +20,11 @@ export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' |
   startCount?: number,
 ): T {
   if (migration === undefined) return info;
-  // Peers use the position to detect a log that was rolled back, and the migration's own writes
-  // could hide a rollback. Report the position from before the migration until the replica records
-  // its next start. By then, the peers have checked that position.
-  const isUnchecked = startCount === migration.startCount;
-  const position = isUnchecked ? migration.position : info.position + migration.positionOffset;
+  // Peers detect a rolled-back log by its lower position. The migration's own writes raise the
+  // position and could hide a rollback, so report the position from before the migration until the
+  // replica records its next start. By then, the peers have checked that position.
+  const isFirstStart = startCount === migration.startCount;
+  const position = isFirstStart ? migration.position : info.position + migration.positionOffset;
   // If `changeStoreId` was called since the migration, the log is a new acceptor. Keep its new ID.
   if (info.store !== migration.ownStore) return { ...info, position };
   const lostTail = mergeBounds(info.lostTail, migration.lostTail);
@@ -58,7 +58,7 @@ export async function isUsable(migration: LogMigration): Promise<boolean> {
 
 /**
  * Rejects with RSL_WRONG_STORE unless the log is usable. If a migration was interrupted, marks this
- * log as `active`, so that a rerun of the migration cannot commit an outdated copy of it.
+ * log as `active`, so that a rerun of the migration cannot switch to an outdated copy of the log.
  */
 export async function claimLog(log: LogStore, migration: LogMigration): Promise<void> {
   await checkLogIsUsable(migration);
@@ -73,12 +73,12 @@ export async function claimLog(log: LogStore, migration: LogMigration): Promise<
 export async function checkLogIsUsable(migration: LogMigration | undefined): Promise<void> {
   if (migration === undefined || (await isUsable(migration))) return;
   const { from, phase, to } = migration;
-  const other = phase === 'incoming' ? from : to;
+  const usableLog = phase === 'incoming' ? from : to;
   const message =
     phase === 'retired'
       ? `the log in ${from} was migrated to ${to}; use that log instead`
       : `the migration of the log from ${from} to ${to} did not finish; run it again ` +
-        `(migrateLog or \`rsl-server migrate\`), or use the log in ${other}`;
+        `(migrateLog or \`rsl-server migrate\`), or use the log in ${usableLog}`;
   throw new StorageError('RSL_WRONG_STORE', message);
 }
 

@@ -37,7 +37,7 @@ export interface MigrateLogOptions {
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
 }
 
-/** A migration copies and then verifies `firstSlot` to `lastSlot`. `step` has reached `slot`. */
+/** The progress of a `step`, which runs from `firstSlot` to `lastSlot` and has reached `slot`. */
 export interface MigrationProgress {
   readonly step: 'copying' | 'verifying';
   readonly slot: Slot;

@@ -37,13 +37,9 @@ export interface AcceptorOptions {
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
-/**
- * Once memory holds this multiple of `voteAheadSlotsMax` votes, `#slotMax` allows no extra slots.
- */
+/** Cases 2 and 3 of `#slotMax` stop applying at this multiple of `voteAheadSlotsMax` votes. */
 const voteWindowsMax = 3;
-/**
- * Votes moved to the backlog per 2a. More than one, so they leave memory faster than they arrive.
- */
+/** Votes moved to the backlog per 2a. A 2a adds only one vote, so memory use shrinks. */
 const backlogSlotsPer2a = 2;
 /** Decided votes just after a gap stay in memory, up to this multiple of `replyValueBytesMax`. */
 const nearBytesFactor = 16;
@@ -234,7 +230,8 @@ export class Acceptor {
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;
     const { dispatchedThrough } = this.#learner;
     let through = Math.max(base - 1, dispatchedThrough, isCached ? this.#lastWatermark.through : 0);
-    while (this.#isDecidedOrVoted(ballot, through + 1)) through = this.#endOfRun(through + 1);
+    while (this.#isDecidedOrVoted(ballot, through + 1))
+      through = this.#endOfBacklogRange(through + 1);
     this.#lastWatermark = { ballot, base, through };
     ensures(
       () => this.#isRangeDecidedOrVoted(ballot, Math.max(base, dispatchedThrough + 1), through),
@@ -324,7 +321,7 @@ export class Acceptor {
   }
 
   #isRangeDecidedOrVoted(ballot: Ballot, from: Slot, through: Slot): boolean {
-    for (let slot = from; slot <= through; slot = this.#endOfRun(slot) + 1)
+    for (let slot = from; slot <= through; slot = this.#endOfBacklogRange(slot) + 1)
       if (!this.#isDecidedOrVoted(ballot, slot)) return false;
     return true;
   }
@@ -332,7 +329,7 @@ export class Acceptor {
   /**
    * Returns the end of the backlog range that contains `slot`, or `slot` if there is no such range.
    */
-  #endOfRun(slot: Slot): Slot {
+  #endOfBacklogRange(slot: Slot): Slot {
     return this.#learner.backlog.endOfRangeAt(slot) ?? slot;
   }
 
@@ -370,8 +367,7 @@ export class Acceptor {
     for (const [slot, ballot] of this.#lostVotes) bySlot.set(slot, { slot, state: 'lost', ballot });
     for (const [slot, { ballot, value }] of this.#votes) {
       const lost = this.#lostVotes.get(slot);
-      // If the lost vote has the higher ballot, report it instead. Its value may have been
-      // different.
+      // Report the lost vote if its ballot is higher, since its value may have been different.
       if (lost !== undefined && compareBallots(ballot, lost) < 0) continue;
       bySlot.set(slot, { slot, state: 'voted', ballot, value });
     }
@@ -389,15 +385,15 @@ export class Acceptor {
 
 /**
  * The size assumed for a report without a value. It must not be zero: if the end of the log was
- * lost, there can be more such reports than fit in one frame.
+ * lost, reports without values could otherwise overflow a frame.
  */
-const lostReportBytes = 64;
+const emptyReportBytes = 64;
 
 /** Counts the leading reports whose values fit in `bytesMax`. Always includes the first report. */
 function countReportsThatFit(reports: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
   const firstExcess = reports.findIndex((report, i) => {
-    bytes += 'value' in report ? report.value.bytes.length : lostReportBytes;
+    bytes += 'value' in report ? report.value.bytes.length : emptyReportBytes;
     return i > 0 && bytes > bytesMax;
   });
   return firstExcess < 0 ? reports.length : firstExcess;

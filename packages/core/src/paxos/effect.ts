@@ -77,7 +77,9 @@ export type Effect =
     }
   /** Pass a request to the part of the layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
-  /** This replica became leader and may propose. It later emits `recovered` or `following`. */
+  /**
+   * This replica became leader and may propose. A `recovered` or `following` effect comes later.
+   */
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }

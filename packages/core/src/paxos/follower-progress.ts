@@ -12,11 +12,12 @@ export interface FollowerView {
   readonly acceptedThrough: Slot;
   /** When `acceptedThrough` last advanced. Undefined until it first advances in this ballot. */
   readonly acceptedAtMs: number | undefined;
-  /** The highest slot that was sent, and when the last 2a was sent, even if it was a resend. */
+  /** The highest slot that was sent. */
   readonly sentThrough: Slot;
+  /** When the last 2a was sent or resent. */
   readonly sentAtMs: number | undefined;
   readonly executedThrough: Slot;
-  /** The application-defined number in the latest 2b, if a 2b has arrived in this ballot. */
+  /** The application-defined vote payload of the latest 2b. Undefined until a 2b arrives. */
   readonly payload: bigint | undefined;
 }
 
@@ -96,9 +97,7 @@ export class FollowerProgress implements FollowerView {
     return this.nextSlot <= this.sentThrough || this.#window.hasRoomFor(bytes);
   }
 
-  /**
-   * Treats all slots in flight as lost. Sending resumes once a 2b shows which slots are missing.
-   */
+  /** Treats all slots in flight as lost. Sending resumes after the follower's next 2b. */
   onReconnected(): void {
     this.hasReplied = false;
     this.#isAwaiting2b = true;

@@ -23,12 +23,12 @@ export class FollowerTracker {
   readonly #leader: LeaderState;
   readonly #settings: PaxosSettings;
   readonly #learner: Learner;
-  readonly #others: readonly ReplicaId[];
+  readonly #followerIds: readonly ReplicaId[];
   /** The non-voting members. They are sent no 2a messages, and request decided values instead. */
   readonly #observers: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
-  /** The slot whose decision the leader is waiting for, and since when. */
-  readonly #awaited = { slot: 0, sinceMs: 0 };
+  /** The first slot that awaits a decision (0 if none), and when the wait began. */
+  readonly #pendingDecision = { slot: 0, sinceMs: 0 };
 
   constructor(
     leader: LeaderState,
@@ -39,7 +39,7 @@ export class FollowerTracker {
     this.#leader = leader;
     this.#settings = settings;
     this.#learner = learner;
-    this.#others = others.map(({ id }) => id);
+    this.#followerIds = others.map(({ id }) => id);
     this.#observers = others.filter(({ role }) => role !== 'voter').map(({ id }) => id);
   }
 
@@ -64,7 +64,7 @@ export class FollowerTracker {
     const { limits, links = instantLinks, timings } = this.#settings;
     const resendMs = 4 * timings.heartbeatMs;
     const link = { links, bytesMax: limits.sendQueueBytesMax };
-    for (const id of this.#others)
+    for (const id of this.#followerIds)
       this.#progress.set(id, new FollowerProgress(id, base, resendMs, link));
   }
 
@@ -85,9 +85,9 @@ export class FollowerTracker {
 
   /**
    * Raises the base of lagging followers if no slot was decided for a heartbeat interval. A
-   * follower's base is the first slot in which its vote is needed, so a higher base lets it vote
-   * before it has the earlier, decided slots. Bases are left alone while slots are being decided,
-   * so that those followers can use their bandwidth to catch up.
+   * follower's *base* is the first slot in which the leader asks for its vote. A higher base lets
+   * the follower vote on new slots before it has caught up. This is done only during a stall, so
+   * that lagging followers can otherwise spend their bandwidth on catching up.
    *
    * A follower learns its new base from the next heartbeat. Its 2b then acknowledges all slots
    * below that base.
@@ -96,15 +96,16 @@ export class FollowerTracker {
     const { dispatchedThrough } = this.#learner;
     const { limits, timings } = this.#settings;
     const slot = dispatchedThrough < this.#leader.proposedThrough ? dispatchedThrough + 1 : 0;
-    if (slot !== this.#awaited.slot) Object.assign(this.#awaited, { slot, sinceMs: nowMs });
-    if (slot === 0 || nowMs - this.#awaited.sinceMs < timings.heartbeatMs) return;
+    if (slot !== this.#pendingDecision.slot)
+      Object.assign(this.#pendingDecision, { slot, sinceMs: nowMs });
+    if (slot === 0 || nowMs - this.#pendingDecision.sinceMs < timings.heartbeatMs) return;
     for (const progress of this.#progress.values()) {
       const { acceptedThrough, executedThrough, hasReplied } = progress;
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // Even if the follower is not far behind, move its base past the decided slots that it has
-      // acknowledged. It may have lost one of them in a restart.
+      // If the follower is far behind, skip all decided slots. Otherwise skip only the decided
+      // slots that it has acknowledged, in case it has lost one of them in a restart.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);

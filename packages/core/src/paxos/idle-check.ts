@@ -26,12 +26,13 @@ export class IdleCheck {
     if (stoppedAt !== undefined || executedThrough < dispatchedThrough) return false;
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
-    // Stay awake if this leader may no longer lead, or if this follower withholds its votes from
-    // the leader. A leader notices either condition only while its timers run.
+    // Stay awake if this leader is no longer allowed to lead, or if this follower withholds its
+    // votes from the leader. A leader notices either condition only while its timers run.
     const { willingness } = this.#context;
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
     if (!proposer.isLeading) return true;
+    // With `nowMs` set to Infinity, the stall time is 0 only if no vote is being written.
     const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0

@@ -1,4 +1,7 @@
-/** The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. */
+/**
+ * The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. Some
+ * inputs are for *layers*: plug-ins that wrap the protocol, such as the snapshot layer.
+ */
 import type { LeaderView } from './ballot.ts';
 import type { ElectionPolicy } from './election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
@@ -16,8 +19,8 @@ export type Input =
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * A message from an earlier or later configuration of this group, for the reconfiguration layer
-   * (a protocol plug-in). The fields describe the sender; `fingerprint` is its membership's CRC.
+   * A message from an earlier or later configuration of this group, for the reconfiguration layer.
+   * The other fields describe the sender. `fingerprint` is the CRC of the sender's membership.
    */
   | {
       readonly kind: 'cross-config-message';
@@ -29,7 +32,7 @@ export type Input =
     }
   /**
    * Replica `from` can serve all decided values up to `through`, whichever configuration decided
-   * them. The hint also names the leader, because a non-member receives no heartbeats.
+   * them. `leader` is included for non-members, which cannot learn the leader from heartbeats.
    */
   | {
       readonly kind: 'decided-hint';
@@ -38,8 +41,9 @@ export type Input =
       readonly leader: LeaderView | undefined;
     }
   /**
-   * Rejected unless this replica leads and its pipeline is not full (`view.freeSlots > 0`). With
-   * `isLast`, the leader proposes nothing more in its ballot, and transfers leadership.
+   * Propose `value` in the next slot. Rejected unless this replica leads and its pipeline has room
+   * (`view.freeSlots > 0`). With `isLast`, the leader then proposes nothing more in its ballot, and
+   * transfers leadership.
    */
   | { readonly kind: 'propose'; readonly value: Value; readonly isLast?: boolean }
   | { readonly kind: 'read'; readonly read: ReadId }
@@ -49,7 +53,7 @@ export type Input =
   | { readonly kind: 'executed'; readonly through: Slot }
   /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
-  /** Whether the log is slow to complete an append. Repeated on every tick while it is. */
+  /** Whether the log is slow to complete an append. Repeated on every tick during the stall. */
   | { readonly kind: 'log-stall'; readonly isLogStalled: boolean }
   /** The application changed this replica's election settings. */
   | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
@@ -76,8 +80,9 @@ export type Input =
    */
   | { readonly kind: 'campaign' }
   /**
-   * Ask the leader, which may be this replica, to hand over to `to` or to a voter of its choice. On
-   * the leader, `among` limits that choice. The request may be lost or ignored, so repeat it.
+   * Ask the leader, which may be this replica, to transfer leadership. If `to` is undefined, the
+   * leader chooses a voter. If this replica leads, `among` limits that choice. The request may be
+   * lost or ignored, so the caller must repeat it.
    */
   | {
       readonly kind: 'transfer';
@@ -86,7 +91,7 @@ export type Input =
       /** An operator requested this transfer, so election priorities must not reverse it. */
       readonly isOperatorChoice?: boolean;
     }
-  /** The replica will stop as soon as another one leads. */
+  /** This replica is shutting down, and will stop as soon as another replica leads. */
   | { readonly kind: 'closing' }
   /** While a snapshot is being loaded, the replica votes, but neither executes nor leads. */
   | { readonly kind: 'loading'; readonly isLoading: boolean }

@@ -12,7 +12,7 @@ import { type SlotRange, SlotRanges } from './learning/slot-ranges.ts';
 import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
-/** The leader of `ballot` has announced that its proposals for `base` to `through` are decided. */
+/** A notice from the leader of `ballot`: its proposals in slots `base`..`through` are decided. */
 interface Announcement {
   readonly ballot: Ballot;
   readonly base: Slot;
@@ -24,8 +24,8 @@ export class Learner {
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   /**
-   * The slots in the backlog. The value that ends a configuration (a *stop*) is never added: a new
-   * leader may skip backlog slots, and it must not skip the end of its configuration.
+   * The slots in the backlog. A slot that ends a configuration (a `stop` value) is never added,
+   * because a new leader may skip backlog slots and must not miss the end of its configuration.
    */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
@@ -105,7 +105,7 @@ export class Learner {
     return true;
   }
 
-  /** Records an announcement. The leader of `ballot` has proposed in the slots from `base` on. */
+  /** Records an `Announcement`, unless it is outdated. All slots before `base` are decided too. */
   onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#announcement);
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
@@ -134,8 +134,8 @@ export class Learner {
   }
 
   /**
-   * Dispatches decided slots up to the first gap. A local vote supplies the decided value only if
-   * the vote is in the ballot and the slot range of the leader's announcement.
+   * Dispatches decided slots up to the first gap. This replica's own vote is used as the decided
+   * value only if its ballot and slot match the leader's announcement.
    */
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined && !this.#executor.isPaused) {

@@ -55,8 +55,9 @@ export interface LogMigration {
   readonly from: string;
   readonly to: string;
   /**
-   * The store ID by which peers know this replica's log. It replaces the ID that the log store
-   * reports, for as long as the reported ID equals `ownStore`.
+   * `store` is the ID by which peers know this replica's log, and `ownStore` is the ID that the log
+   * store itself reported. The replica uses `store` for as long as the log store reports
+   * `ownStore`.
    */
   readonly store: StoreId;
   readonly ownStore: StoreId;
@@ -69,7 +70,7 @@ export interface LogMigration {
   readonly positionOffset: number;
 }
 
-/** Records a mismatch with another member. No quorum has agreed with this replica since then. */
+/** A mismatch with another member that is unresolved: no quorum has since agreed with us. */
 export interface RecordedDifference {
   /** A state that includes any slot after this one is suspected of containing the fault. */
   readonly after: Slot;
@@ -80,8 +81,8 @@ export interface RecordedDifference {
 }
 
 /**
- * The latest `start` record and log position of a store (one incarnation of a replica's log). Peers
- * record it, so that they can detect a log that was rolled back to an earlier state.
+ * Identifies how recent a log is: its random ID (`store`), its latest `start` record, and its
+ * position. Peers record the version in order to detect a log that was rolled back.
  */
 export interface StoreVersion {
   readonly store: StoreId;

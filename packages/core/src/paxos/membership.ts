@@ -4,7 +4,10 @@ import type { Slot } from './slot.ts';
 /** Identifies a replica within its group: 1 … 65,535. Zero means no replica. */
 export type ReplicaId = number;
 
-/** Identifies a store (one incarnation of a replica's log): 16 random lower-case hex digits. */
+/**
+ * Identifies a store (a replica's log): 16 random lower-case hex digits. A wiped or copied log gets
+ * a new ID.
+ */
 export type StoreId = string;
 
 /** Identifies a group: 16 lower-case hex digits, a hash of its name and initial members. */

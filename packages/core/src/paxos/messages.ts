@@ -36,11 +36,11 @@ export interface Phase1a {
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** The ballot of a leader that gave up its lease to make the sender leader, or `zeroBallot`. */
+  /** If a leader gave up its lease to hand over to the sender, its ballot. Else `zeroBallot`. */
   readonly releasedLeaseBallot: Ballot;
   /** Limits the total size of the values in one 1b. The first value may exceed the limit. */
   readonly bytesMax: number;
-  /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
+  /** Optional text that the application has set on the sender. Paxos does not interpret it. */
   readonly cookie?: string | undefined;
 }
 
@@ -52,7 +52,7 @@ export interface Phase1b {
   readonly fromSlot: Slot;
   /** The first slot whose report did not fit, if any. The proposer requests the rest from there. */
   readonly nextSlot: Slot | undefined;
-  /** The acceptor has truncated all earlier slots: they are decided, but it cannot serve them. */
+  /** The acceptor's first retained slot. Earlier slots are decided, but have been truncated. */
   readonly firstSlot: Slot;
   /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
@@ -60,7 +60,10 @@ export interface Phase1b {
   readonly reports: readonly SlotReport[];
 }
 
-/** Accepted: the sender has a durable vote or decided value for slots `Phase2a.base`…`through`. */
+/**
+ * Accepted: the sender has a durable vote or decided value for every slot from `Phase2a.base` to
+ * `through`.
+ */
 export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
@@ -114,7 +117,7 @@ export interface Heartbeat {
   readonly round: number;
   /** The requested lease duration in milliseconds, or 0 for no lease. */
   readonly leaseMs: number;
-  /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
+  /** Optional text that the application has set on the leader. Paxos does not interpret it. */
   readonly cookie?: string | undefined;
 }
 
@@ -126,7 +129,7 @@ export interface DecidedMessage {
   readonly decidedThrough: Slot;
 }
 
-/** Asks the leader to announce each decision at once, for `subscriptionMs`. Gets no reply. */
+/** Asks the leader to announce decisions immediately for the next `subscriptionMs`. No reply. */
 export interface Subscribe {
   readonly kind: 'subscribe';
 }
@@ -139,7 +142,7 @@ export interface HeartbeatReply {
   readonly executedThrough: Slot;
   /** The sender has no space for new values, so leadership must not be transferred to it. */
   readonly isDiskFull: boolean;
-  /** Omitted if it equals `defaultEligibility`. */
+  /** The sender's eligibility to lead. Omitted if it equals `defaultEligibility`. */
   readonly eligibility?: Eligibility;
 }
 

@@ -47,7 +47,7 @@ export class MultiPaxos implements Protocol {
   readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
-  /** The part of `#settings.timings` that can change. The roles share this object. */
+  /** A writable reference to `#settings.timings`. The roles share that object and see changes. */
   readonly #adjustableTimings: { electionTimeoutMsMin: number };
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
@@ -322,7 +322,8 @@ export class MultiPaxos implements Protocol {
    */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
     if (!this.willingness.canLead) {
-      // Step down, because a leader gets here only when it cannot continue in its current ballot.
+      // A leader campaigns only when it cannot continue in its current ballot, so it must step
+      // down.
       if (this.proposer.isLeading) this.#stepDown(nowMs);
       return;
     }
@@ -499,10 +500,10 @@ export class MultiPaxos implements Protocol {
     this.#maxRound = Math.max(this.#maxRound, promised.round);
     if (!sameBallot(ballot, this.proposer.ballot)) return;
     if (this.proposer.isLeading) {
-      // Retry with a higher ballot if we still have a quorum and are not transferring leadership.
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
-      // The successor's nack can overtake its 1a. Give the successor time to be elected.
+      // During a transfer, the successor's nack can overtake its 1a, so give the successor time to
+      // be elected. Outside a transfer, retry with a higher ballot if we still have a quorum.
       if (this.#transfer.isInProgress(nowMs)) this.election.onSteppedDown(nowMs);
       if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);
       else this.#follow(undefined);
@@ -534,11 +535,14 @@ export class MultiPaxos implements Protocol {
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
 
-  /** Non-voters may receive no heartbeats, so they learn the leader from a peer's hint instead. */
+  /**
+   * Handles a peer's hint of which slots are decided. Non-voters may receive no heartbeats, so they
+   * also learn the leader from the hint.
+   */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logCatchUp.onDecidedHint(from, through);
     if (leader === undefined || this.#isVoter) return;
-    // A hint carries no cookie, so keep the cookie from the same leader's heartbeats.
+    // Keep the leader's cookie (application-defined text), which only heartbeats carry.
     const cookie = this.#leader?.id === leader.id ? this.#leader.cookie : undefined;
     this.#updateLeader({ ...leader, cookie });
   }

@@ -44,6 +44,7 @@ export class Proposer implements LeaderState {
   #ballotBytes = 0;
   #ballot: Ballot = zeroBallot;
   #candidacy: Candidacy | undefined;
+  /** Confirms reads and tracks contact with the voters. Defined only while this replica leads. */
   #reads: LeaderReads | undefined;
   #base: Slot = 0;
   #barrier: Slot = 0;
@@ -52,7 +53,7 @@ export class Proposer implements LeaderState {
   #isAdoptionPartial = false;
   /** The leader's own watermark. Its votes count only once they are durable. */
   #ownWatermark: Slot = 0;
-  /** When the leader's log last made a vote durable, or started on a vote after being idle. */
+  /** When the leader's log last made a vote durable, or began writing a vote after being idle. */
   #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
   #lastLearnedAtMs = 0;
@@ -75,7 +76,7 @@ export class Proposer implements LeaderState {
     return this.#base;
   }
 
-  /** The last slot with a value adopted in phase 1. Earlier leaders decided nothing after it. */
+  /** The last slot that earlier leaders may have decided, according to phase 1. */
   get barrier(): Slot {
     return this.#barrier;
   }
@@ -89,7 +90,8 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * True if the adoption is partial and all its slots are dispatched, so the leader must campaign.
+   * True if the leader must campaign again, because it has dispatched all the slots that a partial
+   * adoption lets it propose.
    */
   get needsNewBallot(): boolean {
     const { dispatchedThrough } = this.#options.learner;
@@ -133,7 +135,7 @@ export class Proposer implements LeaderState {
     const { learner, settings } = this.#options;
     const { slotsInFlightMax, undecidedBytesMax, voteAheadSlotsMax } = settings.limits;
     // While a slot below `base` is missing, decided values cannot be dispatched and stay in memory.
-    // The limit then applies to all values proposed in this ballot.
+    // In that case, count all values proposed in this ballot against `undecidedBytesMax`.
     const isMissingSlots = learner.dispatchedThrough + 1 < this.#base;
     if ((isMissingSlots ? this.#ballotBytes : this.#undecidedBytes) >= undecidedBytesMax) return 0;
     // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
@@ -339,7 +341,10 @@ export class Proposer implements LeaderState {
     return this.#proposed.entries().next().value;
   }
 
-  /** The voters that could become leader: they replied recently and are voting in new slots. */
+  /**
+   * The voters that could become leader: they replied recently, and their watermarks have reached
+   * the last dispatched slot.
+   */
   transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner } = this.#options;
     return this.responsiveVoters(nowMs).filter(
@@ -359,7 +364,9 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** True if the leader has failed to fetch its missing slots below `base`, so it must campaign. */
+  /**
+   * True if the leader is stuck fetching its missing slots below `base`, and must campaign again.
+   */
   isLearningStalled(nowMs: number): boolean {
     return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
   }
@@ -379,6 +386,7 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = Math.min(nowMs, this.#lastLearnedAtMs + delayMs);
   }
 
+  /** Records that a catch-up reply sent `values` to a follower, so that no 2a repeats them. */
   onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
     this.#followers.onServed(to, fromSlot, values, nowMs);
   }
@@ -402,12 +410,16 @@ export class Proposer implements LeaderState {
     }
   }
 
+  /** Handles a follower's request to be told of decisions at once for the next `subscriptionMs`. */
   onSubscribe(from: ReplicaId, nowMs: number): void {
     const progress = this.#followers.get(from);
     if (progress !== undefined) progress.subscribedUntilMs = nowMs + subscriptionMs;
   }
 
-  /** Announces the decisions that are due, unless a 2a or heartbeat has carried them. */
+  /**
+   * Sends a `decided` message to each follower that is due to learn of new decisions, unless a 2a
+   * or a heartbeat has already announced them.
+   */
   announceDue(nowMs: number, out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
     this.#notices.onDecided(decidedThrough, nowMs);
@@ -455,8 +467,8 @@ export class Proposer implements LeaderState {
     this.#nextSlot = base;
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
-    // All slots below `base` are decided, even those past the `decidedThrough` of every 1b. Tell
-    // the learner, so that this replica fetches them.
+    // All slots below `base` are decided, even if no 1b's `decidedThrough` is that high. Tell the
+    // learner, so that this replica fetches them.
     learner.noteDecidedThrough(base - 1);
     this.#followers.beginBallot(base);
     this.sendHeartbeat(nowMs, out);
@@ -466,16 +478,17 @@ export class Proposer implements LeaderState {
       learner.decide(slot, value);
     }
     for (const value of values) if (!this.#stopProposed) this.propose(value, nowMs, out);
-    // Values after an adopted stop are outside this configuration and were not proposed.
+    // Recompute the barrier, because the loop skips any values after an adopted stop. Their slots
+    // are outside this configuration.
     this.#barrier = this.#nextSlot - 1;
     if (reportedThrough !== undefined && !this.#stopProposed) {
       this.#isAdoptionPartial = true;
       this.#barrier = reportedThrough;
     }
-    ensuresAll(leadClauses, () => this.#captureLeadStep(adoption));
+    ensuresAll(leadClauses, () => this.#captureNewLeaderState(adoption));
   }
 
-  #captureLeadStep(adoption: Adoption): NewLeaderState {
+  #captureNewLeaderState(adoption: Adoption): NewLeaderState {
     return {
       adoption,
       dispatchedThrough: this.#options.learner.dispatchedThrough,

@@ -60,7 +60,7 @@ export interface RestoredState {
   readonly votes: ReadonlyMap<Slot, Vote>;
   /** The decided values above `decidedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
-  /** Further slots above `decidedThrough` whose decided values are in the log, but not loaded. */
+  /** Decided slots above `decidedThrough` whose values were left in the log, not in `decided`. */
   readonly backlog?: readonly SlotRange[];
   /** For each vote whose value can no longer be read from the log, the ballot of that vote. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -72,9 +72,9 @@ export interface RestoredState {
   /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * True if the replica became a voter after startup and its log may be an outdated copy. It must
-   * not promise or vote until the `admitted` input reports that peers have confirmed that the log
-   * is current.
+   * True if the replica became a voter after startup and its log may have been restored from an old
+   * backup. The replica must not promise or vote until peers confirm that the log is current. The
+   * `admitted` input delivers that confirmation.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
@@ -96,7 +96,7 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Identifies an acceptor. `store` is the random ID of one incarnation of the replica's log. */
+/** Identifies an acceptor. `store` is its log's random ID, which changes if the log is lost. */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;

@@ -21,7 +21,9 @@ export class Quorum {
     return this.voters.length > 0 && count >= this.size;
   }
 
-  /** The highest n such that `progressOf` is ≥ n for a quorum of voters; -Infinity if no voters. */
+  /**
+   * Returns the highest `progressOf` value that a quorum has reached, or -Infinity if no voters.
+   */
   highestReached(progressOf: (voter: ReplicaId) => number): number {
     // Insertion sort, descending: this is a hot path and there are few voters.
     const values: number[] = [];

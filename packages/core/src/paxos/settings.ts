@@ -23,7 +23,8 @@ export interface PaxosSettings {
   readonly random: Random;
   readonly userData?: UserData;
   /**
-   * Distinguishes slow messages from lost ones. If unset, every late message is treated as lost.
+   * The state of the connections to peers, used to distinguish slow messages from lost messages. If
+   * unset, every late message is treated as lost.
    */
   readonly links?: LinkView;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */

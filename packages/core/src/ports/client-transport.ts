@@ -3,7 +3,10 @@
  * replicas, a client connection is reliable: frames (messages) arrive in order, or it is closed.
  */
 
-/** What a client may do: run queries, also run commands, or also administer the group. */
+/**
+ * What a client may do. `read-only` allows queries, `read-write` also allows commands, and `admin`
+ * also allows administering the group.
+ */
 export type Role = 'read-only' | 'read-write' | 'admin';
 
 /** The holder of a client certificate that the listener has verified for its group. */
@@ -17,7 +20,7 @@ export interface ClientIdentity {
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
   frame(frame: Uint8Array): void;
-  /** On the replica's end: called after each read, which may have changed `receiveBufferBytes`. */
+  /** Called on the replica's end after each read, because `receiveBufferBytes` may have changed. */
   received?(): void;
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
@@ -54,13 +57,15 @@ export interface ClientConnection {
   /** Resumes reading, starting with the frames that were held back. */
   resume(): void;
   /**
-   * How many bytes of an incomplete frame have arrived. A client keeps waiting while this grows.
+   * How many bytes of an incomplete frame have arrived. A client treats growth of this number as a
+   * sign that the replica is responding.
    */
   readonly partialFrameBytes?: number;
   /**
    * Tells the replica's end whether the client has logged in. `serveClients` passes false when it
-   * accepts the connection, and true after the login. Until then, the listener should accept only a
-   * few KiB from this connection, and should close it rather than refuse a new connection.
+   * accepts the connection, and true after the login. Until the login, the listener should accept
+   * only a few KiB from this connection. A listener at its connection limit should close such a
+   * connection to make room for a new one.
    */
   setAuthenticated?(isAuthenticated: boolean): void;
   /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */

@@ -2,7 +2,9 @@
 
 /** A replica's clocks and timers. Tests use a simulated implementation. */
 export interface Clock {
-  /** Monotonic time in fractional milliseconds since any point in the past. Used for timeouts. */
+  /**
+   * Monotonic time in fractional milliseconds since an arbitrary past moment. Used for timeouts.
+   */
   nowMs(): number;
   /** Unix time in milliseconds, which may jump in either direction. Used to timestamp batches. */
   wallMs(): number;

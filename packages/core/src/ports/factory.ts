@@ -21,9 +21,8 @@ export interface OpenContext extends ProcessContext {
   readonly self: ReplicaId;
   /**
    * Resolves with the slot of the replica's newest verified snapshot of `group`, or 0 if there is
-   * none. A corrupt log may discard the slots that the snapshot includes, instead of failing to
-   * open. This function reads the whole snapshot, and may be called only while the log is being
-   * opened.
+   * none. A log store that finds corruption may discard the slots up to that slot, instead of
+   * failing to open. This function reads the whole snapshot. Call it only while opening the log.
    */
   readonly findSnapshotSlot?: (group: GroupId) => Promise<Slot>;
 }
@@ -41,8 +40,9 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
    */
   readonly location?: string;
   /**
-   * The `coreUrl` that the factory's package imports from `@rsl/core/protocol`. If it is set, any
-   * other copy of `@rsl/core` refuses the factory with RSL_DUPLICATE_CORE instead of opening it.
+   * Identifies the installed copy of `@rsl/core` that the factory uses. Set it to the `coreUrl`
+   * export of `@rsl/core/protocol`. Any other copy then refuses to open the factory, with
+   * RSL_DUPLICATE_CORE.
    */
   readonly coreUrl?: string;
   /**

@@ -1,7 +1,7 @@
 /** Prevents exceptions in the user's logger and event listeners from affecting the replica. */
 import type { Logger } from './logger.ts';
 
-/** Calls `run`, waits for its promise if it returns one, then calls `onSuccess` or `onFailure`. */
+/** Calls `run`, and awaits its promise, if any. Then calls `onSuccess` or `onFailure`. */
 export function callGuarded(
   run: () => unknown,
   onFailure: (error: unknown) => void,
@@ -52,7 +52,7 @@ class GuardedLogger implements Logger {
     const onSuccess = (): void => this.#reportDropped();
     const log: Logger['warn'] = (fields, message) => {
       const onFailure = (): void => {
-        // Retry without `err`. It can be any thrown value, so it may have made the logger fail.
+        // Retry without the `err` field, whose arbitrary value may be what made the logger fail.
         const { err: _, ...otherFields } = fields as { readonly err?: unknown };
         if ('err' in fields) return log(otherFields, message);
         this.#failedCount += 1;

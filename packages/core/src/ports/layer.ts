@@ -25,9 +25,12 @@ export interface Layer {
   readonly name: string;
   /** The number that marks a frame as belonging to this layer: 16 … 255, unique per replica. */
   readonly channel: number;
-  /** If true, the layer must be last in `layers`, so it also sees inputs from the other layers. */
+  /** If true, the layer must be last in `layers`, where it also sees inputs from other layers. */
   readonly isLast?: boolean;
-  /** True if the layer removes old slots from the log. Otherwise a large log causes a warning. */
+  /**
+   * True if the layer removes old slots from the log. If no layer does, a large log causes a
+   * warning.
+   */
   readonly truncatesLog?: boolean;
   /** Provides `OpenContext.findSnapshotSlot`. Called before either side of the layer is opened. */
   findSnapshotSlot?(context: OpenContext, group: GroupId): Promise<Slot>;
@@ -47,7 +50,7 @@ export interface EngineLayer {
 /** Describes the replica to the engine side of a layer. */
 export interface LayerContext {
   readonly self: ReplicaId;
-  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
+  readonly store: StoreId; // The current random ID of the replica's log.
   /** True if the log store was created during this startup, and so holds no Paxos promise. */
   readonly isNewStore: boolean;
   readonly limits: Limits;
@@ -55,8 +58,9 @@ export interface LayerContext {
   /** Returns a random integer in [0, limit), for choices that may differ between replicas. */
   readonly randomInt: (limit: number) => number;
   /**
-   * Returns what this replica or a peer supports. For a peer, returns undefined unless the peer is
-   * connected and has reported on this connection: it may have restarted with other capabilities.
+   * Returns the capabilities of this replica or a peer. Returns undefined for a peer that has not
+   * reported them on its current connection, or is disconnected, because the peer may have
+   * restarted with different capabilities.
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
@@ -121,7 +125,7 @@ export interface ApplicationLayerContext {
   readonly initialState: InitialState | undefined;
   /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
   readonly membership?: Membership | undefined;
-  /** Replaces this layer's alarms in the replica's status. The layer logs them itself. */
+  /** Replaces this layer's alarms in the replica's status. Logging them is up to the layer. */
   setAlarms(alarms: readonly LayerAlarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
@@ -135,10 +139,10 @@ export interface ApplicationLayerContext {
    */
   fail(error: Error): void;
   /**
-   * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when the
-   * state differs from another member's state and no quorum agrees. Pass undefined to clear this
-   * layer's alarm. The alarm is recorded in the log. After a restart, it lasts until the state has
-   * been rebuilt.
+   * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when this
+   * replica's state differs from another member's, and no quorum agrees on one state. Pass
+   * undefined to clear this layer's alarm. The alarm is recorded in the log, and lasts after a
+   * restart until the state has been rebuilt.
    */
   setDivergence(error: DivergedError | undefined): void;
   /**
@@ -176,7 +180,10 @@ export interface ReplicatedState {
   readonly executedThrough: Slot;
   /** The replicated time (the highest timestamp of any executed batch), in Unix milliseconds. */
   readonly timeMs: number;
-  /** How long the group has had a working leader. No wall clock affects it. Never decreases. */
+  /**
+   * The total time for which the group has had a working leader. It is independent of wall clocks,
+   * and never decreases.
+   */
   readonly leaderTimeMs: number;
   /**
    * False while the state does not correspond to `executedThrough`. That happens during a load, and
@@ -186,13 +193,14 @@ export interface ReplicatedState {
   /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
   readonly isSnapshotRequested: boolean;
   /**
-   * True if the output of `save` can be compared across replicas. False while sessions lack some
-   * results, for example from slots that a persistent state machine had applied before startup.
+   * True if the output of `save` can be compared across replicas. False while this replica's client
+   * sessions lack some command results, for example from slots that a persistent state machine had
+   * applied before startup.
    */
   readonly isComparable: boolean;
   /**
-   * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
-   * caller owns. Requires `canSave`. A caller that stops early must call `return`.
+   * Serializes the state as of this call, unaffected by later execution. Yields chunks of bounded
+   * size, which the caller owns. Requires `canSave`. A caller that stops early must call `return`.
    *
    * With the purpose `comparison`, all replicas save the same bytes, provided that `isComparable`
    * is true and the state machine saves deterministically. That output omits the running checksums

@@ -32,7 +32,8 @@ const handleOf = (stream: unknown): StreamHandle | undefined =>
 
 /** Returns an outlet that suits the type of `fd`. Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
-  // Without `bigint`, the stat of a pipe makes Node's next import ignore symbolic links.
+  // `bigint` avoids a Node bug: after a plain stat of a pipe, the next import does not resolve
+  // symbolic links.
   const stats = fs.fstatSync(fd, { bigint: true });
   // Write directly: Windows has no non-blocking descriptors, and a device such as /dev/null never
   // blocks.
@@ -71,7 +72,10 @@ function isBlocking(fd: number): boolean {
   }
 }
 
-/** On Linux, returns a non-blocking descriptor whose mode no other process shares. */
+/**
+ * Reopens `fd` in non-blocking mode, without affecting other processes that share `fd`. Returns
+ * undefined on failure, as on systems other than Linux.
+ */
 function reopen(fd: number): number | undefined {
   const { O_NOCTTY, O_NONBLOCK, O_WRONLY } = fs.constants;
   try {
@@ -125,15 +129,13 @@ for (let length; (length = read()) > 0; ) {
   }
 }`;
 
-/**
- * The minimum time between attempts to start the helper process, which may die or fail to start.
- */
+/** The minimum time between attempts to start the helper process. */
 const restartDelayMs = 10_000;
 
 /**
- * Writes lines through a helper process, because a write to a file can always block. Even if this
- * process crashes, the helper writes the lines that it has received. Without a helper, lines are
- * written directly.
+ * Writes lines through a helper process, because files have no non-blocking mode. Even if this
+ * process crashes, the helper writes the lines that it has received. While no helper is running,
+ * lines are written directly.
  */
 class RelayOutlet implements LogOutlet {
   readonly #fd: number;
@@ -141,7 +143,7 @@ class RelayOutlet implements LogOutlet {
   #outcomes: boolean[] = [];
   #unansweredCount = 0;
   #hasHelperAnswered = false;
-  #startAtMs = -Infinity;
+  #nextStartAtMs = -Infinity;
 
   constructor(fd: number) {
     this.#fd = fd;
@@ -150,31 +152,31 @@ class RelayOutlet implements LogOutlet {
   #startHelper(): void {
     const helper = startHelperProcess('rsl-log', relayScript, ['pipe', 'pipe', 'ignore', this.#fd]);
     this.#helper = helper;
-    this.#startAtMs = performance.now() + restartDelayMs;
+    this.#nextStartAtMs = performance.now() + restartDelayMs;
     for (const pipe of [helper?.stdin, helper?.stdout])
       (pipe as Socket | undefined)?.on('error', () => {}).unref();
     helper?.stdout?.on('data', (answers: Buffer) => this.#onAnswers(answers));
     helper?.once('close', () => {
       this.#helper = undefined;
       // Stop restarting if no helper has ever answered: each attempt would only lose more lines.
-      if (!this.#hasHelperAnswered) this.#startAtMs = Infinity;
+      if (!this.#hasHelperAnswered) this.#nextStartAtMs = Infinity;
       for (; this.#unansweredCount > 0; this.#unansweredCount -= 1) this.#outcomes.push(false);
     });
   }
 
   write(line: Uint8Array, offset: number): number {
-    if (this.#helper === undefined && performance.now() >= this.#startAtMs) this.#startHelper();
+    if (this.#helper === undefined && performance.now() >= this.#nextStartAtMs) this.#startHelper();
     if (this.#helper === undefined) {
-      const taken = writeNow(this.#fd, line, offset);
-      if (offset + taken === line.length) this.#outcomes.push(true);
-      return taken;
+      const bytesWritten = writeNow(this.#fd, line, offset);
+      if (offset + bytesWritten === line.length) this.#outcomes.push(true);
+      return bytesWritten;
     }
     const handle = handleOf(this.#helper.stdin);
     if (handle === undefined) return 0; // The helper was killed, and `close` follows.
     const terminated = Buffer.concat([line.subarray(0, -1), Buffer.of(0)]);
-    const taken = writeNow(handle.fd, terminated, offset);
-    if (offset + taken === line.length) this.#unansweredCount += 1;
-    return taken;
+    const bytesWritten = writeNow(handle.fd, terminated, offset);
+    if (offset + bytesWritten === line.length) this.#unansweredCount += 1;
+    return bytesWritten;
   }
 
   /** Polls the helper's stdout first, because no `data` events arrive while this process exits. */

@@ -6,7 +6,7 @@ import { type LogOutlet, openLogOutlet } from './log-outlet.ts';
 
 export const queuedLogBytesMax = 1024 * 1024;
 const pollMs = 50;
-/** How often a destination that has failed is tried again, if nothing else is logged. */
+/** The interval between retries of a failed destination. Logging a line also causes a retry. */
 const retryMs = 1_000;
 /** At exit, a destination counts as stuck after this long without progress. */
 const stuckMs = 1_000;
@@ -15,15 +15,15 @@ const lineFeed = 0x0a;
 
 interface Line {
   readonly bytes: Uint8Array;
-  /** If this line is a notice about dropped lines, how many it reports. Otherwise 0. */
-  readonly reportedCount: number;
+  /** The number of dropped lines that this line reports, or 0 for an ordinary line. */
+  readonly reportedDrops: number;
 }
 
 /** Options for a `LogSink`. */
 export interface LogSinkOptions {
   /** 1 for stdout or 2 for stderr. Tests pass a function that opens a fake destination. */
   readonly destination: number | (() => LogOutlet);
-  /** Returns the line that reports dropped lines once the destination works again. */
+  /** Formats the notice about dropped lines, which is written once the destination works again. */
   formatNotice(droppedCount: number): string;
 }
 
@@ -34,6 +34,7 @@ export interface LogSinkOptions {
  */
 export class LogSink {
   readonly #options: LogSinkOptions;
+  /** The writer for the destination, opened on first use. */
   #outlet: LogOutlet | undefined;
   readonly #unsent: Line[] = [];
   /** The lines that the outlet has accepted, but has not yet reported as written or failed. */
@@ -42,7 +43,7 @@ export class LogSink {
   #offset = 0;
   #queuedBytes = 0;
   #droppedLines = 0;
-  #unreportedCount = 0;
+  #unreportedDrops = 0;
   #hasFailed = false;
   /** A failure cut a line short, so the next line must begin with a line break. */
   #isMidLine = false;
@@ -58,7 +59,7 @@ export class LogSink {
     return this.#droppedLines;
   }
 
-  /** Writes `text` and a line break, at once if the destination has room. */
+  /** Writes `text` and a line break. Queues the line if the destination has no room for it. */
   write(text: string): void {
     const line = this.#encode(text, 0);
     if (this.#queuedBytes + line.bytes.length > queuedLogBytesMax) this.#countDropped(line);
@@ -66,12 +67,12 @@ export class LogSink {
     this.#flush();
   }
 
-  #encode(text: string, reportedCount: number): Line {
+  #encode(text: string, reportedDrops: number): Line {
     const prefix = this.#isMidLine ? '\n' : '';
     this.#isMidLine = false;
-    // Avoid `Buffer`: a small one keeps its whole pool alive, which the queue limit does not count.
+    // Avoid `Buffer`: a small one keeps its whole pool alive, so memory could exceed the limit.
     const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
-    return { bytes, reportedCount };
+    return { bytes, reportedDrops };
   }
 
   #enqueue(line: Line): void {
@@ -83,7 +84,7 @@ export class LogSink {
   #flush(): void {
     this.#send();
     if (!this.#hasFailed) this.#sendNotice();
-    if (this.#timer !== undefined || this.#queuedBytes + this.#unreportedCount === 0) return;
+    if (this.#timer !== undefined || this.#queuedBytes + this.#unreportedDrops === 0) return;
     const onTimer = (): void => {
       this.#timer = undefined;
       this.#sendNotice();
@@ -93,9 +94,9 @@ export class LogSink {
   }
 
   #sendNotice(): void {
-    const count = this.#unreportedCount;
+    const count = this.#unreportedDrops;
     if (count === 0 || this.#queuedBytes > 0) return;
-    this.#unreportedCount = 0;
+    this.#unreportedDrops = 0;
     this.#enqueue(this.#encode(this.#options.formatNotice(count), count));
     this.#send();
   }
@@ -104,9 +105,9 @@ export class LogSink {
     for (let line = this.#unsent[0]; line !== undefined; line = this.#unsent[0]) {
       let isWritten = true;
       try {
-        const taken = this.#open().write(line.bytes, this.#offset);
-        if (taken === 0) break;
-        this.#offset += taken;
+        const acceptedBytes = this.#open().write(line.bytes, this.#offset);
+        if (acceptedBytes === 0) break;
+        this.#offset += acceptedBytes;
         this.#progressAtMs = performance.now();
         if (this.#offset < line.bytes.length) continue;
       } catch {
@@ -129,7 +130,7 @@ export class LogSink {
     const { destination } = this.#options;
     if (typeof destination === 'function') return (this.#outlet = destination());
     this.#outlet = openLogOutlet(destination);
-    process.once('exit', () => this.#drain());
+    process.once('exit', () => this.#flushAtExit());
     return this.#outlet;
   }
 
@@ -140,13 +141,13 @@ export class LogSink {
     if (!isWritten) this.#countDropped(line);
   }
 
-  #countDropped({ reportedCount }: Line): void {
-    if (reportedCount === 0) this.#droppedLines += 1;
-    this.#unreportedCount += Math.max(1, reportedCount);
+  #countDropped({ reportedDrops }: Line): void {
+    if (reportedDrops === 0) this.#droppedLines += 1;
+    this.#unreportedDrops += Math.max(1, reportedDrops);
   }
 
   /** Flushes the queue at process exit. Waits synchronously, because the event loop has ended. */
-  #drain(): void {
+  #flushAtExit(): void {
     const deadlineMs = performance.now() + exitWaitMsMax;
     const cell = new Int32Array(new SharedArrayBuffer(4));
     for (this.#flush(); this.#queuedBytes > 0; this.#flush()) {

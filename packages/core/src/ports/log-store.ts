@@ -44,7 +44,7 @@ export interface LogInfo {
   /**
    * Upper bounds on the votes that may be missing. Set if the log has ever lost its tail (its
    * newest durable records) under this store ID. The replica abstains in each affected slot until
-   * the log has the slot's decided value, or a vote in `ballot` or a higher ballot.
+   * the log has either the slot's decided value or a vote at or above `lostTail.ballot`.
    */
   readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
@@ -64,13 +64,16 @@ export interface StoredValue {
  * file or device. All calls come from one thread.
  *
  * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
- * After a crash it must erase an unfinished write, but never treat corruption as such a write.
+ * After a crash it must erase an unfinished write, but never mistake corruption for one.
  *
- * A store must also notice that it has lost its tail, as when a file is zeroed, truncated or
- * deleted. It does so by recording its durable end in a second place, shortly after each append and
- * on `close`. `open` then either rejects with RSL_LOG_CORRUPT, or durably sets `LogInfo.lostTail`
- * and restores `position`, `firstSlot`, the promise and the other records that `truncate` retains.
- * It must not restore a lost `decided-through` record, which could mark an older vote as decided.
+ * A store must also detect the loss of its newest records, as when a file is zeroed, truncated or
+ * deleted. To do so, it notes in a separate place where its durable records end, shortly after each
+ * append and on `close`. If records are missing, `open` must do one of the following:
+ *
+ * - Reject with RSL_LOG_CORRUPT.
+ * - Durably set `LogInfo.lostTail`, and restore `position`, `firstSlot`, the promise and the other
+ *   records that `truncate` retains. Never restore a lost `decided-through` record, because it
+ *   could mark an older vote as decided.
  *
  * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
  */
@@ -83,12 +86,12 @@ export interface LogStore {
   recover(visit: (record: LogRecord) => void): Promise<LogInfo>;
   /**
    * Appends all of `records` or none. The caller must not modify their values afterwards. `done` is
-   * called once they are durable, in call order and never synchronously. An empty append waits for
-   * all earlier ones.
+   * called once the records are durable, in call order and never synchronously. An empty append
+   * waits for all earlier appends.
    *
    * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. RSL_STORAGE_FULL
-   * is temporary: nothing from the failed append is stored. Any other append made before the failed
-   * append's `done` is called fails too, but appends made after that call are attempted normally.
+   * is temporary: nothing from the failed append is stored, and the appends queued behind it fail
+   * too. Once `done` has reported that error, new appends are attempted normally.
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
@@ -99,9 +102,9 @@ export interface LogStore {
    */
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
-   * Completes earlier appends, then assigns a new store ID and resolves once that is durable. Then
-   * `recover` and `read` no longer return promises or undecided votes. Other records survive.
-   * Called between `recover` and the first append, or as the last operation.
+   * Completes earlier appends, then assigns a new store ID and resolves once the ID is durable.
+   * From then on, `recover` and `read` omit the old promises and undecided votes. Other records
+   * survive. Called between `recover` and the first append, or as the last operation.
    */
   changeStoreId(): Promise<StoreId>;
   /**

@@ -1,2 +1,2 @@
-/** Re-exports `Random`. It is declared in `paxos/`, which must not import from `ports/`. */
+/** Re-exports `Random`, which is declared in `paxos/` because `paxos/` may not import `ports/`. */
 export type { Random } from '../paxos/random.ts';

@@ -27,8 +27,8 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * Stores the snapshots of one replica. All calls come from one thread. After a crash at any point,
  * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
- * The factory that opens the store must refuse one that belongs to another group, and delete the
- * files of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
+ * The store's factory must refuse to open another group's store, and must delete the files of an
+ * interrupted `create`. `@rsl/core/conformance` tests these requirements.
  */
 export interface SnapshotStore {
   /**
@@ -40,7 +40,7 @@ export interface SnapshotStore {
   locationOf(meta: SnapshotMeta): string;
   /**
    * Starts a new snapshot, which becomes visible on commit and replaces any snapshot of the same
-   * slot. Rejects with RSL_INVALID_OPTION while another one is being created.
+   * slot. Rejects with RSL_INVALID_OPTION if a snapshot is already being created.
    */
   create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
@@ -66,14 +66,14 @@ export interface SnapshotStore {
   /** Returns the free space for new snapshots. A store that cannot tell may omit this method. */
   bytesFree?(): Promise<number>;
   /**
-   * Returns the snapshots' volume and the size of the newest snapshot. A store that shares no
-   * volume with a log may omit this method.
+   * Returns the disk volume that holds the snapshots, and the size of the newest snapshot. A store
+   * that shares no volume with a log may omit this method.
    */
   footprint?(): Promise<SnapshotFootprint>;
   /**
-   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot and finishes
-   * throttled deletions. With `partialCopy`, also deletes a partial copy that is not open. Called
-   * when space is low.
+   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot, and
+   * completes any rate-limited deletions at once. With `partialCopy`, also deletes a partial copy
+   * that is not open. Called when space is low.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
   /** Aborts all writers and closes all readers. Idempotent. */

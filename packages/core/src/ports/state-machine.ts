@@ -47,9 +47,10 @@ export interface BatchResults {
    */
   push(result: Uint8Array, error?: RslError): void;
   /**
-   * Records that the next command to be pushed has failed. Call it whether or not the result is
-   * wanted. Replicas compare `code` instead of the result, so a message may change between
-   * versions. Pass `exception` if the failure was unexpected, to have it logged and counted.
+   * Records that the command whose result is pushed next has failed. Call it whether or not the
+   * result is wanted. Replicas compare `code` instead of the result, so the error's message may
+   * change between versions. Pass `exception` if the failure was unexpected, to have it logged and
+   * counted.
    *
    * If a command bundles several calls, pass the number of the call that failed as `part`. The
    * command's result is then compared too, so it must not contain the error's message.
@@ -58,8 +59,9 @@ export interface BatchResults {
   /**
    * Makes replicas compare `summary`, a 32-bit integer, instead of the next result to be pushed.
    * `isWanted` is then true for that result only if a caller or session awaits it. Use this for a
-   * result that is expensive to compute. Every replica must make the same calls, whether or not
-   * the result is wanted. Absent where results are not compared, as in offline tools.
+   * result that is expensive to compute. Every replica must call `summarize` for the same results,
+   * whether or not they are wanted. This method is absent if results are not compared, as in
+   * offline tools.
    */
   summarize?(summary: number): void;
 }
@@ -74,7 +76,8 @@ export interface StateMachine {
    * The highest application version that this code supports: 1 to 65,535, and 1 by default. Raise
    * it when you add a command or change a result, the effect of a command or the snapshot format.
    * The group moves to a version once all voters support it, at the same slot on every replica.
-   * Until then, the code must behave as `Batch.version` says. See docs/guide/upgrades.md.
+   * Until then, the code must keep the behavior of the older version, `Batch.version`. See
+   * docs/guide/upgrades.md.
    */
   readonly version?: number;
   /**

@@ -96,17 +96,20 @@ const createLogger = (source: string): Logger => ({
 
 /**
  * The default logger. It writes each warning and error to stderr as one line, and discards the
- * other levels. A process writes at most 50 warnings and 50 errors in 10 seconds; the next line
- * says how many were dropped. It writes to the descriptor, not through `process.stderr`, and never
- * blocks or throws. If stderr is stuck or fails, lines are dropped, and a later line says how many.
+ * other levels. It writes directly to file descriptor 2, bypassing `process.stderr`, and never
+ * blocks or throws.
+ *
+ * Lines are dropped if stderr is blocked or fails, or if the process logs more than 50 warnings or
+ * 50 errors in 10 seconds. A later line says how many were dropped.
  */
 export const stderrLogger: Logger = createLogger('');
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 /**
- * Returns a wrapper around `logger` that never throws. Defaults to a stderr logger that labels each
- * line with `group` and `member`. Throws RSL_INVALID_OPTION if `logger` lacks a method.
+ * Returns a wrapper around `logger` that never throws. Without `logger`, returns a stderr logger
+ * that labels each line with `group` and `member`. Throws RSL_INVALID_OPTION if `logger` lacks a
+ * method.
  */
 export function resolveLogger(
   logger: Logger | undefined,

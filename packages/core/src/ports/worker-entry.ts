@@ -2,17 +2,17 @@
 import { existsSync } from 'node:fs';
 
 /**
- * Returns the URL of `file`, a relative path that ends in `.js`. `base` is the caller's
- * `import.meta.url`, which is undefined in a CommonJS bundle. The placeholder default postpones the
- * resulting error until a worker is actually started.
+ * Resolves `file`, a relative path that ends in `.js`, against the caller's `import.meta.url`. Uses
+ * the `.ts` file instead if the caller runs from source. In a CommonJS bundle, `import.meta.url` is
+ * undefined, and the placeholder for `base` postpones the error until a worker is actually started.
  */
 export const workerModuleOf = (file: string, base = 'bundle:/'): URL =>
   new URL(base.endsWith('.ts') ? file.replace(/\.js$/, '.ts') : file, base);
 
 /**
- * Returns the URL to pass to `new Worker` in order to run the module `file`. A worker inherits the
- * flags of its process, and under `--input-type` (as in `node --input-type=module -e …`) Node
- * refuses a file as the entry point. An entry point that only imports the file is accepted.
+ * Returns the URL to pass to `new Worker` in order to run the module `file`. It is a `data:` URL
+ * that imports the file. A worker inherits the flags of its process, and under `--input-type` (as
+ * in `node --input-type=module -e …`) Node would refuse the file itself as the entry point.
  */
 export function workerEntryOf(file: URL): URL {
   if (file.protocol !== 'data:' && !existsSync(file)) {

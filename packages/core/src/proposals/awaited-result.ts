@@ -1,7 +1,4 @@
-/**
- * Settles the promise of one proposed command. A single object holds all state, to save
- * allocations.
- */
+/** Settles the promise of one proposed command. All state is in one object, to save allocations. */
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
@@ -11,19 +8,19 @@ type ResultDecoder<R> = Pick<CommandCodec<never, R>, 'decodeResult' | 'decodeRes
 
 export class AwaitedResult<R> implements ResultListener {
   readonly #codec: ResultDecoder<R>;
-  readonly #sample: LatencySampler | undefined;
+  readonly #sampler: LatencySampler | undefined;
   readonly #resolve: (result: R) => void;
   readonly #reject: (error: unknown) => void;
-  #unsubscribe: (() => void) | undefined;
+  #removeAbortListener: (() => void) | undefined;
 
   constructor(
     codec: ResultDecoder<R>,
-    sample: LatencySampler | undefined,
+    sampler: LatencySampler | undefined,
     resolve: (result: R) => void,
     reject: (error: unknown) => void,
   ) {
     this.#codec = codec;
-    this.#sample = sample;
+    this.#sampler = sampler;
     this.#resolve = resolve;
     this.#reject = reject;
   }
@@ -36,7 +33,7 @@ export class AwaitedResult<R> implements ResultListener {
   ): void {
     const onAbort = (): void => target.cancel(sequence, signal.reason);
     signal.addEventListener('abort', onAbort, { once: true });
-    this.#unsubscribe = () => signal.removeEventListener('abort', onAbort);
+    this.#removeAbortListener = () => signal.removeEventListener('abort', onAbort);
   }
 
   result(i: number, result: Uint8Array): void {
@@ -45,8 +42,8 @@ export class AwaitedResult<R> implements ResultListener {
 
   resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
     const codec = this.#codec;
-    this.#sample?.onResult(0);
-    this.#unsubscribe?.();
+    this.#sampler?.onResult(0);
+    this.#removeAbortListener?.();
     try {
       this.#resolve(
         codec.decodeResultRange === undefined
@@ -59,7 +56,7 @@ export class AwaitedResult<R> implements ResultListener {
   }
 
   error(_: number, error: unknown): void {
-    this.#unsubscribe?.();
+    this.#removeAbortListener?.();
     this.#reject(error);
   }
 }

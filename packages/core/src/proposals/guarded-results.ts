@@ -11,17 +11,17 @@ export interface LatencySampler {
 
 export class GuardedResultListener implements ResultListener {
   readonly #listener: ResultListener;
-  readonly #sample: LatencySampler | undefined;
+  readonly #sampler: LatencySampler | undefined;
   readonly #logger: Logger;
 
-  constructor(listener: ResultListener, sample: LatencySampler | undefined, logger: Logger) {
+  constructor(listener: ResultListener, sampler: LatencySampler | undefined, logger: Logger) {
     this.#listener = listener;
-    this.#sample = sample;
+    this.#sampler = sampler;
     this.#logger = logger;
   }
 
   result(i: number, result: Uint8Array): void {
-    this.#sample?.onResult(i);
+    this.#sampler?.onResult(i);
     try {
       this.#listener.result(i, result);
     } catch (error) {
@@ -32,7 +32,7 @@ export class GuardedResultListener implements ResultListener {
   resultRange(i: number, bytes: Uint8Array, start: number, end: number): void {
     const listener = this.#listener;
     if (listener.resultRange === undefined) return this.result(i, copyBytes(bytes, start, end));
-    this.#sample?.onResult(i);
+    this.#sampler?.onResult(i);
     try {
       listener.resultRange(i, bytes, start, end);
     } catch (error) {

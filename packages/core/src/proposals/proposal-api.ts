@@ -85,14 +85,14 @@ export class ProposalApi<C, R> {
       : this.#proposeCommand(command, options, tag);
   }
 
-  /** A separate method, because its closure would make every call of `propose` allocate. */
+  /** Separate from `propose`, where this closure would cause an allocation even without tracing. */
   #proposeTraced(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     const message = { ...this.#source, name: nameOf(command), command };
     return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
   }
 
   #proposeCommand(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
-    return this.#proposeAwaited(command, this.#codec, options, tag);
+    return this.#proposeWithCodec(command, this.#codec, options, tag);
   }
 
   proposeEncoded<T>(
@@ -103,14 +103,14 @@ export class ProposalApi<C, R> {
   ): Promise<T> {
     checkCallOptions(options);
     const codec = { encodeCommand: encode, decodeResult: decode };
-    return this.#proposeAwaited(undefined, codec, options, tag);
+    return this.#proposeWithCodec(undefined, codec, options, tag);
   }
 
   /**
    * Proposes one command and resolves with its result. `tag()` consumes a session sequence number,
    * so it is called only after validation and encoding have succeeded.
    */
-  #proposeAwaited<A, T>(
+  #proposeWithCodec<A, T>(
     command: A,
     codec: CommandCodec<A, T>,
     options: ProposeOptions,

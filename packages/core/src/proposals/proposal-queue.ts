@@ -1,9 +1,11 @@
 /**
  * Holds each local command until its result arrives, with no object, promise or closure per
  * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
- * some ballot in a *segment* (an encoded run of commands). It is queued again only after a batch
- * created in a higher ballot has executed. From then on, replicas skip batches created in lower
- * ballots (see `StateMachineRunner.execute`), so the first copy can no longer execute.
+ * some ballot in a *segment* (an encoded run of commands).
+ *
+ * After a leader change, a command without a session is queued again only once a batch created in a
+ * higher ballot has executed. From then on, replicas skip batches created in lower ballots (see
+ * `StateMachineRunner.execute`), so the first copy can no longer execute.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, PackedCommands, ResultListener } from '../api.ts';
@@ -58,9 +60,7 @@ export interface ProposalQueueOptions {
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
   /** If true, the queue holds back large commands until `setGroupLimit` has been called. */
   readonly awaitsGroupLimit?: boolean;
-  /**
-   * Called by `add`, once the limits are checked, with the largest command's size and its limit.
-   */
+  /** Called by `add` with the size of the largest command that it accepts, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
 
@@ -82,7 +82,7 @@ export class ProposalQueue {
    * The pending commands that were resent although an earlier attempt may have executed, or may
    * still execute.
    */
-  readonly #uncertain = new Set<number>();
+  readonly #possiblyExecuted = new Set<number>();
   /** The placement of each pending command that must be alone in its slot. */
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
@@ -206,8 +206,8 @@ export class ProposalQueue {
 
   /**
    * Sets the command size that every member can handle, and fails the unsent commands that exceed
-   * it. Commands of up to `alwaysFitsBytes` are kept, because such a command may combine several
-   * calls that are each within the limit.
+   * it. Commands of up to `alwaysFitsBytes` are kept regardless. Every replica can handle that
+   * size, and such a command may be a bundle of smaller commands that are each within the limit.
    */
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
@@ -281,7 +281,10 @@ export class ProposalQueue {
     return end;
   }
 
-  /** Encodes segments up to either limit. Several are needed if the commands' sessions differ. */
+  /**
+   * Encodes queued commands until `commandsMax` or `bytesMax` is reached. Returns several segments
+   * if the commands cannot share one, for example because their sessions differ.
+   */
   takeSegments(
     ballot: Ballot,
     commandsMax: number,
@@ -407,9 +410,10 @@ export class ProposalQueue {
     if (!this.isPending(sequence)) return;
     // RSL_SLOT_SKIPPED applies to all attempts: the skipped slot consumes the command's session
     // sequence number, so no other attempt can execute.
-    const isAboutOneCopy = error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
-    const isUnknown = isAboutOneCopy && this.#uncertain.has(sequence);
-    this.#fail(sequence, () => (isUnknown ? earlierCopyError(error) : error));
+    const isLatestAttemptOnly =
+      error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
+    const isUnknown = isLatestAttemptOnly && this.#possiblyExecuted.has(sequence);
+    this.#fail(sequence, () => (isUnknown ? earlierAttemptError(error) : error));
   }
 
   /** Requeues one command whose latest attempt did not execute and never will. */
@@ -419,12 +423,15 @@ export class ProposalQueue {
 
   /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
   requeueFromOlderBallots(ballot: Ballot): void {
-    this.#requeue(ballot, stateQueued);
+    this.#requeueSentBefore(ballot, stateQueued);
   }
 
-  /** Requeues commands of lower ballots even if they may have executed. Each needs a session. */
+  /**
+   * Requeues commands sent in lower ballots, even if they may have executed. All of these commands
+   * must have a session.
+   */
   resendFromOlderBallots(ballot: Ballot): void {
-    this.#requeue(ballot, stateRetry);
+    this.#requeueSentBefore(ballot, stateRetry);
   }
 
   /** Requeues one command even if it may have executed. The command must have a session. */
@@ -433,9 +440,10 @@ export class ProposalQueue {
   }
 
   /**
-   * Installing a snapshot skips slots in which a sent command may have executed. Such a command is
-   * resent if it has a session, and otherwise fails with an unknown outcome. Commands that open,
-   * keep alive or close a session are also resent: at worst, an extra session opens and expires.
+   * Handles the sent commands, which may have executed in the slots that the snapshot covers. A
+   * command is resent if it has a session, and otherwise fails with an unknown outcome. Commands
+   * that open, keep alive or close a session are also resent: at worst, an extra session opens and
+   * expires.
    */
   onSnapshotInstalled(): void {
     this.#sentRanges = [];
@@ -447,7 +455,7 @@ export class ProposalQueue {
     }
   }
 
-  #requeue(ballot: Ballot, state: number): void {
+  #requeueSentBefore(ballot: Ballot, state: number): void {
     if (!this.#sentRanges.some((sent) => compareBallots(sent.ballot, ballot) < 0)) return;
     const stale = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);
     this.#sentRanges = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) >= 0);
@@ -464,8 +472,8 @@ export class ProposalQueue {
       () => state === stateQueued || this.#ring.callOf(sequence).session !== undefined,
       'proposals-5 a command that may have executed is resent only under a session (P9)',
     );
-    if (state === stateRetry) this.#uncertain.add(sequence);
-    this.#ring.states[index] = this.#uncertain.has(sequence) ? stateRetry : stateQueued;
+    if (state === stateRetry) this.#possiblyExecuted.add(sequence);
+    this.#ring.states[index] = this.#possiblyExecuted.has(sequence) ? stateRetry : stateQueued;
     this.#queuedCount += 1;
     this.#cursor = Math.min(this.#cursor, sequence);
   }
@@ -542,8 +550,8 @@ export class ProposalQueue {
   #finish(call: Call, from: number, to: number): void {
     this.#pendingBytes -= this.#ring.release(call, from, to, stateDone);
     this.#pendingCount -= to - from;
-    for (let s = from; s < to && this.#uncertain.size + this.#placements.size > 0; s += 1) {
-      this.#uncertain.delete(s);
+    for (let s = from; s < to && this.#possiblyExecuted.size + this.#placements.size > 0; s += 1) {
+      this.#possiblyExecuted.delete(s);
       this.#placements.delete(s);
     }
     if (this.#head === from) this.#head = to;
@@ -602,7 +610,7 @@ export function deadlineError(mayExecute: boolean, explanation?: string): RslErr
   return new OutcomeUnknownError(message + suffix);
 }
 
-const earlierCopyError = (cause: RslError): RslError =>
+const earlierAttemptError = (cause: RslError): RslError =>
   new OutcomeUnknownError(
     `the resent command was rejected, but an earlier attempt may have executed: ${cause.message}`,
     { cause },
@@ -614,8 +622,9 @@ const snapshotInstalledError = (): RslError =>
   );
 
 /**
- * Returns the error for a full queue. `callSize` is the refused call's own size, in the unit of
- * `max`. If it exceeds `max`, a retry cannot help, and the message advises a smaller call.
+ * Returns the error for a full queue. `callSize` is the size of the refused call, in the same unit
+ * as `max`. If the call alone exceeds `max`, a retry cannot help, so the message advises a smaller
+ * call.
  */
 function pendingLimitError(limit: string, max: number, callSize: number): OverloadedError {
   const message =

@@ -27,7 +27,7 @@ export interface Call {
   readonly session: SessionRef | typeof controlMarker | undefined;
   /** Add this to a command's sequence number to get its number in the session. */
   readonly sessionShift: number;
-  /** The buffer that holds all the commands, if they were passed in packed form. */
+  /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;
 }
@@ -45,7 +45,7 @@ export class ProposalRing {
   #starts = new Uint32Array(0);
   #ends = new Uint32Array(0);
   /**
-   * Each call is stored at the index of its last command, because that index is reused last.
+   * The calls, each stored at the index of its last command, which the ring overwrites last.
    * `#distancesToLast` holds each command's distance to that index.
    */
   #calls: (Call | undefined)[] = [];
@@ -103,7 +103,7 @@ export class ProposalRing {
     return this.#calls[this.indexOf(sequence + distance)] as Call;
   }
 
-  /** Drops the references to the commands [from, to) of `call`. Returns their size. */
+  /** Releases the commands [from, to) of `call`, sets their state, and returns their byte size. */
   release(call: Call, from: number, to: number, state: number): number {
     let bytes = 0;
     for (let s = from; s < to; s += 1) {
@@ -131,8 +131,8 @@ export class ProposalRing {
   }
 
   /**
-   * Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. The
-   * commands of a packed call are adjacent, so they are copied as one block.
+   * Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader.
+   * `SegmentWriter` copies adjacent commands of a `packed` buffer as one block.
    */
   encodeSegment(
     header: SegmentFields,

@@ -1,5 +1,5 @@
 /**
- * Encodes control commands, which the library executes itself instead of the state machine. They
+ * Encodes control commands, which are executed by the library, not by the state machine. They
  * manage client sessions, the group's settings and its time. Fields are little-endian.
  *
  *   open        u8 1; u32 TTL in ms              result: key
@@ -30,7 +30,7 @@ export type Control =
   | SessionControl
   /** Changes the group's settings. The leader puts this command first in a batch. */
   | { readonly kind: 'settings'; readonly settings: GroupSettings }
-  /** Sets replicated time to the timestamp of this command's batch, even if that is earlier. */
+  /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
   | { readonly kind: 'reset-time' };
 
 export function encodeControl(control: Control): Uint8Array {

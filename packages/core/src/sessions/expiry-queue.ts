@@ -77,6 +77,6 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
   }
 }
 
-/** Ties are broken by the order in which the sessions were opened. */
+/** Orders by expiry time. Ties are broken by the order in which the sessions were opened. */
 const isBefore = <S extends SessionKey>(a: Entry<S>, b: Entry<S>): boolean =>
   (a.expiresAtMs - b.expiresAtMs || compareSessionKeys(a.session, b.session)) < 0;

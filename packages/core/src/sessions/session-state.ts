@@ -7,16 +7,21 @@ import { sessionLimits } from './session-limits.ts';
 const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
 
 /**
- * `new`: the command may run. `executed`: it ran, and its result is retained. `gone`: its result
- * is not retained. `refused`: its number exceeds `acknowledged + sessionWindowMax`.
+ * The status of the command with a given sequence number:
+ * - `new`: the command may run.
+ * - `executed`: the command ran, and its result is retained.
+ * - `gone`: the command ran or was acknowledged, and no result is retained.
+ * - `refused`: the number exceeds `acknowledged + sessionWindowMax`.
  */
 export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
 
 /** The concatenated results of consecutive sequence numbers. */
 export interface PackedResults {
-  /** The receiver retains these bytes, so the caller must not modify them. */
+  /**
+   * The results. `finishAll` retains these bytes, so the caller must not modify them afterwards.
+   */
   readonly bytes: Uint8Array;
-  /** The end offset of each result. The receiver must not retain this array. */
+  /** The end offset of each result in `bytes`. This array is borrowed and must not be retained. */
   readonly ends: Uint32Array;
 }
 
@@ -24,13 +29,13 @@ export interface PackedResults {
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-/** An empty ring buffer of results shrinks only if it has more than this many entries. */
-const shrinkAboveEntries = 256;
+/** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
+const shrinkAboveCapacity = 256;
 /**
- * An empty ring buffer shrinks only if it also has more than this many entries per incoming
- * command. Otherwise it would soon have to grow again.
+ * To shrink, the ring buffer's capacity must also exceed this multiple of the number of commands
+ * that just arrived. Otherwise it would soon have to grow again.
  */
-const entriesPerIncomingMax = 64;
+const shrinkAboveCapacityPerCommand = 64;
 const stateNew = 0;
 const stateExecuting = 1;
 const stateExecuted = 2;
@@ -109,8 +114,9 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Stores a result and returns the bytes retained. `result` is undefined if this replica does not
-   * know the result, which is safe because results do not affect which commands execute later.
+   * Stores bytes `start` to `end` of `result`, and returns the size retained. `result` is undefined
+   * if this replica does not know the result. That is safe, because results do not affect which
+   * commands execute later.
    */
   finish(
     sequence: number,
@@ -187,7 +193,7 @@ export class SessionState implements SessionKey {
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#highestSequence = Math.max(this.#highestSequence, through);
     const isOversized =
-      this.#states.length > Math.max(shrinkAboveEntries, entriesPerIncomingMax * incoming);
+      this.#states.length > Math.max(shrinkAboveCapacity, shrinkAboveCapacityPerCommand * incoming);
     if (this.acknowledged === this.#highestSequence && isOversized) this.#shrink();
     ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(

@@ -64,7 +64,10 @@ export class SessionTable {
     return this.#byId.get(session.id) === session;
   }
 
-  /** Frees the results up to `through`. `incoming` counts the commands sent with this ack. */
+  /**
+   * Frees the results up to sequence number `through`. `incoming` is the number of new commands
+   * that arrived with this acknowledgement.
+   */
   acknowledge(session: SessionState, through: number, incoming = 0): void {
     this.bytes -= session.acknowledge(through, incoming);
     if (session.bytes === 0) this.#withResults.delete(session.id);

@@ -18,8 +18,9 @@ export class ReplicaDownError extends Error {
 }
 
 /**
- * Makes the calls of one turn (see `ClientTurn`). The simulator catches errors from those calls.
- * To stay deterministic, take all randomness from `turn.random` and await only the turn's calls.
+ * Drives a simulated client for one *turn*: a few calls to one replica. The simulator catches
+ * errors from those calls. To stay deterministic, take all randomness from `turn.random` and await
+ * only the methods of `turn`.
  */
 export type Workload = (turn: ClientTurn) => Promise<void>;
 
@@ -107,7 +108,10 @@ export class ClientTurn {
     });
   }
 
-  /** Proposes a zero-filled command whose size is `bytes`, including the simulator's ID prefix. */
+  /**
+   * Proposes a zero-filled command whose size is `bytes`, including the ID that the simulator
+   * prepends. A command that is too small to hold an ID is sent without one.
+   */
   async proposeOfSize(bytes: number, timeoutMs = defaultTimeoutMs): Promise<Uint8Array> {
     if (bytes >= commandIdBytes)
       return this.propose(new Uint8Array(bytes - commandIdBytes), { timeoutMs });
@@ -204,7 +208,7 @@ export class ClientTurn {
     checkers.reads.onAcknowledged(checkers.outcomes.onResult(pending.commandId).slot);
   }
 
-  /** A failed command is retried in a later turn, unless its session has expired. */
+  /** Leaves a failed command to be resent in a later turn, unless its session has expired. */
   #onSessionError(id: SessionId, { commandId, sequence }: UnansweredCommand, code: string): void {
     const { session, checkers } = this.#options;
     if (session.id !== id) return;
@@ -217,7 +221,9 @@ export class ClientTurn {
     session.id = undefined;
   }
 
-  /** Waits until the replica can serve a read at `level`. Returns the slot that was read. */
+  /**
+   * Waits until the replica can serve a read at `level`. Returns the slot that the read reflects.
+   */
   read(level: ReadLevel = 'linearizable', timeoutMs = defaultTimeoutMs): Promise<Slot> {
     const { process } = this.#options;
     const { reads } = this.#options.checkers;
@@ -246,7 +252,9 @@ export class ClientTurn {
     return process.isUp && process.startCount === this.#startCountAtTurnStart;
   }
 
-  /** Registers a call so that the checkers detect a hang. Rejects if the process exits first. */
+  /**
+   * Calls `run`, and has the checkers report it if it hangs. Rejects if the process exits first.
+   */
   async #trackCall<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
     const { process, checkers, world } = this.#options;
     const { calls } = checkers;

@@ -1,4 +1,7 @@
-/** The simulator's default workload: a random mix of reads and proposals. */
+/**
+ * The simulator's default workload: a random mix of reads and proposals. A workload's argument,
+ * `turn`, makes calls on behalf of one simulated client.
+ */
 import { RslError } from '../errors/errors.ts';
 import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
@@ -10,7 +13,7 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** `commandBytesMax` if the run sets its limits to extreme values (`boundaryLimits`). */
+  /** Equals `commandBytesMax` if the run tests extreme limits (`boundaryLimits`). */
   readonly boundaryBytes: number | undefined;
   /**
    * Returns true while faults are injected. Bursts of commands are proposed only then, because they

@@ -8,7 +8,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface IdlePhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** How long the group must be idle before it quiesces. 0 disables this phase. */
+  /** How long the group must be idle before it quiesces. A value of 0 disables this phase. */
   readonly quiesceAfterMs: number;
   readonly clients: readonly { isPaused: boolean }[];
   readonly advance: (forMs: number) => Promise<void>; // Advances simulated time.

@@ -72,8 +72,8 @@ export class LocalClients {
   }
 
   /**
-   * Fails the run, unless injected faults can explain the error. They explain a `ReplicaDownError`
-   * and any library error (one with an `outcome` field).
+   * Fails the run, unless an injected fault could have caused the error. Faults can cause a
+   * `ReplicaDownError` or any library error, which is recognized by its `outcome` field.
    */
   #onTurnError(error: unknown): void {
     const hasOutcome = error instanceof Error && 'outcome' in error;

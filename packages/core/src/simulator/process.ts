@@ -63,7 +63,7 @@ export interface SimProcessOptions {
   /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
-  /** Creates the state machine, given `nextVersion`. Called each time the process starts. */
+  /** Creates the state machine for an application version. Called each time the process starts. */
   readonly stateMachine: (version: number) => StateMachine;
   /** Simulates disk latency: calls `run` when a write that starts now would become durable. */
   readonly scheduleWrite: (run: () => void) => void;
@@ -304,8 +304,8 @@ export class SimProcess {
   }
 
   #onStarted(startCount: number, replica: Replica): void {
-    // Ignore the event. Failures are reported through the logger instead, which is called before
-    // any further simulated event.
+    // Ignore the `error` event. `#createLogger` detects failures instead, because the logger is
+    // called before the simulation advances.
     replica.on('error', () => {});
     if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;

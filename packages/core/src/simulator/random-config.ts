@@ -22,7 +22,7 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
     pendingCommandsMax: isSmall ? 128 : 10_000,
     pendingReadsMax: isSmall ? 4 : 1_000,
     forwardsInFlightMax: random.pick([1, 4, 64]),
-    // Far below the real size, so that the queue fills and followers drop frames.
+    // Far below the production limit, so that the queue fills and followers drop frames.
     logQueueBytesMax: random.pick([1 * KiB, 4 * KiB, 1_024 * KiB]),
     voteAheadSlotsMax: random.pick([128, 256]),
   };
@@ -69,8 +69,8 @@ export interface ClockConfig {
 }
 
 /**
- * Returns random lease and clock settings. Up to half of the seeds enable leases. Their clock rates
- * stay within the drift that the lease tolerates.
+ * Returns random lease and clock settings. Up to half of the seeds enable leases. With leases,
+ * clock rates stay within the drift that a lease tolerates.
  */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
   const narrowRates = [0.95, 1, 1.05];

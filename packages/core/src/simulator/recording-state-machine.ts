@@ -22,8 +22,9 @@ export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]
 
 /** Identifies a saved or loaded state. */
 export interface StateSummary {
-  /** The last executed slot that held a batch. `digest` hashes the execution history so far. */
+  /** The last executed slot that held a batch. */
   readonly slot: number;
+  /** A running checksum of the execution history. */
   readonly digest: number;
   /** CRC-32 of the bytes that the wrapped state machine saved or loaded. */
   readonly stateChecksum: number;
@@ -40,7 +41,7 @@ export class RecordingStateMachine implements StateMachine {
   slot = 0;
   /** A running checksum of every batch executed and every session ended so far. */
   digest = 0;
-  /** The group's application version in `slot`. */
+  /** The group's application version as of `slot`. */
   groupVersion = 1;
   readonly version: number;
   readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
@@ -133,7 +134,7 @@ export class RecordingStateMachine implements StateMachine {
   }
 }
 
-const headerBytes = 12;
+const headerBytes = 12; // The slot (8 bytes) and the digest (4 bytes).
 
 /** Yields the chunks, then reports their checksum. */
 async function* withChecksum(
@@ -157,14 +158,14 @@ function* withHeader(
   chunks: Iterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): Generator<Uint8Array> {
-  const unsent = [header];
+  const pendingHeader = [header];
   let sum = 0;
   for (const chunk of chunks) {
-    yield* unsent.splice(0);
+    yield* pendingHeader.splice(0);
     sum = crc32(chunk, sum);
     yield chunk;
   }
-  yield* unsent;
+  yield* pendingHeader;
   onChecksum(sum);
 }
 
@@ -173,9 +174,10 @@ async function* withHeaderAsync(
   chunks: AsyncIterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const unsent = [header];
-  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...unsent.splice(0), chunk];
-  yield* unsent;
+  const pendingHeader = [header];
+  for await (const chunk of withChecksum(chunks, onChecksum))
+    yield* [...pendingHeader.splice(0), chunk];
+  yield* pendingHeader;
 }
 
 async function* prepend(

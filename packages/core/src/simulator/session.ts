@@ -41,7 +41,10 @@ export class SimSession {
     this.#unanswered.set(sequence, { sequence, commandId, bytes, attempts: 0 });
   }
 
-  /** Returns true for a command's first result. Checks that any later result equals the first. */
+  /**
+   * Records a result, and returns true if it is the command's first. Checks that any later result
+   * equals the first.
+   */
   onResult({ commandId, sequence, attempts }: UnansweredCommand, result: Uint8Array): boolean {
     const previous = this.#results.get(commandId);
     if (previous !== undefined) {

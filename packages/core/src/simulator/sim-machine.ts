@@ -23,7 +23,10 @@ export type Instruction =
       readonly victims: readonly ReplicaId[];
       readonly origin: ReplicaId;
     }
-  /** Has no effect, unless a fault has changed `copy` in one replica's log. */
+  /**
+   * Is proposed with `copy` set to 0, and then has no effect. To simulate a corrupt decided value,
+   * a fault injector sets `copy` in one replica's log to a number that identifies that replica.
+   */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
 /** The point at which a state first differed from the correct state. It is saved in snapshots. */
@@ -114,9 +117,8 @@ export class SimMachine implements StateMachine {
       this.#deviate({ kind: 'value', slot, source: instruction.copy });
     if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
     const { kind, origin } = instruction;
-    // Change a result only where replicas can detect it. They compare results only in a sample of
-    // the slots. If a replica other than the proposing one wants the result, the slot is in that
-    // sample.
+    // Change a result only if the replicas can detect the change. They compare results only in
+    // sampled slots. On any replica but `origin`, `isWanted` implies that the slot is sampled.
     if (kind === 'other-result' && (id === origin || !isWanted)) return '';
     this.#deviate({ kind, slot, source: id });
     if (kind === 'other-result') return ` on ${id}`;

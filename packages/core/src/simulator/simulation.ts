@@ -132,14 +132,15 @@ export interface SimulationReport {
   readonly version: number;
   /** How many times a replica stopped because its application version was too low. */
   readonly incompatibleStops: number;
-  /**
-   * How many times `resetTime` corrected the group's time after a quorum of clocks had been ahead.
-   */
+  /** How often `resetTime` corrected the group's time after a quorum of clocks ran ahead. */
   readonly timeResets: number;
   /** Counts of the replicas that diverged. All zero without the `divergence` fault. */
   readonly divergence: DivergenceCounts;
   readonly frames: number;
-  /** The bytes of values that replicas sent during fault-free bursts, with and without resends. */
+  /**
+   * The bytes of values that replicas sent during fault-free bursts of commands. `sentBytes`
+   * includes resends, and `distinctBytes` does not.
+   */
   readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
   readonly faults: Readonly<Record<string, number>>;
   /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
@@ -193,9 +194,7 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /**
-   * How long replicas need to exchange log positions, which they use to detect a rolled-back disk.
-   */
+  /** The time that replicas need to exchange log positions, which reveal a rolled-back disk. */
   readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
@@ -401,7 +400,9 @@ export class Simulation {
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
-  /** Ends all faults. Waits for clients to progress, replicas to catch up and late calls to end. */
+  /**
+   * Ends all faults. Waits until clients make progress, replicas catch up and overdue calls end.
+   */
   async #recover(): Promise<void> {
     this.#endFaults();
     if (this.safetyOnly) return this.#advance(5_000);
@@ -587,8 +588,8 @@ export class Simulation {
     this.#electionFaults.tick();
     this.#upgradeFaults.tick();
     this.#forgeryFaults.tick();
-    // Inject no disk or membership faults once replicas are made to diverge. The diverged replicas
-    // may already be as many failures as the group tolerates.
+    // Inject no disk or membership faults once the `divergence` fault has started. With some
+    // replicas diverged, the group may not tolerate another failure.
     if (!this.#divergenceFaults.hasStarted) {
       this.#diskFaults.tick();
       this.#membershipFaults.tick();
@@ -600,8 +601,8 @@ export class Simulation {
   }
 
   /**
-   * Occasionally picks new boundary limits for a replica's next start. The replica must then read a
-   * log that it wrote under different limits.
+   * With `boundaryLimits`, occasionally picks new extreme limits for a replica's next start. The
+   * replica must then read a log that it wrote under different limits.
    */
   #redrawLimits(): void {
     if (!this.#resources.boundaryLimits || !this.#random.chance(1)) return;

@@ -28,6 +28,7 @@ export class Trace {
     this.#frameInfo[2] = nowMs;
     this.#hash = crc32(frame, crc32(this.#frameInfoBytes, this.#hash));
     this.frameCount += 1;
+    // Bytes 2 and 3 of a frame are its channel and its message kind.
     this.#onLine?.(`frame ${from}>${to} ${frame[2]}.${frame[3]} ${frame.length} bytes ${nowMs}`);
   }
 }

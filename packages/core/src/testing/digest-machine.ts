@@ -55,7 +55,7 @@ export class DigestMachine implements StateMachine {
 
   /** Mixes in a command's length, so that command boundaries affect the digest. */
   #mixLength(length: number): number {
-    return Math.imul(this.digest ^ length, 0x0100_0193) >>> 0;
+    return Math.imul(this.digest ^ length, 0x0100_0193) >>> 0; // The 32-bit FNV prime.
   }
 }
 

@@ -3,7 +3,10 @@
  * numbers, because moving objects in a long-lived array would trigger V8's write barrier.
  */
 export class EventQueue {
-  /** Three numbers per event: its time, its insertion order, and its index in `#callbacks`. */
+  /**
+   * Three numbers per event: its time, its insertion order, and its index in `#callbacks`. The
+   * children of the event at offset `n` are at offsets `2n + 3` and `2n + 6`.
+   */
   #heap = new Float64Array(3 * 64);
   #heapEnd = 0;
   #nextOrder = 0;

@@ -105,7 +105,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
     if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
-      // `drain` is normally emitted after a delivery, but nothing may be in flight, so check soon.
+      // Schedule a check for `drain`. Deliveries normally trigger it, but none may be pending.
       if (this.#refusedBytes === 0)
         this.#scheduler.soon(this.#process.clock, () => this.#emitDrainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
@@ -199,8 +199,8 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #receive(frame: Uint8Array): void {
-    // Drop frames that arrive after this side has closed. Even a reset leaves frames in flight if
-    // their sender had already closed.
+    // Drop frames that arrive after this side has closed. This can happen even after `reset`, which
+    // does not discard the frames of a sender that had already closed.
     if (this.#isClosed) return;
     try {
       this.#handlers?.frame(frame);

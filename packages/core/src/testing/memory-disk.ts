@@ -57,16 +57,17 @@ export class MemoryDisk {
   copied: LogInfo['copyStatus'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
-  /** Advances on each close and crash, so that a store that was opened earlier cannot write. */
+  /**
+   * Incremented on each close and crash, so that a `LogStore` opened earlier can no longer write.
+   */
   generation = 0;
   /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
   /**
-   * True after a failed write. Later appends never reach the disk, even through
-   * `crash(appendsKept)`.
+   * True after a failed write. Later appends never persist, even if `crash` is told to keep them.
    */
   hasFailed = false;
-  /** When a write of several appends fails, this many of them still reach the disk. */
+  /** Test hook: when a write of several appends fails, this many of them still reach the disk. */
   appendsKeptOnFailure = 0;
   /** Test hook: makes reads of a slot fail with RSL_LOG_CORRUPT. */
   isUnreadable: (slot: Slot) => boolean = () => false;
@@ -200,8 +201,8 @@ export class MemoryDisk {
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Keep values in slots up to `decidedThrough`. Such a value replaced a corrupt value, and
-      // this disk cannot bring the corrupt one back.
+      // Lose only values above `decidedThrough`. A value in a lower slot was written to repair a
+      // corrupt value. Losing the repair would bring the corruption back, which is not modeled.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
@@ -253,7 +254,10 @@ export class MemoryDisk {
     this.bytes += value.bytes.length - (existing?.value.bytes.length ?? 0);
   }
 
-  /** A corrupt vote cannot be replaced by an older vote, nor a corrupt decision by any vote. */
+  /**
+   * Returns whether a value may overwrite any corrupt value in `slot`. A decided value (no
+   * `ballot`) always may. A vote may replace only a corrupt vote with the same or a lower ballot.
+   */
   #canReplaceDamaged(slot: Slot, ballot: Ballot | undefined): boolean {
     const damagedBallot = this.damaged.get(slot);
     if (damagedBallot === undefined || ballot === undefined) return true;

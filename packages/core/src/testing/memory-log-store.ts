@@ -163,7 +163,7 @@ class MemoryLogStore implements LogStore {
     this.#disk.generation += 1;
   }
 
-  /** False once this store is closed or its disk has crashed. It must then not touch the disk. */
+  /** Whether this store may use the disk. False once the store is closed or the disk crashes. */
   get #ownsDisk(): boolean {
     return this.#disk.generation === this.#diskGenerationAtOpen;
   }

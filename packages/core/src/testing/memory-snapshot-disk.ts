@@ -36,7 +36,7 @@ export class MemorySnapshotDisk {
   partialCopy: MemorySnapshot | undefined;
   /** Test hook: how many more bytes can be written. */
   bytesFree = Infinity;
-  /** Test hook: the total space for snapshots. Deletions free this space, but not `bytesFree`. */
+  /** Test hook: the size of the disk. Unlike with `bytesFree`, removing a snapshot makes room. */
   capacityBytes = Infinity;
   /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
@@ -53,7 +53,7 @@ export class MemorySnapshotDisk {
   generation = 0;
   /** True once a store has been opened on this disk. */
   isUsed = false;
-  /** Test hook: the number of snapshots that the replica is configured to retain. */
+  /** The number of snapshots that the replica is configured to retain. Set for use by checkers. */
   snapshotsMax = Infinity;
   /** How many snapshots beyond `snapshotsMax` may exist due to restarts and failed removals. */
   extraSnapshotsAllowed = 0;
@@ -81,7 +81,8 @@ export class MemorySnapshotDisk {
 
   /**
    * Simulates a process crash. The random source `nextInt` decides whether each commit in progress
-   * survives, and whether `partialCopy` is truncated. By default, neither happens.
+   * survives, and whether `partialCopy` is truncated. By default, the commits are lost and
+   * `partialCopy` stays intact.
    */
   crash(nextInt: (limit: number) => number = () => 0): void {
     this.generation += 1;

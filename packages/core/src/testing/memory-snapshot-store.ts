@@ -86,7 +86,8 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isAlive) return;
-    this.#disk.extraSnapshotsAllowed += 1; // In case the removal fails. `remove` resets this to 0.
+    // If the removal fails, tests must tolerate an extra snapshot. `remove` resets this allowance.
+    this.#disk.extraSnapshotsAllowed += 1;
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
     this.#disk.remove(slots, 'discarded');

@@ -24,9 +24,10 @@ import { concatBytes } from './concat-bytes.ts';
 import type { SimulatedLinks } from './simulated-links.ts';
 
 /**
- * Returns one delay in milliseconds for each copy of the frame to deliver, so an empty array drops
- * the frame. The frame leaves the sender's queue after the first delay in the array. If bandwidth
- * is limited, the delays instead start once the frame has been transmitted.
+ * Decides how a frame is delivered. Returns one delay in milliseconds per delivery: an empty array
+ * drops the frame, and several delays duplicate it. The frame leaves the sender's queue after the
+ * first delay in the array. If bandwidth is limited, the delays instead start once the frame has
+ * been transmitted.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -49,7 +50,7 @@ export interface MemoryNetworkOptions {
 
 /**
  * Connects transports within one process, for tests, examples and the simulator. Any string is a
- * valid address. A member's `addresses` lists its address under the key `memory`.
+ * valid address. Give each member its address as `addresses: { memory: address }`.
  */
 export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
@@ -197,25 +198,25 @@ export class MemoryEndpoint implements Endpoint {
   readonly #connectionCounts = new Map<ReplicaId, number>();
   knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
-  readonly #on: TransportEvents;
+  readonly #events: TransportEvents;
   readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
   readonly #awaitingDrain = new Set<ReplicaId>();
   /** For each guest, a function that cancels its disconnect timer. */
-  readonly #guests = new Map<ReplicaId, () => void>();
+  readonly #guestTimers = new Map<ReplicaId, () => void>();
   #isClosed = false;
 
   constructor(transport: MemoryTransport, local: LocalIdentity, on: TransportEvents) {
     this.#transport = transport;
     this.local = local;
-    this.#on = on;
+    this.#events = on;
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
     this.knownPeers = peers;
     for (const peer of this.links.values()) {
-      const wasGuest = this.#guests.has(peer.local.id);
+      const wasGuest = this.#guestTimers.has(peer.local.id);
       this.#updateGuest(peer);
-      if (!wasGuest || this.#guests.has(peer.local.id)) continue;
+      if (!wasGuest || this.#guestTimers.has(peer.local.id)) continue;
       this.#scheduleDrain(peer.local.id);
       peer.#scheduleDrain(this.local.id);
     }
@@ -228,15 +229,15 @@ export class MemoryEndpoint implements Endpoint {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const queue = this.#queuedBytesByLane(to);
-    const hasGuest =
-      peer !== undefined && (this.#guests.has(to) || peer.#guests.has(this.local.id));
-    if (hasGuest && bytes > guestFrameBytesMax) {
+    const isGuestLink =
+      peer !== undefined && (this.#guestTimers.has(to) || peer.#guestTimers.has(this.local.id));
+    if (isGuestLink && bytes > guestFrameBytesMax) {
       this.#awaitingDrain.add(to);
       return false;
     }
     const queueBytesMax = Math.min(
       limits.sendQueueBytesMax,
-      hasGuest ? guestQueueBytesMax : Infinity,
+      isGuestLink ? guestQueueBytesMax : Infinity,
     );
     const isFull = queue[lane] + bytes > queueBytesMax;
     // As on a real connection, a frame must fit the limits of both ends.
@@ -309,7 +310,7 @@ export class MemoryEndpoint implements Endpoint {
     this.#updateGuest(peer);
     peer.#updateGuest(this);
     this.#emitPeer(peer, true);
-    // The `peer` event handler may have sent a frame that broke the connection.
+    // Check the link again, because the event handler that just ran may have broken it.
     if (this.links.get(id) === peer) peer.#emitPeer(this, true);
   }
 
@@ -336,15 +337,15 @@ export class MemoryEndpoint implements Endpoint {
     const { id } = peer.local;
     const isGuest = this.links.has(id) && !this.knownPeers.some((known) => known.id === id);
     if (!isGuest) {
-      this.#guests.get(id)?.();
-      this.#guests.delete(id);
-    } else if (!this.#guests.has(id)) {
+      this.#guestTimers.get(id)?.();
+      this.#guestTimers.delete(id);
+    } else if (!this.#guestTimers.has(id)) {
       const { clock, network } = this.#transport;
       const cancel = clock.everyMs(network.guestTimeoutMs, () => {
         this.unlink(peer);
         network.updateConnections();
       });
-      this.#guests.set(id, cancel);
+      this.#guestTimers.set(id, cancel);
     }
   }
 
@@ -357,17 +358,17 @@ export class MemoryEndpoint implements Endpoint {
   #emitPeer({ local }: MemoryEndpoint, up: boolean): void {
     if (this.#isClosed) return;
     const { id, store, instance } = local;
-    this.#on.peer({ id, store, instance }, up);
-    if (up && this.#awaitingDrain.delete(id)) this.#on.drain(id);
+    this.#events.peer({ id, store, instance }, up);
+    if (up && this.#awaitingDrain.delete(id)) this.#events.drain(id);
   }
 
   #receive(from: MemoryEndpoint, frame: Uint8Array): void {
     const { id, store } = from.local;
     if (this.#isClosed) return;
     // Drop a large frame if its sender became a guest while the frame was in flight.
-    if (frame.length > guestFrameBytesMax && this.#guests.has(id)) return;
+    if (frame.length > guestFrameBytesMax && this.#guestTimers.has(id)) return;
     try {
-      this.#on.frame({ id, store }, frame);
+      this.#events.frame({ id, store }, frame);
     } catch {
       this.unlink(from);
     }
@@ -381,9 +382,11 @@ export class MemoryEndpoint implements Endpoint {
     return queue;
   }
 
+  /** Frees `bytes` (possibly 0) of the send queue, and emits `drain` if a send was rejected. */
   #dequeue(to: ReplicaId, lane: Lane, bytes: number): void {
     const queue = this.#queuedBytesByLane(to);
     queue[lane] = Math.max(0, queue[lane] - bytes);
-    if (!this.#isClosed && this.links.has(to) && this.#awaitingDrain.delete(to)) this.#on.drain(to);
+    if (!this.#isClosed && this.links.has(to) && this.#awaitingDrain.delete(to))
+      this.#events.drain(to);
   }
 }

@@ -42,7 +42,7 @@ interface Flow {
   /** Never empty. The first frame is being transmitted. */
   readonly frames: Transmission[];
   firstFrameBytesLeft: number;
-  /** How many of the first `frames` are in the socket buffer, and their total size. */
+  /** The number and total size of the leading `frames` that are already in the socket buffer. */
   bufferedFrames: number;
   bufferedBytes: number;
   bytesPerMs: number;
@@ -55,7 +55,7 @@ interface Sender {
   updatedAtMs: number;
   /** Identifies the latest timer. Earlier timers do nothing. */
   timerNumber: number;
-  /** Keyed by the receiver's ID × 65,536 + the message's channel × 256 + its kind. */
+  /** Bytes sent, keyed by `(receiver ID << 16) + (channel << 8) + kind`; see `onSend`. */
   readonly sentBytes: Map<number, number>;
 }
 
@@ -125,7 +125,7 @@ export class SimulatedLinks {
    */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
-    // Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel.
+    // Byte 2 of a frame is its channel (message family), and byte 3 is its message kind.
     const key = to * 65_536 + (frame[2] ?? 0) * 256 + (frame[3] ?? 0);
     sentBytes.set(key, (sentBytes.get(key) ?? 0) + frame.length);
     const rate = Math.min(bytesPerSecond, bytesPerSecondByPeer.get(to) ?? Infinity);
@@ -215,7 +215,8 @@ export class SimulatedLinks {
 }
 
 /**
- * Divides bandwidth equally among flows. If a slow link limits a flow, other flows get the excess.
+ * Divides bandwidth equally among flows. A flow on a slow link leaves its unused share to the other
+ * flows.
  */
 function shareBandwidth({ flows, bytesPerSecond, bytesPerSecondByPeer }: Sender): void {
   for (const flow of flows) {

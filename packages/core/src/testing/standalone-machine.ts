@@ -98,7 +98,7 @@ export class StandaloneMachine {
   /** Opens a session in the next slot. `ttlMs` counts only time during which there is a leader. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
-    // `origin` is an arbitrary other replica, and `runId` identifies one start of that replica.
+    // Pretend that the command came from another replica (`origin`). The numbers are arbitrary.
     const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
     const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };

@@ -110,10 +110,7 @@ function typeInOtherRealm(prototype: object): ObjectType | undefined {
   return type;
 }
 
-/**
- * Matches the helpers that TypeScript, esbuild, Babel and SWC emit for private members on older
- * targets.
- */
+/** Matches the helpers into which TypeScript, esbuild, Babel and SWC compile private members. */
 const compiledPrivateMember = /_(?:classPrivate|class_private|_private(?:Get|Set|Add))/;
 const privateAccess = /\.(#[\p{ID_Start}$_][\p{ID_Continue}$]*)/gu;
 const staticDeclaration = /\bstatic[\s*]*(?:(?:async|get|set)[\s*]*)?(#[\p{ID_Continue}$]+)/gu;
@@ -129,9 +126,7 @@ function hasPrivateMembers(source: string): boolean {
   return compiledPrivateMember.test(source) || namesOf(privateAccess).some(isInstanceMember);
 }
 
-/**
- * Returns why a class's instances cannot be restored from their fields, or undefined if they can.
- */
+/** Returns why a class's instances cannot be restored from their fields, or undefined. */
 export function problemOf(listed: object): string | undefined {
   let prototype: object | null = listed;
   for (; prototype !== null; prototype = Object.getPrototypeOf(prototype) as object | null) {

@@ -19,14 +19,16 @@ export class Contents {
   name = '';
   /** Elements, or alternating keys and values. A date or binary value has one item, its data. */
   items: unknown[] = [];
+  /** 0 for an ordinary object; 1 if it is not extensible, 2 if sealed, 3 if frozen. */
   integrity: Integrity = 0;
   /**
    * Why the object cannot be encoded. The text is appended to the object's path to form an error
    * message. That message can become a command's result, so it must not depend on the Node version.
    */
   problem: string | undefined;
-  /** The entries of a `SnapshotMap` in a state. The writer reads them into `items` gradually. */
+  /** A view of a `SnapshotMap` that is being saved. The encoder reads it into `items` gradually. */
   view: MapView<Key, unknown> | undefined;
+  /** For a binary value, the buffer and the range that it occupies. */
   memory: Memory | undefined;
 }
 
@@ -39,60 +41,58 @@ const keyPath = (key: string | symbol): string =>
 /**
  * Returns a shallow copy of `object`. Never throws: failures are reported in `problem`.
  *
- * Pass `save` if the object is part of a state that is being saved. The copy then records whether
- * the object is frozen or sealed, and holds a point-in-time view of a `SnapshotMap` instead of its
- * entries. Without `save`, the object is an argument or a result, which is decoded as a mutable
- * copy.
+ * Pass `saveObserver` if the object is part of a state that is being saved. The copy then records
+ * whether the object is frozen or sealed, and holds a point-in-time view of a `SnapshotMap` instead
+ * of its entries. Omit `saveObserver` for arguments and results, which are always decoded as
+ * mutable objects.
  */
 export function readContents(
   object: object,
   classes: ClassTable,
-  save: ValueObserver | undefined,
+  saveObserver: ValueObserver | undefined,
 ): Contents {
   const contents = new Contents();
   try {
-    contents.problem = read(object, contents, classes, save);
+    contents.problem = read(object, contents, classes, saveObserver);
   } catch {
     contents.problem = ' throws when it is read; use plain data instead';
   }
   return contents;
 }
 
-/**
- * Fills `contents`. Like the other `read` functions below, returns the reason if the object cannot
- * be encoded.
- */
+/** Fills `contents`. Each `read…` function from here on returns the `problem`, if there is one. */
 function read(
   object: object,
   contents: Contents,
   classes: ClassTable,
-  save: ValueObserver | undefined,
+  saveObserver: ValueObserver | undefined,
 ): string | undefined {
-  const isState = save !== undefined;
+  const isState = saveObserver !== undefined;
   if (isState && types.isProxy(object)) return ' is a Proxy; store plain data';
   const prototype = Object.getPrototypeOf(object) as object | null;
   const type = classes.typeOf(prototype);
-  if (type === undefined) return unsupportedType(prototype as object);
+  if (type === undefined) return unsupportedTypeProblem(prototype as object);
   const { name, tag } = type;
   contents.tag = tag;
   contents.name = name;
   if (isState && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
+  // The tags from `object` upward are for plain objects and instances of user-defined classes.
   if (tag >= tags.object) return readProperties(object, contents, isState);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
   if (tag === tags.array) return readElements(object as unknown[], contents, isState);
   if (tag === tags.binary) return readBinary(object, contents, isState);
-  if (Reflect.ownKeys(object).length > 0) return extraProperty(object, name);
+  if (Reflect.ownKeys(object).length > 0) return extraPropertyProblem(object, name);
   const { items } = contents;
   if (tag === tags.date) items.push((object as Date).getTime());
   else if (tag === tags.set) for (const element of object as Set<unknown>) items.push(element);
   else if (tag === tags.snapshotMap && isState)
-    contents.view = freezeForSave(object as SnapshotMap<Key, unknown>, save);
+    contents.view = freezeForSave(object as SnapshotMap<Key, unknown>, saveObserver);
   else for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
   return undefined;
 }
 
-function unsupportedType(prototype: object): string {
+function unsupportedTypeProblem(prototype: object): string {
   const { constructor } = prototype;
   if (typeof constructor !== 'function' || constructor.prototype !== prototype)
     return ' inherits from another object; use a plain object or a class';
@@ -143,8 +143,7 @@ const hiddenOrReadOnly = ' is hidden or read-only; use an ordinary property';
 function readProperties(object: object, contents: Contents, isState: boolean): string | undefined {
   const { integrity } = contents;
   const keys = Object.getOwnPropertyNames(object);
-  // Allocate the exact size. `push` would reserve room for 17 items, far more than most objects
-  // need.
+  // Allocate the exact size. On the first `push`, V8 would reserve room for 17 items.
   const items = (contents.items = new Array<unknown>(2 * keys.length));
   for (let i = 0; i < keys.length; i += 1) {
     const key = keys[i] as string;
@@ -161,9 +160,9 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 }
 
 /**
- * The longest array whose properties are inspected one by one, which is slow. A longer array is
- * compared with a copy instead, which finds every problem except those caused by
- * `Object.defineProperty`.
+ * The maximum length of an array whose properties are inspected one by one. Inspection is slow, so
+ * a longer array is compared with a copy of itself instead. The comparison misses only problems
+ * caused by `Object.defineProperty`.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
@@ -192,7 +191,7 @@ function readElements(array: unknown[], contents: Contents, isState: boolean): s
   const hasOnlyElements = isInspected
     ? Reflect.ownKeys(array).length === length - holes + 1
     : isDeepStrictEqual(array, array.slice());
-  return hasOnlyElements ? undefined : extraProperty(array, 'Array');
+  return hasOnlyElements ? undefined : extraPropertyProblem(array, 'Array');
 }
 
 /** Copies a binary value. For a typed array or DataView, copies only the bytes in its range. */
@@ -207,7 +206,7 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
   const hasNoProperties = types.isTypedArray(binary)
     ? isDeepStrictEqual(binary, binary.subarray())
     : Reflect.ownKeys(binary).length === 0;
-  if (!hasNoProperties) return extraProperty(binary, contents.name);
+  if (!hasNoProperties) return extraPropertyProblem(binary, contents.name);
   const start = view?.byteOffset ?? 0;
   const length = view?.byteLength ?? bufferBytes;
   contents.memory = { buffer, bufferBytes, start, length };
@@ -216,7 +215,7 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
 }
 
 /**
- * Tests by creating a view, which throws if `buffer` is detached. Node 20 lacks
+ * True if `buffer` is detached, in which case creating a view of it throws. Node 20 lacks
  * `ArrayBuffer.prototype.detached`.
  */
 function isDetached(buffer: ArrayBuffer): boolean {
@@ -227,7 +226,7 @@ function isDetached(buffer: ArrayBuffer): boolean {
   }
 }
 
-function extraProperty(object: object, type: string): string {
+function extraPropertyProblem(object: object, type: string): string {
   const key = Reflect.ownKeys(object).findLast((own) => own !== 'length' || type !== 'Array') ?? '';
   return `${keyPath(key)} is an extra property of the ${type}; store it elsewhere`;
 }

@@ -1,6 +1,6 @@
 /**
- * Defines the hash and the order of the keys of a `SnapshotMap`. Never change either: command
- * handlers see this order and snapshots are written in it, so replicas would diverge.
+ * Defines the hash and the order of the keys of a `SnapshotMap`. Never change either. Command
+ * handlers and snapshots depend on the order, so replicas with different orders would diverge.
  */
 
 export type Key = string | number;
@@ -57,7 +57,7 @@ export function sortedPositions(keys: readonly Key[]): number[] {
   return positions;
 }
 
-/** Among keys with equal hashes, NaN comes first, then other numbers, then strings. */
+/** Compares by hash. If the hashes are equal, NaN is first, then other numbers, then strings. */
 function compareKeys(a: Key, b: Key): number {
   const kindOf = (key: Key): number => (typeof key === 'string' ? 2 : Number.isNaN(key) ? 0 : 1);
   return hashOf(a) - hashOf(b) || kindOf(a) - kindOf(b) || (a < b ? -1 : 1);

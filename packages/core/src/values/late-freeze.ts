@@ -9,7 +9,7 @@
  */
 
 let latestSaveNumber = 0;
-/** The save whose iterator is running right now, or 0. */
+/** The number of the save whose iterator is running right now, or 0. */
 let runningSaveNumber = 0;
 
 /**
@@ -27,7 +27,10 @@ export function checkFreeze(lastChangeStamp: number): void {
   );
 }
 
-/** Starts a save. Returns a function that calls `next`, and attributes its work to that save. */
+/**
+ * Assigns a number to a new save. Returns a wrapper for `next` that marks the save as running
+ * during each call.
+ */
 export function withFreezeCheck<T>(next: () => T): () => T {
   latestSaveNumber += 1;
   const saveNumber = latestSaveNumber;

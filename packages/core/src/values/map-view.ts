@@ -1,4 +1,7 @@
-/** A point-in-time view of the shards of a `SnapshotMap`. */
+/**
+ * A point-in-time view of a `SnapshotMap`. The view shares the map's shards, and keeps the old
+ * value of each key that changes before the view has visited its shard.
+ */
 import { ensures } from '@rsl/contracts';
 import { type Key, sortedPositions } from './key-order.ts';
 
@@ -10,7 +13,7 @@ export interface FrozenMap<K, V> extends Iterable<[K, V]> {
   close(): void;
 }
 
-/** Is notified of each value that is read from or stored in a map while the map is being saved. */
+/** Observes each value that is read from or stored in a map while the map is being saved. */
 export interface ValueObserver {
   /** Called before the map returns `value` to a caller, which may then change it in place. */
   onRead(value: unknown): void;
@@ -38,7 +41,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   #hasBeenIterated = false;
   #isClosed = false;
 
-  /** `shards` must be in hash order, and may repeat. */
+  /** `shards` must be in hash order. Duplicates are ignored. */
   constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, hooks: ViewHooks) {
     this.size = size;
     for (const shard of shards) this.#shards.set(shard, undefined);
@@ -75,8 +78,8 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   }
 
   /**
-   * Returns the alternating keys and values that the next shard had at the time of the freeze.
-   * If no shard is left, closes the view and returns undefined.
+   * Returns the next shard's entries as of the freeze, as `[key, value, key, value, …]`. If no
+   * shard is left, closes the view and returns undefined.
    */
   takeItems(): unknown[] | undefined {
     const [next] = this.#shards;

@@ -52,13 +52,16 @@ try {
 
 type Field = ReturnType<typeof createField>;
 
-/** Released fields. They are reused, so an object gains at most one field per concurrent save. */
+/**
+ * Released fields, kept for reuse. An object therefore gains no more fields than there are
+ * `ObjectMarks` instances in use at one time.
+ */
 const idleFields: Field[] = [];
 
 export class ObjectMarks {
   readonly #mapped = new Map<object, number>();
   #field: Field | undefined;
-  #highest = 0;
+  #highestMark = 0;
 
   get(object: object): number | undefined {
     const field = this.#field;
@@ -66,10 +69,10 @@ export class ObjectMarks {
     return stored >= 0 ? stored : this.#mapped.get(object);
   }
 
-  /** `mark` must not be negative. */
+  /** Sets the object's mark, which must not be negative. */
   set(object: object, mark: number): void {
     if (this.#mapped.size >= mappedObjectsMax) this.#field ??= idleFields.pop() ?? createField();
-    this.#highest = Math.max(this.#highest, mark);
+    this.#highestMark = Math.max(this.#highestMark, mark);
     const field = this.#field;
     if (field?.set(object, field.base + mark) !== true) this.#mapped.set(object, mark);
   }
@@ -78,7 +81,7 @@ export class ObjectMarks {
   release(): void {
     this.#mapped.clear();
     if (this.#field === undefined) return;
-    this.#field.base += this.#highest + 1;
+    this.#field.base += this.#highestMark + 1;
     idleFields.push(this.#field);
     this.#field = undefined;
   }

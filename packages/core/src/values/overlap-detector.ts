@@ -13,17 +13,14 @@ export interface Memory {
 }
 
 export class OverlapDetector {
-  /**
-   * The first range added. Tracking starts only with the second range, because there usually is
-   * none.
-   */
+  /** The first range added. Usually it is the only one, so tracking starts with the second. */
   #first: Memory | undefined;
   /** For each buffer, its index in `#used`. */
   #indexes: ObjectMarks | undefined;
   /** The used bytes of each buffer: a single range or, once there are several, a flag per byte. */
   readonly #used: (Memory | Uint8Array)[] = [];
 
-  /** Returns false if `memory` overlaps memory that was added earlier. */
+  /** Records `memory` as used. Returns false if it overlaps memory that was added earlier. */
   add(memory: Memory): boolean {
     if (this.#first === undefined) {
       this.#first = memory;

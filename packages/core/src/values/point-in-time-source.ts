@@ -73,8 +73,8 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // The object was not captured, so read it now. It may even be marked as new, if a handler
-    // stored a constant that the old state also contains.
+    // The object was not captured, so read it now. Usually it has no mark at all. It has `newMark`
+    // if a handler stored a constant that the state already contained when the save began.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;
@@ -100,10 +100,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     return contents;
   }
 
-  /**
-   * Closes the captured map views. Must be called, or the maps keep calling `onRead` and
-   * `onStored`.
-   */
+  /** Closes the captured map views. Until then, the maps keep calling `onRead` and `onStored`. */
   close(): void {
     for (const contents of this.#captured) contents?.view?.close();
     this.#marks.release();

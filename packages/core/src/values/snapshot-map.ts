@@ -8,8 +8,8 @@ import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
 export type { FrozenMap } from './map-view.ts';
 
 /**
- * The size at which a shard splits. A V8 map holds at most 2^24 entries and blocks while it
- * rehashes.
+ * The size at which a shard (one underlying `Map`) splits. Shards are kept small because a V8 map
+ * holds at most 2^24 entries, and blocks the thread while it rehashes.
  */
 const entriesPerShard = 4_096;
 /**
@@ -33,13 +33,16 @@ interface Addition<K> {
   next: Addition<K> | undefined;
 }
 
-/** Like `freeze`, for a save that uses `observer` to copy each value before it can change. */
+/**
+ * Like `freeze`, but also tells `observer` about each value that is read from or stored in the map.
+ * A snapshot save can then copy a value before it is changed in place.
+ */
 export let freezeForSave: <K extends Key, V>(
   map: SnapshotMap<K, V>,
   observer: ValueObserver,
 ) => MapView<K, V>;
 
-/** False for an object that only inherits from `SnapshotMap.prototype`. */
+/** True for a real `SnapshotMap`, but not for an object that only has its prototype. */
 export let isSnapshotMap: (object: object) => boolean;
 
 /**
@@ -56,13 +59,14 @@ export let isSnapshotMap: (object: object) => boolean;
  */
 export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /**
-   * The shard for each value of a hash's first `#depth` bits. A full shard is split on its own
-   * (extendible hashing: R. Fagin et al., TODS 1979), so shards stay small even if the keys arrive
-   * in hash order, as they do from a snapshot.
+   * The shards, indexed by the first `#depth` bits of a key's hash. Each shard splits independently
+   * when it is full (extendible hashing: R. Fagin et al., TODS 1979). Shards therefore stay small
+   * even if the keys arrive in hash order, as they do from a snapshot.
    */
   #directory: Shard<K, V>[] = [createShard(0)];
   #depth = 0;
   #size = 0;
+  /** Lets `checkFreeze` detect that the map changed after a snapshot save began. */
   #lastChangeStamp = 0;
   #views: readonly MapView<K, V>[] = [];
   /**
@@ -147,7 +151,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     // boundaries, which can differ on a replica that restored a snapshot.
     const added = new Set<K>();
     let seen = (this.#lastAddition ??= { key: undefined, next: undefined });
-    const noteChanges = (): void => {
+    const collectAddedKeys = (): void => {
       checkFreeze(this.#lastChangeStamp);
       for (; seen.next !== undefined; seen = seen.next) {
         added.delete(seen.next.key as K);
@@ -156,7 +160,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     };
     this.#iteratorCount += 1;
     try {
-      noteChanges();
+      collectAddedKeys();
       for (let hash = 0; hash < 2 ** hashBits; ) {
         const { depth, entries } = this.#shardAt(hash);
         const [start, span] = [hash, 2 ** (hashBits - depth)];
@@ -168,13 +172,13 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
           const key = keys[position] as K;
           if (added.has(key) || !this.has(key)) continue;
           yield key;
-          noteChanges();
+          collectAddedKeys();
         }
       }
       for (const key of added) {
         added.delete(key);
         if (this.has(key)) yield key;
-        noteChanges();
+        collectAddedKeys();
       }
     } finally {
       this.#iteratorCount -= 1;
@@ -203,10 +207,12 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   }
 
   /**
-   * Returns a view of the current entries, which can be iterated once, in hash order, while the map
-   * continues to change. Close the view if you do not iterate it to the end. Freezing costs about
-   * one pointer per 2,048 entries, and the view retains the old value of each key that changes
-   * before it is visited. A view shows changes that are made to a value in place.
+   * Returns a view of the current entries. The view can be iterated once, in hash order, while the
+   * map continues to change. Close the view if you do not iterate it to the end.
+   *
+   * Freezing costs about one pointer per 2,048 entries. If a key is set or deleted before the view
+   * reaches it, the view retains the old value. Values are not copied, so a change made inside a
+   * value is visible in the view.
    *
    * @throws If a state machine's `save()` calls this on a map that changed after the save began.
    */
@@ -241,8 +247,8 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /** Replaces the shard of `hash` with two. Open views retain the original, unchanged. */
   #split({ depth, entries }: Shard<K, V>, hash: number): void {
     if (depth === this.#depth) {
-      // Skip the split if the directory would outgrow the map, which deliberately colliding keys
-      // could cause.
+      // Skip the split if the directory would have more entries than the map. Keys chosen to
+      // collide could otherwise keep doubling the directory.
       if (2 * this.#directory.length > this.#size) return;
       const old = this.#directory;
       this.#directory = Array.from(

@@ -34,9 +34,9 @@ export interface VersionedState {
 }
 
 /**
- * Yields the state as it is at the first call of `next`. Throws RSL_UNSUPPORTED_VALUE on reaching
- * a value that cannot be restored exactly. Within a part, yields an empty chunk after each
- * `stepWeight` of work, so that the caller can pause. The steps do not affect the bytes.
+ * Yields the encoded state, as of the first call of `next`. Within a part, yields an empty chunk
+ * after each `stepWeight` of work, so that the caller can pause. `stepWeight` does not affect the
+ * bytes. Throws RSL_UNSUPPORTED_VALUE on reaching a value that cannot be restored exactly.
  */
 export function* saveState(
   { state, version }: VersionedState,

@@ -40,8 +40,9 @@ export type Integrity = 0 | 1 | 2 | 3;
 const byteOrderMark = 0xfeff;
 
 /**
- * True if msgpackr preserves the string. UTF-8 has no lone surrogates, and TextDecoder, which
- * msgpackr uses for long strings, drops a leading byte order mark.
+ * True if msgpackr preserves the string, which must have no lone surrogate and no leading byte
+ * order mark. UTF-8 cannot encode lone surrogates. TextDecoder, which msgpackr uses for long
+ * strings, drops the mark.
  */
 export const isOneToken = (text: string): boolean =>
   // Node 20 has `isWellFormed`, but the ES2023 types do not.
@@ -70,7 +71,7 @@ function viewOfOutput({ buffer, byteOffset, end, start }: PackBuffer): Uint8Arra
   return new Uint8Array(buffer, byteOffset + start, end - start);
 }
 
-/** Packs `tokens`. Returns a view of a range of msgpackr's buffer that is never overwritten. */
+/** Packs `tokens`. Returns a view into msgpackr's buffer, which later calls do not overwrite. */
 export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutput(pack(tokens));
 
 /**
@@ -90,8 +91,8 @@ export function packTokensTemporarily(tokens: readonly unknown[]): Uint8Array {
 }
 
 /**
- * A reusable buffer into which small inputs are copied. For each new input array, msgpackr creates
- * a DataView and caches it on the array, which takes longer than decoding a small value.
+ * A reusable buffer into which small inputs are copied. Otherwise msgpackr would create a DataView
+ * for each input array, which takes longer than decoding a small value.
  */
 const smallInput = new Uint8Array(4_096);
 
@@ -114,6 +115,7 @@ export function unpackTokens(bytes: Uint8Array, start: number, end: number): unk
 /** The position of the first token of the array at `start`. Throws if there is no array. */
 export function firstTokenAt(bytes: Uint8Array, start: number): number {
   const type = bytes[start] ?? 0;
+  // The MessagePack array types are fixarray (0x90 to 0x9f), array 16 and array 32.
   if (type >= 0x90 && type <= 0x9f) return start + 1;
   if (type === 0xdc || type === 0xdd) return start + (type === 0xdc ? 3 : 5);
   throw new Error('the bytes do not start with a MessagePack array');
@@ -139,6 +141,7 @@ const numberSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8];
 function endOfScalar(bytes: Uint8Array, position: number): number {
   const type = bytes[position] as number;
   const next = position + 1;
+  // The cases, in order: fixint, nil or boolean; fixstr; other numbers; bin or str with a length.
   if (type < 0x80 || type >= 0xe0 || type === 0xc0 || type === 0xc2 || type === 0xc3) return next;
   if (type >= 0xa0 && type < 0xc0) return next + type - 0xa0;
   if (type >= 0xca && type <= 0xd3) return next + (numberSizes[type - 0xca] as number);

@@ -1,6 +1,6 @@
 /**
- * Converts arguments and results to and from lists of scalar tokens (see tokens.ts). Unlike a
- * state, each value is converted without pausing.
+ * Converts the arguments and results of calls to and from lists of scalar tokens (see tokens.ts).
+ * Each value is converted synchronously, whereas a snapshot of the state is converted in pieces.
  */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
@@ -10,9 +10,12 @@ import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
 /** Up to this many objects, a linear search is faster than creating a map. */
-const searchedObjectsMax = 16;
+const linearSearchObjectsMax = 16;
 
-/** Reads each object at the moment when the writer reaches it. */
+/**
+ * Supplies a `ValueWriter` with the current contents of objects, and remembers the number assigned
+ * to each object so that repeated references are recognized.
+ */
 class LiveSource implements ObjectSource {
   readonly #classes: ClassTable;
   readonly #firstObjects: object[] = [];
@@ -28,7 +31,7 @@ class LiveSource implements ObjectSource {
   }
 
   take(object: object, number: number): Contents {
-    if (number < searchedObjectsMax) this.#firstObjects.push(object);
+    if (number < linearSearchObjectsMax) this.#firstObjects.push(object);
     else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
     return readContents(object, this.#classes, undefined);
   }
@@ -39,8 +42,8 @@ class LiveSource implements ObjectSource {
 }
 
 /**
- * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE, with a path
- * that starts with `name`, if decoding would not give back the same value.
+ * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE if decoding
+ * would not give back the same value. The property path in that error starts with `name`.
  */
 export function writeValue(
   tokens: unknown[],

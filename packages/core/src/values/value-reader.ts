@@ -1,11 +1,15 @@
-/** Rebuilds a value from untrusted tokens (see tokens.ts), which may arrive in several parts. */
+/**
+ * Rebuilds a value from an untrusted list of scalar *tokens*, which may arrive in several parts.
+ * See tokens.ts for the format. The code relies on the order of the tags: containers start at
+ * `tags.array`, those with keys at `tags.map`, and those with named properties at `tags.object`.
+ */
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
 import { SnapshotMap } from './snapshot-map.ts';
 import { tags } from './tokens.ts';
 
-/** A container that still lacks items. */
-interface Frame {
+/** An object or container whose items are still being read. A key counts as an item. */
+interface OpenContainer {
   readonly target: object;
   readonly tag: number;
   readonly integrity: number;
@@ -19,15 +23,16 @@ const objectsPerPage = 8_192;
 export class ValueReader {
   readonly #classes: ClassTable;
   readonly #depthMax: number;
-  /** The objects by number, in pages, because growing one huge array blocks the event loop. */
-  readonly #pages: object[][] = [];
+  /**
+   * All objects read so far, for resolving references. They are stored in pages, because growing
+   * one huge array blocks the event loop.
+   */
+  readonly #objectPages: object[][] = [];
   #objectCount = 0;
-  readonly #stack: Frame[] = [];
+  readonly #stack: OpenContainer[] = [];
   #tokens: readonly unknown[] = [];
   #position = 0;
-  /**
-   * The property and class names read from this part. Later tokens may refer to a name by index.
-   */
+  /** The property and class names seen in this `read` call. Tokens may refer to them by index. */
   #names: string[] = [];
   #hasValue = false;
   #value: unknown;
@@ -37,7 +42,7 @@ export class ValueReader {
     this.#depthMax = depthMax;
   }
 
-  /** Consumes the tokens from `position` on. They must end with a whole item. */
+  /** Consumes the tokens from `position` on. `tokens` must not end in the middle of an item. */
   read(tokens: readonly unknown[], position: number): void {
     const stack = this.#stack;
     this.#tokens = tokens;
@@ -56,8 +61,8 @@ export class ValueReader {
       else if (this.#hasValue) throw malformed('data after its end');
       else this.#value = item;
       this.#hasValue = true;
-      while (stack.length > 0 && (stack[stack.length - 1] as Frame).remaining === 0) {
-        const { target, integrity } = stack.pop() as Frame;
+      while (stack.length > 0 && (stack[stack.length - 1] as OpenContainer).remaining === 0) {
+        const { target, integrity } = stack.pop() as OpenContainer;
         applyIntegrity(target, integrity);
       }
     }
@@ -110,8 +115,9 @@ export class ValueReader {
       }
       case tags.reference: {
         const number = this.#nextInteger();
-        const object = this.#pages[Math.floor(number / objectsPerPage)]?.[number % objectsPerPage];
-        if (object === undefined) throw malformed('a reference to no object');
+        const object =
+          this.#objectPages[Math.floor(number / objectsPerPage)]?.[number % objectsPerPage];
+        if (object === undefined) throw malformed('a reference to an unknown object');
         return object;
       }
       case tags.integrity: {
@@ -132,8 +138,8 @@ export class ValueReader {
     if (this.#stack.length >= this.#depthMax)
       throw malformed(`more than ${this.#depthMax} levels of nesting`);
     const target = this.#create(tag);
-    if (this.#objectCount % objectsPerPage === 0) this.#pages.push([target]);
-    else this.#pages[this.#pages.length - 1]?.push(target);
+    if (this.#objectCount % objectsPerPage === 0) this.#objectPages.push([target]);
+    else this.#objectPages[this.#objectPages.length - 1]?.push(target);
     this.#objectCount += 1;
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
@@ -200,21 +206,21 @@ export class ValueReader {
 
 const malformed = (what: string): Error => new Error(`the encoded value has ${what}`);
 
-function addItem(frame: Frame, item: unknown): void {
-  const { tag, target } = frame;
-  frame.remaining -= 1;
+function addItem(container: OpenContainer, item: unknown): void {
+  const { tag, target } = container;
+  container.remaining -= 1;
   if (tag === tags.array) {
     if (item === hole) (target as unknown[]).length += 1;
     else (target as unknown[]).push(item);
   } else if (tag === tags.set) (target as Set<unknown>).add(item);
-  else if (frame.remaining % 2 === 1) frame.key = item;
-  else if (tag >= tags.object) addProperty(frame, item);
-  else (target as Map<unknown, unknown>).set(frame.key, item);
+  else if (container.remaining % 2 === 1) container.key = item;
+  else if (tag >= tags.object) addProperty(container, item);
+  else (target as Map<unknown, unknown>).set(container.key, item);
 }
 
-function addProperty(frame: Frame, value: unknown): void {
-  const { tag, target } = frame;
-  const key = frame.key as string;
+function addProperty(container: OpenContainer, value: unknown): void {
+  const { tag, target } = container;
+  const key = container.key as string;
   // Use `defineProperty` where an assignment could run an inherited setter, such as `__proto__`.
   if (tag === tags.instance ? key in target : key === '__proto__') {
     const descriptor = { value, writable: true, enumerable: true, configurable: true };

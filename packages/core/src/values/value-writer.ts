@@ -7,16 +7,18 @@ import { type Contents, hole, propertyPath } from './contents.ts';
 import { type Memory, OverlapDetector } from './overlap-detector.ts';
 import { isOneToken, tags } from './tokens.ts';
 
-/** Supplies the objects of a value, and remembers which of them have been written. */
+/**
+ * Supplies the contents of objects, and remembers which objects have been written. Objects are
+ * numbered as they are written, so that a repeated object can be written as its number.
+ */
 export interface ObjectSource {
-  /**
-   * Returns the number that `take` recorded for `object`, or undefined if it is not written yet.
-   */
+  /** Returns the number that `take` recorded for `object`, or undefined for a new object. */
   numberOf(object: object): number | undefined;
   /** Returns the contents of an object that has not been written, and records its number. */
   take(object: object, number: number): Contents;
 }
 
+/** A container that is partly written. */
 interface Frame {
   readonly contents: Contents;
   /** The position of the next item. */
@@ -30,7 +32,7 @@ interface Frame {
  * length.
  */
 const itemWeight = 8;
-/** The weight of an object, excluding its items. Reading it takes as long as several items. */
+/** The weight of an object, excluding its items. An object takes as long as several items. */
 const objectWeight = 32;
 
 export class ValueWriter {
@@ -41,7 +43,7 @@ export class ValueWriter {
    */
   weight = 0;
   /**
-   * Numbers the property and class names written so far. If the caller supplies this map, a
+   * Maps each property or class name written so far to a number. If the caller supplies this map, a
    * repeated name is written as its number.
    */
   names: Map<string, number> | undefined;
@@ -52,7 +54,7 @@ export class ValueWriter {
   #objectCount = 0;
   #overlaps: OverlapDetector | undefined;
 
-  /** `rootName` starts the path in error messages. */
+  /** `rootName` is what error messages call the top-level value. */
   constructor(tokens: unknown[], source: ObjectSource, rootName: string, depthMax = Infinity) {
     this.tokens = tokens;
     this.#source = source;
@@ -60,7 +62,7 @@ export class ValueWriter {
     this.#depthMax = depthMax;
   }
 
-  /** Writes one value, but leaves the items of a container to `resume`. */
+  /** Writes one value. For a container, writes only the header; `resume` writes the items. */
   write(value: unknown): void {
     this.weight += typeof value === 'string' ? itemWeight + value.length : itemWeight;
     const { tokens } = this;
@@ -86,6 +88,7 @@ export class ValueWriter {
       if (frame.next < contents.items.length) {
         if (this.weight >= weightMax) return false;
         const item = contents.items[frame.next];
+        // The items of an object or class instance alternate between property names and values.
         const isName = contents.tag >= tags.object && frame.next % 2 === 0;
         frame.next += 1;
         if (isName) this.#writeName(item as string);
@@ -152,7 +155,8 @@ export class ValueWriter {
 
   #fail(problem: string): never {
     const steps = this.#stack.map(pathStepOf);
-    if (steps.length > 2 * shownSteps) steps.splice(shownSteps, steps.length - 2 * shownSteps, '…');
+    if (steps.length > 2 * pathEndSteps)
+      steps.splice(pathEndSteps, steps.length - 2 * pathEndSteps, '…');
     throw new UnsupportedValueError(`${this.#rootName}${steps.join('')}${problem}`);
   }
 }
@@ -176,7 +180,7 @@ export function writePrimitive(tokens: unknown[], value: unknown): boolean {
   return true;
 }
 
-/** Moves a frame of a `SnapshotMap` to its next shard. Returns false if there is none. */
+/** Loads the next shard of a `SnapshotMap` into `frame`. Returns false if no items remain. */
 function readMoreItems(frame: Frame): boolean {
   const items = frame.contents.view?.takeItems();
   if (items === undefined) return false;
@@ -185,10 +189,10 @@ function readMoreItems(frame: Frame): boolean {
   return true;
 }
 
-/** A long path is shortened to this many steps at each end. */
-const shownSteps = 10;
+/** An error message shows only this many steps from each end of a long path. */
+const pathEndSteps = 10;
 
-/** The expression that leads from a container to the item that is being written. */
+/** Returns the accessor for the container's current item, such as `[3]` or `.name`. */
 function pathStepOf({ contents: { items, tag }, next }: Frame): string {
   const position = next - 1;
   if (tag === tags.array) return `[${position}]`;

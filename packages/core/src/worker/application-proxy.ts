@@ -138,8 +138,8 @@ export class ApplicationProxy implements Application {
   }
 
   /**
-   * Removes and returns the combined reads that no caller awaits anymore. The application handles
-   * timeouts.
+   * Removes and returns the combined reads that no caller awaits anymore. Timeouts are not checked
+   * here, but on the application's thread.
    */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];

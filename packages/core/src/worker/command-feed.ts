@@ -35,8 +35,8 @@ export class CommandFeed {
   readonly #commandsMax: number;
   readonly #bytesMax: number;
   /**
-   * The last executed slot reported to the engine. Undefined after starting from a restored state,
-   * which forces a first report of the restored progress.
+   * The last executed slot reported to the engine. It starts as undefined if the state was
+   * restored, so that the first `pump` reports the restored state's progress.
    */
   #reportedThrough: Slot | undefined;
   #checksumsSentThrough: Slot = 0;
@@ -46,7 +46,7 @@ export class CommandFeed {
   /** Segments (encoded runs of commands) taken from the queue and waiting for space in the ring. */
   #unsentSegments: (readonly Uint8Array[])[] = [];
 
-  /** `executedThrough` is the last executed slot that has been reported to the engine. */
+  /** `executedThrough` is the last slot executed so far, or 0 if there is none. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
     this.#reportedThrough = executedThrough === 0 ? 0 : undefined;

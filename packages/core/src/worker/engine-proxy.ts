@@ -1,4 +1,7 @@
-/** The main thread's proxy for an engine (protocol, log and transport) on a worker thread. */
+/**
+ * The main thread's proxy for an engine (protocol, log and transport) on a worker thread. The
+ * *application* is the main thread's part of the replica, which runs the state machine.
+ */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type {
@@ -62,6 +65,7 @@ export class EngineProxy implements Engine {
   /** The shared-memory ring buffer through which the engine sends decided slots. */
   readonly #slotRing: RingReader;
   readonly #sharedStatus: SharedStatusReader;
+  /** Sends commands and reads to the engine. */
   readonly #commandFeed: CommandFeed;
   readonly #calls = new Map<number, PendingCall>();
   readonly #stopTicks: () => void;
@@ -204,7 +208,7 @@ export class EngineProxy implements Engine {
         return this.end(response.error && asRslError(deserializeError(response.error)));
       case 'running':
         return this.#sharedStatus.setInitialStatus(response.update);
-      // Handled by WorkerHandle.
+      // `WorkerHandle` handles the next three messages.
       case 'find-snapshot-slot':
       case 'opened':
       case 'closed':

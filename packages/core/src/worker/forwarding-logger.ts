@@ -28,7 +28,7 @@ const isPlain = (value: unknown): boolean =>
   plainTypes.includes(typeof value) ||
   (Array.isArray(value) && value.every(isPlain));
 
-/** Runs on the main thread, where it passes a forwarded line to the user's logger. */
+/** Passes a forwarded line to the user's logger. Runs on the main thread. */
 export function writeLogEvent(logger: Logger, line: Extract<EngineEvent, { kind: 'log' }>): void {
   const entries = Object.entries(line.fields).map(([name, value]) => {
     const { serializedError } = (value ?? {}) as { readonly serializedError?: SerializedError };

@@ -123,7 +123,10 @@ export type WorkerRequest =
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The state machine is restored up to `executedThrough`. The engine may send later slots. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
-  /** Sent before `begin` with the last slot that the restored state includes. */
+  /**
+   * Sent before `begin` with the last slot that the restored state includes. That slot can be above
+   * `executedThrough` if the state machine persists its own state.
+   */
   | { readonly kind: 'state-restored'; readonly through: Slot }
   /** Sent before `begin` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }

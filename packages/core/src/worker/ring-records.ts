@@ -1,4 +1,7 @@
-/** Encodes the records that two threads exchange through ring buffers, in native byte order. */
+/**
+ * Encodes the records that two threads exchange through ring buffers. A record consists of 8-byte
+ * floats in native byte order, followed by any raw bytes.
+ */
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';

@@ -15,7 +15,7 @@ const headerBytes = 8;
 /** Marks a record that only pads the end of the buffer, where the next record did not fit. */
 const paddingKind = 0;
 /** A flag in the kind word: more fragments follow. */
-const moreFlag = 0x1_00;
+const moreFragmentsFlag = 0x1_00;
 
 export const ringBytesMin = 4_096;
 
@@ -77,10 +77,13 @@ export class RingWriter extends Ring {
 
   /**
    * Writes a record, or returns false if the ring is full. An oversized record is copied, and then
-   * written in fragments as space allows. Later calls return false until it is complete.
+   * written in fragments as space allows. Later calls return false until all fragments are written.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
-    requires(() => kind > paddingKind && kind < moreFlag, 'ring-2 record kinds are 1 to 255');
+    requires(
+      () => kind > paddingKind && kind < moreFragmentsFlag,
+      'ring-2 record kinds are 1 to 255',
+    );
     if (!this.flush()) return false;
     const length = parts.reduce((sum, part) => sum + part.length, 0);
     if (length <= this.#fragmentBytesMax) return this.#write(kind, length, parts);
@@ -95,7 +98,7 @@ export class RingWriter extends Ring {
       const end = Math.min(partial.bytes.length, partial.offset + this.#fragmentBytesMax);
       const isLast = end === partial.bytes.length;
       const fragment = partial.bytes.subarray(partial.offset, end);
-      const kind = isLast ? partial.kind : partial.kind | moreFlag;
+      const kind = isLast ? partial.kind : partial.kind | moreFragmentsFlag;
       if (!this.#write(kind, fragment.length, [fragment])) return false;
       partial.offset = end;
       if (isLast) this.#partial = undefined;
@@ -135,7 +138,10 @@ export class RingWriter extends Ring {
 export class RingReader extends Ring {
   #fragments: Uint8Array[] = [];
 
-  /** Passes the next record to `visit`, which must not retain the bytes. Returns false if none. */
+  /**
+   * Passes the next record to `visit`, which must not retain the bytes. Returns false if there is
+   * no complete record.
+   */
   read(visit: (kind: number, bytes: Uint8Array) => void): boolean {
     for (;;) {
       const head = this.loadHead();
@@ -150,14 +156,14 @@ export class RingReader extends Ring {
         continue;
       }
       const bytes = this.bytes.subarray(start, start + length);
-      if (kind >= moreFlag) this.#fragments.push(bytes.slice());
+      if (kind >= moreFragmentsFlag) this.#fragments.push(bytes.slice());
       else if (this.#fragments.length > 0) {
         const whole = Buffer.concat([...this.#fragments, bytes]);
         this.#fragments = [];
         visit(kind, new Uint8Array(whole.buffer, whole.byteOffset, whole.length));
       } else visit(kind, bytes);
       Atomics.store(this.control, wordIndex.head, nextHead);
-      if (kind < moreFlag) return true;
+      if (kind < moreFragmentsFlag) return true;
     }
   }
 

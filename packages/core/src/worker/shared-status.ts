@@ -20,20 +20,20 @@ export interface StatusUpdate {
   readonly status: EngineStatus;
   readonly metrics: EngineMetrics;
   readonly histograms?: EngineHistograms | undefined;
-  /** How many requests to reset the metrics the worker thread has carried out. */
+  /** How many times the worker thread has reset the metrics on request. */
   readonly resetCount: number;
   /** The error that has stopped the engine, if any. */
   readonly failure: SerializedError | undefined;
 }
 
-const empty = new Histogram().distribution();
+const emptyDistribution = new Histogram().distribution();
 export const emptyMetrics = {
-  appendUs: empty,
-  decideUs: empty,
-  logReadBytes: empty,
-  logReadUs: empty,
-  turnDelayUs: empty,
-  turnUs: empty,
+  appendUs: emptyDistribution,
+  decideUs: emptyDistribution,
+  logReadBytes: emptyDistribution,
+  logReadUs: emptyDistribution,
+  turnDelayUs: emptyDistribution,
+  turnUs: emptyDistribution,
 };
 
 /** Selects the measurements that are taken on the engine's thread. */
@@ -53,9 +53,9 @@ const KiB = 1_024;
  */
 const memberBytesMax = 64 * KiB;
 const membersAllocatedMax = 256;
-const attemptsMax = 1_000;
+const readAttemptsMax = 1_000;
 
-/** Allocates space for the status of a group with `membersMax` members, capped at 256. */
+/** Allocates space for the status of `membersMax` members, or of 256 members if that is fewer. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
   const bytes = 64 * KiB + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);
@@ -130,7 +130,7 @@ export class SharedStatusReader extends SharedStatus {
   #lastUpdate: StatusUpdate | undefined;
 
   readLeaderInfo(): LeaderInfo {
-    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    for (let attempt = 0; attempt < readAttemptsMax; attempt += 1) {
       const version = this.load('version');
       if (version === this.#version) break;
       const flags = this.load('flags');
@@ -154,8 +154,8 @@ export class SharedStatusReader extends SharedStatus {
 
   /** Returns the latest status, or the previously read one while a write is in progress. */
   readStatus(): StatusUpdate | undefined {
-    for (let attempt = 0; attempt < attemptsMax && !this.tryLock(); attempt += 1) {
-      if (attempt === attemptsMax - 1) return this.#lastUpdate;
+    for (let attempt = 0; attempt < readAttemptsMax && !this.tryLock(); attempt += 1) {
+      if (attempt === readAttemptsMax - 1) return this.#lastUpdate;
     }
     const length = this.load('length');
     const bytes = Buffer.from(this.bytes.subarray(0, length));

@@ -81,7 +81,8 @@ export class SlotFeed {
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
     const skipCount = this.#skipCount;
-    // Wait until the decisions are durable. Until then, a log read could return outdated votes.
+    // Wait until the decisions are durable. Until then, the log could return the value of an
+    // outdated vote instead of the decided value.
     this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }
 

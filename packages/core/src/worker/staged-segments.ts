@@ -22,10 +22,7 @@ export class StagedSegments implements CommandSource {
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
-  /**
-   * True if the segments may have different ballots. If false, checking the first segment is
-   * enough.
-   */
+  /** True if the segments may have different ballots. Otherwise only the first is checked. */
   #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
   droppedCount = 0;
@@ -68,8 +65,8 @@ export class StagedSegments implements CommandSource {
   }
 
   /**
-   * Implements `CommandSource` by dropping the segments of lower ballots. The application thread
-   * still has their commands, and requeues them.
+   * Drops the segments of lower ballots. The requeuing happens on the application thread, which
+   * still has their commands.
    */
   requeueFromOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
@@ -106,7 +103,7 @@ export class StagingCredit {
     this.#bytesMax = bytesMax;
   }
 
-  /** May be negative, because the last segment can overshoot the limit. */
+  /** The bytes that may still be staged. Negative if the last segment overshot the limit. */
   get availableBytes(): number {
     return this.#bytesMax - ((this.#sentBytes - Atomics.load(this.#releasedBytes, 0)) >>> 0);
   }

@@ -67,9 +67,9 @@ export async function startWorkerEngine<C, R>(
       fail: (error) => (startedEngine ? startedEngine.fail(error) : onFailure(asRslError(error))),
     });
     application.attachLayers(applicationLayers);
-    const source = applicationLayers.isEmpty ? undefined : applicationLayers;
+    const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await openStateMachine(logBounds, options.stateMachine, progress, source);
+    await openStateMachine(logBounds, options.stateMachine, progress, snapshotSource);
     checkAddedSkips(skips.addedSlots, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
@@ -91,7 +91,7 @@ function createEngineData<C, R>(
   const { limits } = resolved;
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Twice the limit on queued commands, as this ring also carries progress reports and reads.
+    // Allocate twice the limit on queued commands, to leave room for progress reports and reads.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.

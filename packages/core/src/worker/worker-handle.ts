@@ -49,8 +49,7 @@ export class WorkerHandle {
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
-    // Prevent unhandled rejections: a failure rejects all of these, but startup awaits one at a
-    // time.
+    // Prevent unhandled rejections: a failure can reject a promise that startup is not awaiting.
     for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
   }
 

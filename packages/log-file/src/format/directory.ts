@@ -30,6 +30,7 @@ export const tempFile = (directory: string, n: number): string =>
   path.join(directory, `draft-${n}`);
 export const identityFile = (directory: string): string => path.join(directory, 'identity');
 
+/** The range of numbers for the temporary file that tests whether a directory is writable. */
 const probeNumberMin = 5_000_000_000;
 const probeNumberEnd = 10_000_000_000;
 
@@ -61,14 +62,13 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   try {
     makeDirectory(path.resolve(directory), files);
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
-    // Create a test file. The directory is not locked yet, so use a large random number to avoid
-    // another process's temporary files. If a crash leaves the file behind, the next start deletes
-    // it.
+    // Create a test file. Its name is random because the directory is not locked yet, so another
+    // process may have temporary files here. After a crash, the next start deletes the file.
     const probe = tempFile(directory, randomInt(probeNumberMin, probeNumberEnd));
     files.close(files.open(probe, 'create'));
     files.remove(probe);
   } catch (cause) {
-    // A full disk is not an error here: an existing log has preallocated its files, and can open.
+    // Ignore a full disk. An existing log can still be opened, because its files are preallocated.
     const { code } = cause as NodeJS.ErrnoException;
     if (!isDiskFullCode(code)) throw toStorageError(directory, cause);
   }
@@ -158,7 +158,7 @@ export const createIdentity = (
 export const encodeIdentity = (identity: StoreIdentity): Uint8Array =>
   Buffer.from(`${JSON.stringify({ ...toJson(identity), checksum: checksumOf(identity) })}\n`);
 
-/** Omits empty optional fields. Key order matters, because the checksum covers the JSON text. */
+/** Returns the fields to serialize. Their order matters, because the JSON text is checksummed. */
 function toJson({ formerly, successor, ...rest }: StoreIdentity): object {
   const fields = formerly.length === 0 ? rest : { ...rest, formerly };
   return successor === undefined ? fields : { ...fields, successor };

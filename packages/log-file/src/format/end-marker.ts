@@ -26,10 +26,7 @@ import { decodeOwner, ownerKind } from './shared-record.ts';
 const magic = 0x65_4c_53_52;
 const headerBytes = 128;
 
-/**
- * Records keyed by owner ID, which identifies a replica in a shared log and is 0 in an unshared
- * log.
- */
+/** Records by owner ID. The ID identifies a replica in a shared log, and is 0 otherwise. */
 export type RecordsByOwner = ReadonlyMap<number, readonly FileRecord[]>;
 
 export interface EndMarker {
@@ -54,8 +51,8 @@ export const endMarkerFiles = (directory: string): readonly string[] =>
   ['end.0', 'end.1'].map((name) => path.join(directory, name));
 
 /**
- * Returns one replica's records for the marker, without `decided-through`. If a slot's decided
- * value were lost with the tail, that record could mark an older, surviving vote as decided.
+ * Returns one replica's records for the marker. Omits `decided-through`: if a slot's decided value
+ * were lost with the tail, `decided-through` could mark an older, surviving vote as decided.
  */
 export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
   ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),

@@ -95,7 +95,7 @@ interface PreallocateTask {
   readonly isDirect?: boolean;
 }
 
-/** File operations other than appending. A spare is a preallocated future segment (log file). */
+/** A file operation other than an append. A *spare* is a file preallocated for a future segment. */
 export type FileTask = FileOperation & {
   /**
    * True if an earlier attempt ran out of file descriptors. That attempt may have renamed the file

@@ -22,6 +22,7 @@ export function writeFileId({ view }: ByteView, { device, inode, birthNs }: File
 export function headerWithFileId(block: Uint8Array, fileId: FileId): Uint8Array {
   const memory = byteViewOf(Uint8Array.from(block));
   writeFileId(memory, fileId);
+  // The checksum is at offset 4, and covers everything after it.
   memory.view.setUint32(4, crc32(memory.bytes.subarray(8)), true);
   return memory.bytes;
 }

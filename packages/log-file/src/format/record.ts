@@ -103,7 +103,7 @@ export interface WriteGroupHeader extends WriteGroupFields {
 /** A write group with serialized values and a known size, ready for `encodeWriteGroup`. */
 export interface WriteGroup {
   readonly records: readonly FileRecord[];
-  /** In a shared log, the replica that each record belongs to. A single number applies to all. */
+  /** The replica that owns each record in a shared log, or one owner for all the records. */
   readonly ownerIds: number | readonly number[];
   /** True if compaction is moving these records out of an older segment. */
   readonly relocated: boolean;

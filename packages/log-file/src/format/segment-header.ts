@@ -39,7 +39,7 @@ export interface SegmentHeader {
    * restores the lost metadata, and there may be a gap in the write group numbers.
    */
   readonly followsLostTail?: boolean;
-  /** Set if the log before this segment was corrupt, and was truncated through this slot. */
+  /** If the log before this segment was discarded as corrupt, the last discarded slot. */
   readonly discardedThrough?: Slot | undefined;
   /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
   readonly fileId: FileId;

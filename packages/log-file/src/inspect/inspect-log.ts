@@ -63,8 +63,8 @@ export async function inspectLog(
       { directory, listSegments, identity, visit, onProgress },
       damage,
     );
-    const isWhole = listing.hasIdentity && !scan.segments.some(({ wasRemoved }) => wasRemoved);
-    const tailDamage = isWhole ? findTailDamage(directory, marker?.position, scan) : [];
+    const canCheckTail = listing.hasIdentity && !scan.segments.some(({ wasRemoved }) => wasRemoved);
+    const tailDamage = canCheckTail ? findTailDamage(directory, marker?.position, scan) : [];
     return {
       directory,
       usedBy,

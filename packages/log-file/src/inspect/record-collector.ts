@@ -131,8 +131,8 @@ export class RecordCollector {
   }
 
   /**
-   * Updates an unshared log's `position`: the number of its last write group with new records. A
-   * carry-over, which starts a segment by repeating earlier metadata, has no new records.
+   * Updates an unshared log's first slot and `position` (the number of its last write group with
+   * new records). A carry-over has no new records: it starts a segment by repeating metadata.
    */
   #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);

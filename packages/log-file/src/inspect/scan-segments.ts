@@ -45,10 +45,10 @@ export async function scanSegments(
   options: SegmentScanOptions,
   damage: DamageList,
 ): Promise<SegmentScanResult> {
-  const damageCount = damage.count;
+  const damageCountBefore = damage.count;
   const { result, lost } = await new ScanPass(options, damage, new Map()).run();
   if (lost.size === 0) return result;
-  damage.rollBackTo(damageCount);
+  damage.rollBackTo(damageCountBefore);
   return (await new ScanPass({ ...options, visit: undefined }, damage, lost).run()).result;
 }
 
@@ -90,19 +90,19 @@ class ScanPass {
    * before its header was read.
    */
   #readHeaders(): readonly SegmentFile[] {
-    const damageCount = this.#damage.count;
+    const damageCountBefore = this.#damage.count;
     for (let attempts = 1; ; attempts++) {
       const sequences = this.#options.listSegments();
       this.#checkGaps(sequences);
       const files = sequences.flatMap((sequence) => this.#readHeader(sequence));
       if (attempts === listAttemptsMax || files.at(-1)?.sequence === sequences.at(-1)) return files;
-      this.#damage.rollBackTo(damageCount);
+      this.#damage.rollBackTo(damageCountBefore);
     }
   }
 
   /**
-   * Reports damage if a needed segment is gone. Each append records the oldest segment still
-   * needed.
+   * Reports damage if a segment before the oldest file is still needed. Each append records which
+   * segment is the oldest that the log needs.
    */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
@@ -124,7 +124,7 @@ class ScanPass {
     }
   }
 
-  /** Returns an empty array if the file was deleted after the directory was listed. */
+  /** Reads a segment's header. Returns one entry, or none if the file has just been deleted. */
   #readHeader(sequence: number): SegmentFile[] {
     const { directory, identity } = this.#options;
     const file = segmentFile(directory, sequence);
@@ -151,7 +151,7 @@ class ScanPass {
     return [{ sequence, file, bytes, copied, segment }];
   }
 
-  /** Returns undefined after a read error. */
+  /** Returns the first block, `'gone'` if the file was deleted, or undefined after a read error. */
   #tryReadFirstBlock(file: string): ReturnType<typeof readFirstBlock> | 'gone' | undefined {
     try {
       return readFirstBlock(file);
@@ -170,7 +170,7 @@ class ScanPass {
     const { sequence, file, bytes, copied, segment } = entry;
     const summary = { sequence, file, bytes, copied, wasRemoved: false };
     if (segment === undefined) return { ...summary, store: undefined, usedBytes: 0, groups: 0 };
-    const damageCount = this.#damage.count;
+    const damageCountBefore = this.#damage.count;
     const nextFile = files[i + 1];
     const nextHeader = nextFile?.sequence === sequence + 1 ? nextFile.segment?.header : undefined;
     const [bytesBefore, bytesTotal] = [totalBytesOf(files.slice(0, i)), totalBytesOf(files)];
@@ -184,7 +184,8 @@ class ScanPass {
     this.#collector.beginSegment(segment);
     const { end, torn } = await walkSegment(segment, nextHeader, visit, this.#damage);
     const wasRemoved = wasReclaimed(segment);
-    if (wasRemoved) this.#damage.rollBackTo(damageCount);
+    // Problems in a file that was removed during the scan are not damage to the log.
+    if (wasRemoved) this.#damage.rollBackTo(damageCountBefore);
     if (nextFile === undefined) this.#tail = { file, offset: end, torn };
     return { ...summary, wasRemoved, store: segment.header.store, usedBytes: end, groups };
   }
@@ -198,6 +199,7 @@ class ScanPass {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
       const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
+      // Skip a carry-over if the visitor has already seen the records that it repeats.
       if (header.isCarryOver && !isOldest && !segment.header.followsLostTail) return undefined;
       return visit?.(writeGroup);
     };
@@ -210,5 +212,5 @@ const totalBytesOf = (files: readonly SegmentFile[]): number =>
 const hasCurrentStoreId = ({ store }: SegmentHeader, current: StoreId | undefined): boolean =>
   current === undefined || store === current;
 
-/** Segment names are never reused, so a listed file that no longer exists was reclaimed. */
+/** True if a running replica has removed the segment. Segment file names are never reused. */
 const wasReclaimed = ({ file }: { readonly file: string }): boolean => !fs.existsSync(file);

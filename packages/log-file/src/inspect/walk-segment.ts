@@ -40,7 +40,7 @@ export async function walkSegment(
   }
 }
 
-/** Records an I/O error as damage. Rethrows errors that do not indicate a bad disk. */
+/** Records an error as damage if it indicates a bad disk. Rethrows any other error. */
 export function recordReadError(
   error: unknown,
   file: string,

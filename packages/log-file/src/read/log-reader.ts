@@ -175,10 +175,16 @@ async function readRange(file: string, from: number, to: number): Promise<Uint8A
   const bytes = new Uint8Array(to - from);
   const handle = await open(file, 'r');
   try {
-    for (let done = 0; done < bytes.length; ) {
-      const { bytesRead } = await handle.read(bytes, done, bytes.length - done, from + done);
-      if (bytesRead === 0) throw new CorruptionError(file, from + done, 'unexpected end of file');
-      done += bytesRead;
+    for (let filledBytes = 0; filledBytes < bytes.length; ) {
+      const { bytesRead } = await handle.read(
+        bytes,
+        filledBytes,
+        bytes.length - filledBytes,
+        from + filledBytes,
+      );
+      if (bytesRead === 0)
+        throw new CorruptionError(file, from + filledBytes, 'unexpected end of file');
+      filledBytes += bytesRead;
     }
   } finally {
     await handle.close();

@@ -29,8 +29,8 @@ export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** Votes cast under an earlier store ID stay valid up to this slot, because they were decided. */
-  oldVotesThrough: Slot = 0;
+  /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
+  oldVotesValidThrough: Slot = 0;
   readonly lost = new LostValues(); // The slots whose values are corrupt.
   readonly votes = new VoteTracker();
   #lastVoteSlot: Slot = 0;
@@ -73,12 +73,11 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /**
-   * Returns true unless the value is a vote from an earlier store ID that was still undecided when
-   * the ID changed.
-   */
+  /** Returns false for a vote that was still undecided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
-    return ballot === undefined || slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);
+    return (
+      ballot === undefined || slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)
+    );
   }
 
   override changeStoreId(store: StoreId): void {
@@ -89,11 +88,11 @@ export class LogState extends SegmentCatalog {
 
   /** Discards the promised ballot and the votes that are not known to be decided. */
   #discardAcceptorState(): void {
-    this.oldVotesThrough = this.#metadata.decidedThrough;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesThrough);
+    this.oldVotesValidThrough = this.#metadata.decidedThrough;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesValidThrough);
     this.votes.clear();
     this.#metadata.clearPromise();
-    this.lost.dropVotesAbove(this.oldVotesThrough);
+    this.lost.dropVotesAbove(this.oldVotesValidThrough);
   }
 
   oldestNeededSegment(): number {
@@ -108,6 +107,7 @@ export class LogState extends SegmentCatalog {
 
   buildEndMarker(): EndMarker {
     const { store, position, firstSlot } = this;
+    // Records are keyed by owner ID, which is always 0 in the log of a single replica.
     const records = new Map([[0, endMarkerRecords(this.#metadata, this.votes)]]);
     return { store, position, firstSlot, oldestNeededSegment: this.oldestNeededSegment(), records };
   }
@@ -122,7 +122,7 @@ export class LogState extends SegmentCatalog {
     return new Map([[0, [...restored, ...surviving]]]);
   }
 
-  /** A truncation needs no record here, because every write group's header includes `firstSlot`. */
+  /** Returns nothing. A truncation needs no record, as every write group header has `firstSlot`. */
   buildTruncationGroup(): undefined {
     return undefined;
   }

@@ -32,7 +32,10 @@ import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './se
 export interface SegmentRecoveryResult {
   /** False if the log ends in a sync marker: an empty write group written after an fsync. */
   readonly isSyncMarkerNeeded: boolean;
-  /** The segments that appear to be copied files and that have the log's current store ID. */
+  /**
+   * The segments that appear to be copied files and have the log's current store ID (its identity
+   * as an acceptor).
+   */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
   /** True if the log has lost its tail. The caller must then repair the log. */
   readonly isTailLost: boolean;
@@ -41,9 +44,11 @@ export interface SegmentRecoveryResult {
 /** The last valid write group read so far. */
 interface LastWriteGroup {
   offset: number;
+  /** How far the segment had been synced when this group was written. */
   syncedOffset: number;
   oldestNeededSegment: number;
   needsSyncMarker: boolean;
+  /** True if a later write group recorded a truncation, but has been lost. */
   isTruncationLost: boolean;
 }
 
@@ -78,8 +83,11 @@ export async function recoverSegments(
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments, isTailLost };
 }
 
-/** Rescans the log for intact copies of corrupt values, which may precede the corrupt record. */
-export async function findReplacements(state: LogState): Promise<void> {
+/**
+ * Rescans the log for intact copies of the corrupt values in `state.lost`. The first scan misses a
+ * copy that precedes the corrupt record.
+ */
+export async function findIntactCopies(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
     try {
@@ -108,8 +116,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const status = compareFileIds(header.fileId, fileId);
-  // Report only copied segments with the current store ID (the log's identity as an acceptor). A
-  // copy is handled by changing that ID, which has already happened for the other segments.
+  // A log that was copied must get a new store ID. If the segment has an older ID, the log has
+  // already received a new one, so do not report the segment.
   if (status !== 'no' && header.store === identity.store) copiedSegments.set(segment, status);
   return segment;
 }
@@ -122,7 +130,10 @@ export interface SegmentMismatch {
   readonly isReadable: boolean;
 }
 
-/** Checks a header against its file and, if `identity` is given, against the log's store IDs. */
+/**
+ * Checks that a header matches its file's sequence number and size. If `identity` is given, also
+ * checks that the header has the log's current store ID or a former one.
+ */
 export function findSegmentMismatch(
   header: SegmentHeader,
   sequence: number,
@@ -213,9 +224,9 @@ async function readSegment(
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // The last write group records the oldest segment that must still exist. If that segment is
-      // missing, fail unless the end marker shows that it was truncated. In that case, the log has
-      // lost the write group that recorded the truncation.
+      // Check that no segment is missing from the start of the log. The last write group records
+      // the oldest segment that must exist. A missing segment is tolerated if the end marker shows
+      // that a later truncation deleted it. The record of that truncation was then in a lost tail.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
@@ -255,6 +266,7 @@ async function checkTailIsTorn(
   }
 }
 
+/** Rewrites the unsynced data before `end`, and erases any torn write after `end`. */
 function repairTail(segment: Segment, end: number, last: LastWriteGroup, files: FileSystem): void {
   const fd = files.open(segment.file, 'existing');
   try {

@@ -7,7 +7,7 @@ import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage
 import { ballotOf, type LogState } from './log-state.ts';
 import type { StoredRecord } from '../format/record.ts';
 import { blockBytes, decodeRecord, forEachRecord, isSlotRecord } from '../format/record.ts';
-import { findReplacements } from './recover.ts';
+import { findIntactCopies } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
@@ -22,8 +22,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
     const visitor: WriteGroupVisitor = (memory, offset, header, corruptOffsets) => {
-      // Skip a later segment's carry-over (its first write group), which only repeats earlier
-      // metadata. It is needed only if the records just before the segment were lost.
+      // Each segment starts with a copy of the earlier metadata (the carry-over). Replay that copy
+      // only in the first segment, or if the records just before the segment were lost.
       if (i > 0 && header.isCarryOver && !segment.header.followsLostTail) return;
       forEachRecord(memory, offset, header, (stored) => {
         replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);
@@ -39,8 +39,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       await reader.close();
     }
   }
-  // Values that turned out to be corrupt ("lost") may have intact copies elsewhere in the log.
-  if (state.lost.size > corruptCountBefore) await findReplacements(state);
+  // If the replay found corrupt ("lost") values, look for intact copies elsewhere in the log.
+  if (state.lost.size > corruptCountBefore) await findIntactCopies(state);
   tracker.finish(state.promise);
 }
 
@@ -55,7 +55,7 @@ function replayRecord(
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
     if (stored.slot < state.firstSlot || !state.isValueValid(segment, stored.slot, ballot)) return;
-    // The value fails its checksum. It may have become corrupt since the log was opened.
+    // Record a checksum failure, because the value may have been intact when the log was opened.
     if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);

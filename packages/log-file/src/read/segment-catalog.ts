@@ -1,6 +1,7 @@
 /**
- * Lists a log's files (*segments*). This is the base class of the in-memory state of both unshared
- * and shared logs. A segment consists of *write groups*, each the records of one atomic append.
+ * Lists a log's files (*segments*). Unshared and shared logs both extend this class with their own
+ * in-memory state. A segment consists of *write groups*. Each write group holds the records of one
+ * atomic append.
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -48,9 +49,9 @@ export abstract class SegmentCatalog {
   }
 
   /**
-   * Updates `position`. Empty write groups, and the metadata repeated at the start of a segment, do
-   * not advance it. Otherwise a log restored from a backup could appear up to date just by being
-   * opened.
+   * Updates `position`. Empty write groups do not advance it, and neither does the metadata that is
+   * repeated at the start of a segment (the carry-over). Otherwise a log restored from a backup
+   * could appear up to date just by being opened.
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);

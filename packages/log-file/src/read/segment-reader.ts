@@ -21,7 +21,7 @@ export type WriteGroupVisitor = (
   memory: ByteView,
   at: number,
   header: WriteGroupHeader,
-  /** The offsets in `memory` of the records whose values fail their checksum ("lost" values). */
+  /** The offsets in `memory` of the records whose values fail their checksum. */
   corruptRecords: ReadonlySet<number>,
 ) => void | Promise<void>;
 
@@ -66,9 +66,10 @@ export class SegmentReader {
   }
 
   /**
-   * Visits the write groups from offset `start` up to the first invalid one. If a write group was
-   * synced and only its slot values are corrupt, it is still visited. The segment is taken to be
-   * synced up to `knownSyncedEnd`; if that is undefined, `findSyncedExtent` determines the offset.
+   * Visits the write groups from offset `start` up to the first invalid one. A write group in which
+   * only slot values are corrupt is still visited, provided that it was synced. `knownSyncedEnd` is
+   * the offset up to which the segment was synced, and defaults to the result of
+   * `findSyncedExtent`.
    */
   async scan(
     start: number,
@@ -98,11 +99,11 @@ export class SegmentReader {
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
       const at = end - this.#from;
-      const lost =
+      const corruptRecords =
         damage?.corruptRecords === undefined
           ? noCorruptRecords
           : shiftOffsets(damage.corruptRecords, at);
-      const visiting = visit(this.#memory, at, header, lost);
+      const visiting = visit(this.#memory, at, header, corruptRecords);
       if (visiting !== undefined) await visiting;
       end += header.length;
       nextGroupNumber += 1;
@@ -110,8 +111,8 @@ export class SegmentReader {
   }
 
   /**
-   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. Later
-   * data alone does not prove a sync, because the blocks of a write may reach disk in any order.
+   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. The
+   * mere presence of later data proves nothing, because blocks may reach the disk in any order.
    */
   async findSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
     this.#synced ??= await this.#readSyncedExtent(end, numberMin);
@@ -171,7 +172,7 @@ export class SegmentReader {
 
 export interface WriteGroupDamage {
   readonly problem: string;
-  /** Relative to the start of the write group, like the offsets in `corruptRecords`. */
+  /** The offset of the problem. This and `corruptRecords` are relative to the write group. */
   readonly offset: number;
   /** The offsets of the records with corrupt slot values. Undefined if anything else is corrupt. */
   readonly corruptRecords: ReadonlySet<number> | undefined;
@@ -183,14 +184,17 @@ export function findDamage(
   at: number,
   header: WriteGroupHeader,
 ): WriteGroupDamage | undefined {
-  let first: { problem: string; offset: number } | undefined;
+  let firstProblem: { problem: string; offset: number } | undefined;
   let isFatal = false;
-  const lost = new Set<number>();
+  const corruptRecords = new Set<number>();
   const areHeadersValid = forEachRecord(memory, at, header, (record) => {
     if (isValueIntact(memory.bytes, record)) return true;
     const suffix = isSlotRecord(record) ? ` of slot ${record.slot}` : '';
-    first ??= { problem: `a value${suffix} fails its checksum`, offset: record.valueAt - at };
-    lost.add(record.at - at);
+    firstProblem ??= {
+      problem: `a value${suffix} fails its checksum`,
+      offset: record.valueAt - at,
+    };
+    corruptRecords.add(record.at - at);
     isFatal ||= !isSlotRecord(record);
     return true;
   });
@@ -198,7 +202,7 @@ export function findDamage(
     const problem = 'the record headers fail their checksum';
     return { problem, offset: groupHeaderBytes, corruptRecords: undefined };
   }
-  return first && { ...first, corruptRecords: isFatal ? undefined : lost };
+  return firstProblem && { ...firstProblem, corruptRecords: isFatal ? undefined : corruptRecords };
 }
 
 export const shiftOffsets = (offsets: ReadonlySet<number>, by: number): ReadonlySet<number> =>

@@ -23,6 +23,7 @@ export class SlotTable {
     const lastSlot = this.#count === 0 ? -1 : (this.#slots[this.#count - 1] as number);
     if (entry.slot > lastSlot) return this.#push(entry);
     const previous = this.find(entry.slot);
+    // A vote never replaces a decided value.
     if (previous !== undefined && previous.ballot === undefined && entry.ballot !== undefined)
       return;
     this.#outOfOrder.set(entry.slot, entry);
@@ -35,7 +36,7 @@ export class SlotTable {
   #findSorted(slot: Slot): ValueLocation | undefined {
     let low = 0;
     let high = this.#count;
-    // Slots are usually consecutive, in which case the first probe hits.
+    // Binary search, starting where `slot` would be if the slots were consecutive, as is usual.
     let i = Math.min(Math.max(0, slot - (this.#slots[0] as number)), Math.max(0, high - 1));
     while (low < high) {
       const probed = this.#slots[i] as number;

@@ -15,10 +15,7 @@ export class AppendLocations {
   #words = new Uint32Array(2 * capacityMin);
   #count = 0;
 
-  /**
-   * Adds a record's location, unless it equals the previous one. Records of one append share a
-   * location.
-   */
+  /** Adds a location, unless it repeats the last one. All records of an append share a location. */
   push(segment: number, offset: number): void {
     const end = 2 * this.#count;
     if (this.#words[end - 2] === segment && this.#words[end - 1] === offset) return;

@@ -72,8 +72,8 @@ export class Compactor {
   #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
   /**
-   * Set on each use of the log. An idle log is not compacted, to avoid copying the same data
-   * forever.
+   * Set on each use of the log. Compaction requires activity, because it could otherwise copy an
+   * idle log's live records forever.
    */
   #hasActivity = false;
   #isStopped = false;

@@ -45,8 +45,8 @@ export class GroupLog implements LogStore {
   readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
   /**
-   * The error of a rejected append. Until that append's callback runs, later appends fail with it
-   * too.
+   * The error of an append that was rejected for lack of capacity. Until that append's callback
+   * runs, later appends fail with the same error.
    */
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
@@ -78,8 +78,8 @@ export class GroupLog implements LogStore {
       });
       return;
     }
-    const hasTruncation = this.#isTruncationPending && records.length > 0;
-    if (hasTruncation) this.#isTruncationPending = false;
+    const includesTruncation = this.#isTruncationPending && records.length > 0;
+    if (includesTruncation) this.#isTruncationPending = false;
     const { pendingAppends } = this.#owner;
     pendingAppends.push(records);
     this.#storage.append(writeGroup, (error) => {
@@ -87,15 +87,15 @@ export class GroupLog implements LogStore {
       requires(() => completed === records, "file-13 a replica's appends complete in call order");
       // If the append failed, so did its truncation. Include the truncation again when the replica
       // retries.
-      if (hasTruncation && error !== undefined) this.#isTruncationPending = true;
+      if (includesTruncation && error !== undefined) this.#isTruncationPending = true;
       done(error);
     });
   }
 
   /**
-   * Builds one atomic append from `records` and any pending truncation. They must be stored
-   * together, because `records` may mark truncated slots as decided (`decided-through`). Without
-   * the truncation, the log could have decided slots with no value.
+   * Builds one atomic append from `records` and any pending truncation. A `decided-through` record
+   * may mark truncated slots as decided. If it were stored without the truncation, the log could
+   * have decided slots with no value.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;

@@ -1,4 +1,7 @@
-/** Counts the live (still needed) bytes in each segment file, which compaction must copy out. */
+/**
+ * Counts the live (still needed) bytes in each segment file of a log. Compaction must copy these
+ * bytes before it can delete the segment.
+ */
 
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();

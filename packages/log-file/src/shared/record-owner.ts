@@ -1,7 +1,7 @@
 /**
- * The in-memory state of one replica in a log that several replicas share (for other logs, see
- * LogState). The replica is the "owner" of its records. Its store ID identifies it as an acceptor:
- * when that ID changes, the replica becomes a new acceptor without promises or undecided votes.
+ * The in-memory state of one replica in a log that several replicas share. (An unshared log uses
+ * `LogState`.) The replica is the *owner* of its records. Its *store ID* identifies it as an
+ * acceptor: with a new store ID, the replica has no promise and no undecided votes.
  */
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
@@ -18,7 +18,7 @@ export const recordBytesOf = ({ length }: { readonly length: number }): number =
   recordHeaderBytes + length;
 
 export class RecordOwner {
-  /** Stored in the header of each of this replica's records. */
+  /** The owner ID, which is stored in the header of each of this replica's records. */
   readonly id: number;
   readonly group: string;
   readonly replica: ReplicaId;
@@ -31,12 +31,12 @@ export class RecordOwner {
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly metadata = new MetadataRecords();
-  /** The slots with a "lost" value, meaning a corrupt one that fails its checksum. */
+  /** The slots whose values are *lost*, meaning that they fail their checksums. */
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**
-   * True if the end of the log was lost and recovery restored the metadata. The replica's own
-   * appends may then lack that metadata.
+   * True if recovery restored `metadata` after the end of the log was lost. A replay must then
+   * finish with `metadata`, which may be newer than the surviving appends.
    */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
@@ -197,6 +197,9 @@ export class RecordOwner {
 const isValue = (record: LogRecord): record is Extract<LogRecord, { kind: 'vote' | 'decided' }> =>
   record.kind === 'vote' || record.kind === 'decided';
 
-/** A vote that compaction has copied may replace only a vote of the same ballot: its original. */
+/**
+ * True if compaction may copy a value with ballot `next` over one with ballot `previous`. A vote
+ * may replace only a vote of the same ballot. A decided value (no ballot) may replace anything.
+ */
 const mayRelocateOver = (previous: Ballot | undefined, next: Ballot | undefined): boolean =>
   next === undefined || (previous !== undefined && sameBallot(previous, next));

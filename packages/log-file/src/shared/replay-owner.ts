@@ -28,11 +28,13 @@ export async function replayOwnerRecords(
     ({ relocated, slot }) => relocated && slot >= owner.requestedFirstSlot,
   );
   await withPinnedSegments(segments, async () => {
-    // Replay the metadata of deleted segment files first, so that newer records override it.
+    // If some of the owner's records were in segment files that have been deleted, replay the
+    // metadata from memory. Do this first, so that newer records override it.
     if (owner.hasAppendsBefore(oldestSequence))
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
+    // The appends may lack metadata that recovery restored after the end of the log was lost.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
   finish(owner.metadata.promise);
@@ -99,7 +101,7 @@ function replayAppend(
       if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesValidThrough)
         return true;
       if (lost.has(stored.at)) {
-        // The value fails its checksum. It may have become corrupt since the log was opened.
+        // Record the checksum failure. The value may have been intact when the log was opened.
         const valueAt = header.offset + stored.valueAt - at;
         owner.markLost(slot, ballot, { segment: sequence, offset: valueAt });
         return true;

@@ -108,8 +108,8 @@ export class SharedLogState extends SegmentCatalog {
       const owner = this.owners.get(id);
       const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
-      // A replica that appended nothing to the lost tail has lost no votes. Omit the marker's
-      // `lost-tail` record for it, which would make it abstain.
+      // An owner whose log position still matches the marker has lost no records. Omit the marker's
+      // `lost-tail` record for that owner, because the record would make it abstain.
       const isIntact =
         first?.kind === 'owner' &&
         first.owner.position === owner?.position &&

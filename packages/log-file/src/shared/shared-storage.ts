@@ -18,7 +18,7 @@ import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** Groups are limited because each segment starts with about 1 KiB of metadata per group. */
+/** The number of groups is limited because each segment starts with about 1 KiB for each group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
@@ -29,15 +29,15 @@ export class SharedStorage {
   readonly #compactor: Compactor;
   readonly #openGroups = new Set<string>();
   /** The space that each open group wants left on the volume for its next snapshot. */
-  readonly #headrooms = new Map<string, number>();
+  readonly #headroomBytesByGroup = new Map<string, number>();
   #nextOwnerId: number;
   #pendingOwnerCount = 0;
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
     const { state, appender, context, pool } = components;
-    // Replicas refuse commands once free space falls to the reserve, so compaction must start
-    // earlier. Ignore a reserve that exceeds `storeBytesMax`, because compaction could never free
-    // that much.
+    // Replicas refuse commands once free space falls to `logReserveBytes`, so `isLowOnSpace` starts
+    // compaction before that point. Ignore a reserve that exceeds `storeBytesMax`, because
+    // compaction could never free that much.
     const { logReserveBytes } = context.limits;
     const reserveBytes = logReserveBytes <= options.storeBytesMax ? logReserveBytes : 0;
     this.directory = components.directory;
@@ -108,7 +108,7 @@ export class SharedStorage {
 
   releaseOwner({ group }: RecordOwner): void {
     this.#openGroups.delete(group);
-    this.#headrooms.delete(group);
+    this.#headroomBytesByGroup.delete(group);
   }
 
   append(writeGroup: WriteGroup, done: (error?: RslError) => void): void {
@@ -125,7 +125,7 @@ export class SharedStorage {
   /** Returns an error if an append must be rejected. One segment is reserved for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
     const { waitingBytesMax } = this.options;
-    const segmentBytes = this.#compactionBytes;
+    const compactionBytes = this.#compactionBytes;
     const { appender, pool } = this.#components;
     if (appender.failure !== undefined) return undefined;
     if (bytes > appendBytesMax) {
@@ -134,12 +134,13 @@ export class SharedStorage {
     // Limit the total pending bytes here, because each replica limits only its own appends.
     if (appender.waitingBytes > waitingBytesMax)
       return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
-    // Fast path: a spare (preallocated) segment provides the space that compaction needs.
-    if (pool.bytesUsed >= segmentBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    // Use the estimate, which ignores earlier allocation failures. Only a new attempt to allocate
-    // can show that space is available again.
+    // Fast path: the append fits in the current segment, and the pool's preallocated segments
+    // provide the space that compaction needs.
+    if (pool.bytesUsed >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
+    // Unlike `bytesFree`, the estimate ignores earlier allocation failures. This lets an append try
+    // to allocate again, which is the only way to find out that space has been freed.
     const freeBytes = pool.estimatedBytesFree;
-    if (freeBytes - bytes >= segmentBytes) return undefined;
+    if (freeBytes - bytes >= compactionBytes) return undefined;
     this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
   }
@@ -166,8 +167,8 @@ export class SharedStorage {
   leaveFree({ group }: RecordOwner, volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume) return;
-    this.#headrooms.set(group, bytes);
-    pool.setHeadroom(Math.max(...this.#headrooms.values()));
+    this.#headroomBytesByGroup.set(group, bytes);
+    pool.setHeadroom(Math.max(...this.#headroomBytesByGroup.values()));
     appender.onSpaceAvailable();
   }
 

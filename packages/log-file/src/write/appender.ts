@@ -42,7 +42,13 @@ export interface AppenderContext extends SegmentRotatorContext {
   onProgress(this: void, hasRotated: boolean): void;
 }
 
-/** An append, a sync marker (no `done`), a store ID change, or an empty append (only `done`). */
+/**
+ * One of the following:
+ * - an append: `writeGroup` and `done`
+ * - an empty append: only `done`
+ * - a sync marker: only `writeGroup`
+ * - a change of the store ID (the log's identity): `planIdChange` and `done`
+ */
 interface QueueEntry {
   readonly writeGroup?: WriteGroup | undefined;
   readonly done?: AppendCallback | undefined;
@@ -86,6 +92,7 @@ export class Appender {
       context.writer.setBuffer(buffer.index, buffer.sharedBuffer);
     }
     const { current } = this.#catalog;
+    // A segment that holds only its header block still needs its carry-over.
     if (current.end === blockBytes && !this.#catalog.hasOldStoreId(current)) {
       this.#addCarryOver(this.#catalog.buildCarryOver());
     }
@@ -130,7 +137,7 @@ export class Appender {
     this.#scheduleMarker();
   }
 
-  /** Queues a change of the store ID (the log's identity). Only later appends use the new ID. */
+  /** Queues a change of the store ID. Only later appends use the new ID. */
   changeStoreId(planIdChange: () => StoreIdChange, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) return queueMicrotask(() => done(failure));
@@ -138,10 +145,10 @@ export class Appender {
     this.#scheduleAdvance();
   }
 
-  /** Retries work that may have failed for lack of disk space, or had to wait for a read. */
+  /** Retries background work that was blocked by a full disk or by a read in progress. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
-    // Reclaim segments here too. Appends normally trigger reclaiming, but a full log gets none.
+    // Segments are normally reclaimed after each write, but a full log has no writes.
     this.#reclaimer.reclaimNext();
     this.#context.pool.adjust();
     this.#scheduleMarker();
@@ -158,7 +165,7 @@ export class Appender {
     this.#markers.cancel();
   }
 
-  /** The caller must call `drain` first. */
+  /** Closes the active segment file. Call `drain` first. */
   close(): void {
     this.#failure ??= closedError();
     this.#rotator.close();
@@ -168,7 +175,7 @@ export class Appender {
     if (this.#queue.length > 0) this.#queue.push({ done });
     else if (this.#filling.usedBytes > 0) {
       this.#filling.callbacks.push(done);
-      // The buffer may hold only a new segment's carry-over, for which no write is scheduled.
+      // Schedule a write. None is scheduled yet if the buffer holds only a carry-over.
       this.#scheduleAdvance();
     } else if (this.#inFlight !== undefined) this.#inFlight.callbacks.push(done);
     else queueMicrotask(() => done());
@@ -284,6 +291,7 @@ export class Appender {
 
   #onWritten(batch: WriteBuffer): void {
     if (this.#failure !== undefined) return;
+    // Preserve this counter: `applyWriteGroup` rewinds it, but later write groups may be buffered.
     const { nextGroupNumber } = this.#catalog;
     for (const { at, header } of batch.writeGroups()) {
       this.#catalog.applyWriteGroup(batch.segment, batch.memory, at, header);
@@ -331,7 +339,8 @@ export class Appender {
       if (this.#reclaimer.isReclaimPending) return;
       const canFreeSegments = this.#space.hasNewlyObsoleteSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
-        // Write a sync marker first: its header records that those segments are no longer needed.
+        // Obsolete segments can be freed only after a write has recorded them as obsolete. Write a
+        // sync marker for that purpose.
         this.#addToBuffer(buildWriteGroup([]), false);
         return;
       }
@@ -355,10 +364,7 @@ export class Appender {
     this.#advance();
   }
 
-  /**
-   * Adds the carry-over to the buffer, growing the buffer if necessary. A log shared by many groups
-   * can have a large carry-over.
-   */
+  /** Adds the carry-over to the buffer, growing the buffer if necessary. */
   #addCarryOver(carryOver: WriteGroup): void {
     if (this.#filling.size < carryOver.bytes + blockBytes) {
       this.#filling.grow(carryOver.bytes + blockBytes);

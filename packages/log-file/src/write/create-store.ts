@@ -41,7 +41,7 @@ export async function createStore(
   const { segmentBytes, writeBytesMax } = sizes;
   const temp = tempFile(directory, 1);
   const preallocate: FileTask = { kind: 'preallocate', temp, file: spare, bytes: segmentBytes };
-  // Yield between steps, or other replica groups on this thread could hit their election timeouts.
+  // Yield between steps, so as not to block other groups on this thread and trigger elections.
   for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
   const header = encodeSegmentHeader({
     sequence: 1,
@@ -76,6 +76,7 @@ export function removeUnfinishedStore(
   files.syncDirectory(directory);
 }
 
+/** True if the file has only zeros after its first block, which holds the header. */
 export function isEmptySegment(file: string): boolean {
   const fd = fs.openSync(file, 'r');
   try {

@@ -1,11 +1,12 @@
 /**
  * Repairs a corrupt log by discarding its *head*: everything up to the end of the last damaged
- * part. This is safe under two conditions:
- * - Every slot is either included in a snapshot or has a record after the damage.
+ * part. This is safe if both of these conditions hold:
+ * - Every slot either is included in a snapshot or has a record after the damage.
  * - The promise and the other metadata survive, either in a later segment (log file) or in the end
  *   marker (a separate record of how far the log was durable).
  *
- * If the repair is interrupted, it runs again the next time the log is opened.
+ * Every segment must start with a *carry-over*, which repeats the log's metadata. If the repair is
+ * interrupted, it runs again the next time the log is opened.
  */
 import { CorruptionError } from '@rsl/core';
 import type { OpenContext, Slot } from '@rsl/core/protocol';
@@ -40,8 +41,8 @@ export async function discardDamagedHead(
   cause: unknown,
 ): Promise<boolean> {
   const { directory, identity, marker, files, logger } = repair;
-  // Only an unshared log has records under owner ID 0. A shared log is not repaired, because its
-  // head holds the slots of many groups, which no single snapshot includes.
+  // A single replica's log keeps its records under owner ID 0. A log that several groups share has
+  // no such owner and is not repaired, because no single snapshot could replace its head.
   const records = marker.records.get(0) ?? [];
   const group = records.find((record) => record.kind === 'configuration')?.membership.group;
   if (group === undefined || marker.store !== identity.store) return false;
@@ -51,12 +52,13 @@ export async function discardDamagedHead(
   const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
   const [oldest] = runs;
   if (oldest === undefined) return false;
+  // The end marker's `lost-tail` record gives the highest slot in which the log may have a vote.
   const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
   const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
   const slots = new Set(runs.flatMap((run) => run.slots));
   for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
     if (!slots.has(slot)) return false;
-  // Give up if the end marker is older than a discarded write group, whose metadata it could lack.
+  // Give up if the end marker predates a discarded write group, as the marker could lack metadata.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
   if (!first.isCarryOver && segment.header.store !== marker.store) return false;
@@ -87,8 +89,8 @@ async function findIntactRuns(
       const header = readSegmentHeader(block);
       if (typeof header === 'string') break;
       const mismatch = findSegmentMismatch(header, sequence, size, identity);
-      // Give up if the file is from another log. An operator misplaced it, and it must not be
-      // deleted.
+      // A wrong file size (`isReadable`) is ordinary damage. Any other mismatch means that the file
+      // was misplaced or renamed, so give up rather than delete it.
       if (mismatch !== undefined) return mismatch.isReadable ? runs : [];
       const end = next?.header.previousEnd;
       const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
@@ -106,7 +108,8 @@ async function findIntactRuns(
 
 /**
  * Returns the run at the end of `segment`, if any. `end` is the offset at which the data ends. It
- * is undefined for the newest segment, which may end in a torn write.
+ * is undefined for the newest segment, which may end in a torn write. A run without a carry-over
+ * must start at or after `resumeOffsetMin`, to leave room for writing one.
  */
 async function findLastRun(
   segment: Segment,
@@ -119,11 +122,16 @@ async function findLastRun(
     let first = await reader.findNextHeader(blockBytes, 1);
     while (first !== undefined && first.offset < (end ?? Infinity)) {
       const run: Run = { segment, first, slots: [], decidedThrough: 0 };
-      const scan = await reader.scan(first.offset, first.number, collect(run, snapshotSlot), end);
+      const scan = await reader.scan(
+        first.offset,
+        first.number,
+        collectInto(run, snapshotSlot),
+        end,
+      );
       const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
-      const hasRoom = first.isCarryOver || first.offset >= resumeOffsetMin;
-      if (hasRoom && scan.end > first.offset && scan.end >= syncedEnd) return run;
-      first = hasRoom
+      const hasRoomForCarryOver = first.isCarryOver || first.offset >= resumeOffsetMin;
+      if (hasRoomForCarryOver && scan.end > first.offset && scan.end >= syncedEnd) return run;
+      first = hasRoomForCarryOver
         ? await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1)
         : await reader.findNextHeader(resumeOffsetMin, first.number);
     }
@@ -133,7 +141,7 @@ async function findLastRun(
   }
 }
 
-const collect =
+const collectInto =
   (run: Run, snapshotSlot: Slot): WriteGroupVisitor =>
   (memory, at, header) => {
     forEachRecord(memory, at, header, (stored) => {

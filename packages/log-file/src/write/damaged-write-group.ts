@@ -1,6 +1,7 @@
 /**
- * Repairs a log that has one unreadable write group (atomic append) and no snapshot to make up for
- * it. That write group, the *hole*, is overwritten with a substitute, which contains:
+ * Repairs a log in which one write group (atomic append) is unreadable, when no snapshot can
+ * replace the lost records. That write group, the *hole*, is overwritten with a substitute, which
+ * contains:
  * - the metadata from the end marker (a separate record of how far the log was durable);
  * - a deliberately corrupt value for each *doubtful* slot, meaning a slot whose newest record may
  *   have been in the hole.
@@ -24,7 +25,7 @@ import type { RepairContext } from './lost-tail.ts';
 
 /** Limits the memory for doubtful slots. The hole rarely has room for this many records anyway. */
 const doubtfulSlotsMax = 100_000;
-/** The checksum of an empty value is 0, so every reader finds this value corrupt. */
+/** A value that always fails verification: the correct checksum of empty bytes is 0. */
 const corruptValue = { bytes: new Uint8Array(0), checksum: 1 };
 
 /** The place of the unreadable write group: from the end of `previous` to the offset `end`. */
@@ -40,9 +41,11 @@ interface Hole {
  */
 export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
   const { identity, marker, files, logger } = repair;
-  // This check also excludes shared logs, which have no records under owner ID 0.
-  const isMember = marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
-  if (!isMember || marker.store !== identity.store) return false;
+  // A single replica's log keeps its records under owner ID 0. A log that several groups share has
+  // no such owner, so this check also excludes shared logs.
+  const hasConfiguration =
+    marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
+  if (!hasConfiguration || marker.store !== identity.store) return false;
   const segments = openSegments(repair);
   const survey = new Survey(marker);
   for (const [i, segment] of segments.entries())
@@ -68,7 +71,10 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
   });
   sealWriteGroup(memory, 0, end - offset, segment.checksumSeed);
   const { file } = segment;
-  logger.warn({ file, offset }, 'a write in the log is corrupt, and needs a peer; check the disk');
+  logger.warn(
+    { file, offset },
+    'a write in the log is corrupt, so its slots must be fetched from a peer; check the disk',
+  );
   const fd = files.open(file, 'existing');
   try {
     files.write(fd, memory.bytes, offset);
@@ -123,10 +129,11 @@ async function surveySegment(
     if (scan.end >= syncedEnd) return true;
     if (survey.hole !== undefined || last.header === undefined) return false;
     const number = scan.nextGroupNumber + 1;
-    const resume = await reader.findNextHeader(scan.end, number);
-    const isLast = next?.firstGroupNumber === number && !next.followsLostTail;
-    if (!isLast && resume?.number !== number) return false;
-    const holeEnd = isLast || resume === undefined ? syncedEnd : resume.offset;
+    const headerAfterHole = await reader.findNextHeader(scan.end, number);
+    const endsSegment = next?.firstGroupNumber === number && !next.followsLostTail;
+    if (!endsSegment && headerAfterHole?.number !== number) return false;
+    const holeEnd =
+      endsSegment || headerAfterHole === undefined ? syncedEnd : headerAfterHole.offset;
     survey.startHole({ segment, previous: last.header, end: holeEnd });
     scan = await reader.scan(holeEnd, number, visit, end);
     return scan.end >= syncedEnd;
@@ -145,7 +152,7 @@ class Survey {
   readonly #doubtful = new Set<Slot>();
   #checkedThrough: Slot = 0;
   #decidedThrough: Slot = 0;
-  #isFirst = true;
+  #isFirstWriteGroup = true;
   #hasOverflowed = false;
 
   constructor(marker: EndMarker) {
@@ -163,8 +170,11 @@ class Survey {
   }
 
   visit(segment: Segment, memory: ByteView, at: number, header: WriteGroupHeader): void {
-    const isReplayed = this.#isFirst || !header.isCarryOver || segment.header.followsLostTail;
-    this.#isFirst = false;
+    // A carry-over repeats earlier metadata at the start of a segment. Replay uses it only if the
+    // write groups before it are missing.
+    const isReplayed =
+      this.#isFirstWriteGroup || !header.isCarryOver || segment.header.followsLostTail;
+    this.#isFirstWriteGroup = false;
     forEachRecord(memory, at, header, (stored) => {
       const record = isSlotRecord(stored) ? undefined : decodeRecord(memory, stored);
       if (record !== undefined && isReplayed) this.#metadata.apply(record);
@@ -179,26 +189,26 @@ class Survey {
   }
 
   /**
-   * Returns the substitute's records, or undefined if too many slots are doubtful or the end marker
-   * has no bounds on the votes.
+   * Returns the substitute's records. Returns undefined if too many slots are doubtful, or if the
+   * end marker lacks the `lost-tail` record, which bounds the slots and ballots of the log's votes.
    */
   buildSubstitute(): FileRecord[] | undefined {
     const saved = this.#marker.records.get(0) ?? [];
-    const votes = saved.find((record) => record.kind === 'lost-tail');
-    if (votes === undefined) return undefined;
-    this.#markDoubtfulThrough(Math.max(votes.through, this.#decidedThrough));
+    const voteBounds = saved.find((record) => record.kind === 'lost-tail');
+    if (voteBounds === undefined) return undefined;
+    this.#markDoubtfulThrough(Math.max(voteBounds.through, this.#decidedThrough));
     if (this.#hasOverflowed) return undefined;
     // Restoring the end marker's metadata is safe: any newer metadata comes after the hole, and
     // overrides it during replay.
     const surviving = this.#metadata.records();
     const records = saved.filter(
-      (record) => record !== votes && !surviving.some((one) => isDeepStrictEqual(one, record)),
+      (record) => record !== voteBounds && !surviving.some((one) => isDeepStrictEqual(one, record)),
     );
-    const vote = { ballot: votes.ballot, value: corruptValue };
+    const vote = { ballot: voteBounds.ballot, value: corruptValue };
     for (const slot of this.#doubtful) {
-      if (slot <= votes.through) records.push({ kind: 'vote', slot, vote });
-      // Mark the decision as corrupt too, or a surviving vote for another value could be mistaken
-      // for it.
+      if (slot <= voteBounds.through) records.push({ kind: 'vote', slot, vote });
+      // Add a corrupt decided value too. Otherwise a surviving vote for a different value could be
+      // mistaken for the decision.
       if (slot <= this.#decidedThrough)
         records.push({ kind: 'decided', slot, value: corruptValue });
     }

@@ -6,7 +6,7 @@ import type { Clock, Logger } from '@rsl/core';
 import { type FileTask, isDescriptorShortage } from '../format/file-system.ts';
 import type { IoCallback, Writer } from './writer.ts';
 
-const retryMs = 50;
+const retryIntervalMs = 50;
 const warningIntervalMs = 10_000;
 
 export class DescriptorWaiter {
@@ -25,8 +25,8 @@ export class DescriptorWaiter {
   }
 
   /**
-   * Schedules `retry` and returns true if `error` is a lack of descriptors and `stop` was not
-   * called.
+   * Schedules `retry` and returns true if `error` was caused by a lack of file descriptors. Returns
+   * false for any other error, and after `stop`.
    */
   retryLater(error: unknown, retry: () => void): boolean {
     if (this.#isStopped || !isDescriptorShortage(error)) return false;
@@ -37,7 +37,7 @@ export class DescriptorWaiter {
       this.#logger.warn({ err: error, directory: this.#directory }, message);
     }
     this.#retries.push(retry);
-    this.#stopTimer ??= this.#clock.everyMs(retryMs, () => this.#retryAll());
+    this.#stopTimer ??= this.#clock.everyMs(retryIntervalMs, () => this.#retryAll());
     return true;
   }
 

@@ -3,9 +3,7 @@ import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
 export const diskPollIntervalMs = 1_000;
-/**
- * The interval when free space is low. Snapshots and deletions can change the free space quickly.
- */
+/** The interval when space is low, as snapshots and deletions can change the free space quickly. */
 const urgentPollIntervalMs = 100;
 
 export interface ActiveFile {
@@ -32,7 +30,7 @@ export class DiskMonitor {
   #isPolling = false;
   /** Allocations that `#freeBytes` does not reflect yet. */
   #bytesToDeduct = 0;
-  /** Counts the updates that make the result of a poll in progress obsolete. */
+  /** Counts calls to `recordAllocation` and `measureNow`, which invalidate a poll in progress. */
   #updateCount = 0;
   #closed = false;
   /** How many more files the volume can hold, as of the last poll. */
@@ -69,12 +67,12 @@ export class DiskMonitor {
       this.#bytesToDeduct = 0;
       this.#updateCount += 1;
     } catch {
-      // As in `#refresh`, a problem with the directory is reported elsewhere.
+      // Keep the previous values. The next poll or write reports any problem with the directory.
     }
   }
 
-  pollIfDue(isSpaceShort = false): void {
-    const intervalMs = isSpaceShort ? urgentPollIntervalMs : diskPollIntervalMs;
+  pollIfDue(isSpaceLow = false): void {
+    const intervalMs = isSpaceLow ? urgentPollIntervalMs : diskPollIntervalMs;
     if (this.#options.clock.nowMs() - this.#polledAtMs >= intervalMs) this.poll();
   }
 
@@ -98,8 +96,8 @@ export class DiskMonitor {
       const stats = await fs.promises.statfs(this.#options.directory);
       const freeBytes = freeBytesOf(stats);
       this.freeInodes = freeInodesOf(stats);
-      // Do not add the size if a failed preallocation has deleted its temp file meanwhile, because
-      // statfs may already count that space as free.
+      // Do not add `tempBytes` if a failed preallocation has deleted its temp file meanwhile,
+      // because statfs may already count that space as free.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
       if (this.#updateCount === updateCountBefore) {
@@ -123,7 +121,8 @@ export class DiskMonitor {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'ENOTDIR') problem = error as Error;
     }
-    // During the `stat`, the log may have switched to a new file and reclaimed the old one.
+    // Ignore the problem if the log switched files during the `stat`, because the log itself may
+    // have removed the old file.
     const isStillActive = problem !== undefined && activeFile().file === file;
     if (problem && isStillActive && !this.#closed) onFileMissing(problem);
   }
@@ -139,7 +138,7 @@ async function allocatedBytesOf(files: readonly string[]): Promise<number> {
   return all.reduce((sum, stat) => sum + Math.min(512 * (stat?.blocks ?? 0), stat?.size ?? 0), 0);
 }
 
-/** A file system that does not report its size counts as unlimited. */
+/** Returns the free space. A file system that does not report its size counts as unlimited. */
 export const freeBytesOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
   blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;
 

@@ -57,7 +57,7 @@ const versionOf = (marker: Omit<EndMarker, 'records'>): string =>
 
 export class EndMarkerWriter {
   readonly #context: EndMarkerWriterContext;
-  /** The version in each copy, or undefined if the copy must be rewritten in any case. */
+  /** The version stored in each copy. Undefined forces that copy to be rewritten. */
   readonly #versions: (string | undefined)[];
   /** The copy to write next. The other copy is valid, and at least as new. */
   #nextCopy: number;
@@ -130,7 +130,7 @@ export class EndMarkerWriter {
       if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to write the end marker');
       this.#hasWarned = true;
-      // A lack of disk space or of file descriptors is temporary.
+      // Try again later if disk space or file descriptors have run out. Any other error is fatal.
       if (isDiskFullCode(code) || isDescriptorShortage(error)) return;
       this.#isStopped = true;
       onFailed(fileOperationError(directory, error as Error));
@@ -145,7 +145,7 @@ export class EndMarkerWriter {
       if (isMissing) files.syncDirectory(directory);
       const bytes = encodeEndMarker(marker, statFileId(fd));
       this.#delayMs = Math.max(delayMsMin, Math.ceil(bytes.length / bytesPerMsMax));
-      // A newly opened file is written from offset 0.
+      // `writeFile` writes at the file's current offset, which is 0 because it was just opened.
       if (isAsync) await promisify(fs.writeFile)(fd, bytes);
       else files.write(fd, bytes, 0);
     } finally {

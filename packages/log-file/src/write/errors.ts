@@ -27,11 +27,15 @@ export function diskFullError(directory: string, cause: Error): RslError {
   return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
 }
 
-export function appendLimitError(bytes: number, waiting: number, waitingMax: number): RslError {
+export function appendLimitError(
+  bytes: number,
+  waitingBytes: number,
+  waitingMax: number,
+): RslError {
   const isTooLarge = bytes > appendBytesMax;
   const problem = isTooLarge
     ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
-    : `${waiting} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
+    : `${waitingBytes} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
   const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
   const advice = 'use smaller or fewer appends, or raise the limit, then restart';
   return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });

@@ -60,8 +60,9 @@ export interface LogSetup<S extends SegmentCatalog> extends LockedDirectory {
 }
 
 export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
-  /** Whether this open created the log, and whether the log's files appear to be a copy. */
+  /** True if the log did not exist and has just been created. */
   readonly created: boolean;
+  /** Whether the log's files appear to be a copy. */
   readonly copied: CopyStatus;
   /** Identifies the file system; see `LogStore.leaveFree`. */
   readonly volume: string;

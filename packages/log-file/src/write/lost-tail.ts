@@ -1,6 +1,7 @@
 /**
- * Repairs a log that ends before its end marker (the separate record of how far it was durable).
- * The marker is unchanged until the repair is durable, so an interrupted repair is repeated.
+ * Repairs a log that has lost its newest records. The loss is revealed by the *end marker*, a
+ * separate record of how much of the log was durable. The marker is left unchanged until the repair
+ * is durable, so an interrupted repair runs again at the next start.
  */
 import { CorruptionError, type Logger } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
@@ -63,9 +64,9 @@ const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
 /**
  * Atomically adds a small segment that holds the records saved in the end marker.
  *
- * The log's position counts its write groups (atomic appends). The new write group is numbered so
- * that the position equals the marker's. Peers detect lost appends by comparing positions, so a
- * higher position could hide that appends after the marker were also lost.
+ * Afterwards the log's position (its count of atomic appends, or write groups) equals the marker's
+ * position. It must not be higher: peers detect lost appends by comparing positions, and would
+ * otherwise miss the loss of appends made after the marker was written.
  */
 export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
   const { directory, identity, marker, files, logger } = context;
@@ -80,8 +81,8 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // If the log is a copy, record the original's file ID. The copy is then still detected, even if
-    // none of the copied segments is left.
+    // A segment's header records the file's ID, so that a mismatch reveals a copied log. If this
+    // log is a copy, keep the original ID, because this segment may be the only one left.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -104,6 +105,7 @@ function encodeRepairSegment(
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
     size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
+    // A carry-over (repeated metadata) numbered n sets the position to n - 1.
     firstGroupNumber: marker.position + 1,
     previousEnd: previous?.end ?? 0,
     fileId: marker.fileId,

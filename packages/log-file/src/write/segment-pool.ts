@@ -1,8 +1,8 @@
 /**
  * Manages *spares*: preallocated or recycled files that are ready to become log segments. Because
  * space is allocated up front, a full disk is detected before any part of an append is written.
- * Other programs also cannot take the *reserve*, which is the space that the log keeps for
- * elections.
+ * Preallocation also keeps other programs from using the *reserve*, the space that the log sets
+ * aside for the writes of an election.
  *
  * Snapshots may be stored on the same volume. The space requested for them is the *headroom*. The
  * pool leaves the headroom unallocated, and deletes spares if necessary to restore it.
@@ -67,13 +67,13 @@ export class SegmentPool {
   readonly #writer: Writer;
   readonly #spares: Spare[];
   readonly #tempFiles = new Set<string>();
-  readonly #smallestBytes: number;
+  readonly #segmentBytesMin: number;
   #nextFileNumber: number;
   #isPreallocating = false;
   #isDeletingSpare = false;
   #allocatingBytes = 0;
   /** An `acquire` call that is waiting for the preallocation in progress. */
-  #waiter: (() => void) | undefined;
+  #waitingAcquire: (() => void) | undefined;
   #hasWarned = false;
   /** True if the last preallocation failed, even if the file system still reports free space. */
   #hasAllocationFailed = false;
@@ -84,11 +84,12 @@ export class SegmentPool {
     this.#options = options;
     this.#writer = writer;
     this.#spares = [...options.spares];
-    this.#smallestBytes = smallestSegmentBytes(options.segmentBytes);
+    this.#segmentBytesMin = smallestSegmentBytes(options.segmentBytes);
     const numbers = this.#spares.map(({ file }) => Number(/[0-9]+$/.exec(file)?.[0] ?? 0));
     this.#nextFileNumber = Math.max(0, ...numbers) + 1;
   }
 
+  /** The total size of the spares. */
   get bytesUsed(): number {
     return this.#spares.reduce((sum, { bytes }) => sum + bytes, 0);
   }
@@ -102,17 +103,29 @@ export class SegmentPool {
     return Math.max(0, this.#options.segmentFreeBytes() + this.bytesUsed);
   }
 
-  /** Unused preallocated space, plus as many new segments as the disk and the quota allow. */
+  /**
+   * The unused preallocated space, plus the space that the disk and `storeBytesMax` still allow.
+   */
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
-    const ownBytes = segmentFreeBytes() + this.bytesUsed;
-    // Elections may use the headroom, but commands may not. Commands need more free space than the
-    // reserve, so cap the estimate that includes the headroom at less than the reserve.
-    const electionBytes = Math.min(ownBytes + this.#allocatableBytes(0), 0.75 * reserveBytes);
-    return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.#headroomBytes));
+    const preallocatedBytes = segmentFreeBytes() + this.bytesUsed;
+    // Elections may use the headroom, but commands may not. Commands are refused while the free
+    // space is below the reserve, so let the headroom raise the result to at most 75% of the
+    // reserve.
+    const electionBytes = Math.min(
+      preallocatedBytes + this.#allocatableBytes(0),
+      0.75 * reserveBytes,
+    );
+    return Math.max(
+      0,
+      electionBytes,
+      preallocatedBytes + this.#allocatableBytes(this.#headroomBytes),
+    );
   }
 
-  /** The size of a new segment, unless less space than that is available. */
+  /**
+   * The preferred size of a new segment. The actual size is smaller if there is not enough space.
+   */
   get segmentBytes(): number {
     const { bytesInSegments, disk, segmentBytes } = this.#options;
     return segmentBytesFor(disk.freeBytes + bytesInSegments() + this.bytesUsed, segmentBytes);
@@ -120,7 +133,7 @@ export class SegmentPool {
 
   /** True if the volume has little space beyond the headroom. */
   get isVolumeLowOnSpace(): boolean {
-    return this.#volumeBytes(this.#headroomBytes) < lowSpaceSegments * this.segmentBytes;
+    return this.#volumeFreeBytes(this.#headroomBytes) < lowSpaceSegments * this.segmentBytes;
   }
 
   /** The files being preallocated. */
@@ -135,7 +148,8 @@ export class SegmentPool {
   setHeadroom(bytes: number): void {
     const { disk } = this.#options;
     // The headroom shrinks while a snapshot is written, and jumps when an old snapshot is deleted.
-    // Both events change the free disk space, so measure it again if the change could matter.
+    // Both events change the free disk space. Measure that space again after a large jump, or after
+    // any decrease if space is low.
     const riseBytes = bytes - this.#headroomBytes;
     if (riseBytes < 0 ? this.isVolumeLowOnSpace : riseBytes > disk.freeBytes / 8) disk.measureNow();
     this.#headroomBytes = bytes;
@@ -156,8 +170,8 @@ export class SegmentPool {
       else if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to preallocate a segment');
       this.#hasWarned = this.#hasAllocationFailed = spare === undefined;
-      const waiter = this.#waiter;
-      this.#waiter = undefined;
+      const waiter = this.#waitingAcquire;
+      this.#waitingAcquire = undefined;
       if (waiter !== undefined) waiter();
       else if (spare !== undefined) this.adjust();
     });
@@ -169,10 +183,10 @@ export class SegmentPool {
     const index = this.#spares.findLastIndex(({ bytes }) => bytes >= bytesMin);
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
     const retry = (): void => this.acquire(bytesMin, done);
-    if (this.#isPreallocating) return void (this.#waiter = retry);
+    if (this.#isPreallocating) return void (this.#waitingAcquire = retry);
     // Ignore the headroom, because an election may depend on the waiting append.
     const regularBytes = Math.min(this.segmentBytes, this.#allocatableBytes(0));
-    this.#allocate(Math.max(bytesMin, regularBytes, this.#smallestBytes), (error, spare) => {
+    this.#allocate(Math.max(bytesMin, regularBytes, this.#segmentBytesMin), (error, spare) => {
       if (spare !== undefined) this.#hasAllocationFailed = false;
       // Every spare is too small for this append, but deleting spares may free enough space.
       const couldFit = bytesMin <= this.#allocatableBytes(0) + this.bytesUsed;
@@ -207,9 +221,9 @@ export class SegmentPool {
   }
 
   /**
-   * True if another spare is needed, given the total size of the existing spares. They should add
-   * up to 1.5 times the reserve. If segments are smaller than the reserve, that would take too many
-   * files, so one spare is enough.
+   * True if another spare is needed, given the total size of the existing spares. The target is 1.5
+   * times the reserve. If segments are smaller than the reserve, the target is a single spare
+   * instead, to limit the number of files.
    */
   #needsSpare(spareBytes: number): boolean {
     const { reserveBytes, segmentBytes } = this.#options;
@@ -219,9 +233,9 @@ export class SegmentPool {
   /**
    * The size of the next spare to preallocate, or 0 for none.
    *
-   * If snapshots share the volume, its last free inode is used only for a spare that is larger than
-   * the oldest spare. `adjust` then deletes the oldest spare, so the log regains its reserve
-   * without needing more files.
+   * The volume's last free inode is normally left for a snapshot. The pool borrows that inode only
+   * to replace the oldest spare with a larger one, which helps to restore the reserve. `adjust`
+   * then deletes the oldest spare, which frees an inode again.
    */
   get #nextSpareBytes(): number {
     const { disk, reserveBytes, segmentBytes } = this.#options;
@@ -231,7 +245,7 @@ export class SegmentPool {
     const wantedBytes = 1.5 * reserveBytes - (this.bytesUsed - oldest.bytes);
     const freeBytes = Math.min(disk.freeBytes - this.#headroomBytes, this.#remainingQuotaBytes);
     const bytesMax = Math.min(wantedBytes, freeBytes, segmentBytes);
-    const bytes = bytesMax - (bytesMax % this.#smallestBytes);
+    const bytes = bytesMax - (bytesMax % this.#segmentBytesMin);
     return bytes > oldest.bytes ? bytes : 0;
   }
 
@@ -244,12 +258,14 @@ export class SegmentPool {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
     if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeLowOnSpace) return false;
-    const otherBytes = this.bytesUsed - spare.bytes;
-    if (!this.#needsSpare(otherBytes)) return true;
+    const otherSpareBytes = this.bytesUsed - spare.bytes;
+    if (!this.#needsSpare(otherSpareBytes)) return true;
     if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
     // if the spare is so large that smaller spares can replace it.
-    return segmentFreeBytes() + otherBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes;
+    return (
+      segmentFreeBytes() + otherSpareBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes
+    );
   }
 
   /** Deletes the oldest spare. If that fails, the file is unused until the log is reopened. */
@@ -271,15 +287,18 @@ export class SegmentPool {
     return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
   }
 
-  /** The free space of the volume beyond `headroomBytes`. The last inode is left for a snapshot. */
-  #volumeBytes(headroomBytes: number): number {
+  /**
+   * Returns the volume's free space beyond `headroomBytes`, or 0 if no inode is available. If there
+   * is headroom, the last inode is left for a snapshot.
+   */
+  #volumeFreeBytes(headroomBytes: number): number {
     const { freeBytes, freeInodes } = this.#options.disk;
     return freeInodes <= (headroomBytes > 0 ? 1 : 0) ? 0 : Math.max(0, freeBytes - headroomBytes);
   }
 
   #allocatableBytes(headroomBytes: number): number {
-    const bytes = Math.min(this.#volumeBytes(headroomBytes), this.#remainingQuotaBytes);
-    return bytes - (bytes % this.#smallestBytes);
+    const bytes = Math.min(this.#volumeFreeBytes(headroomBytes), this.#remainingQuotaBytes);
+    return bytes - (bytes % this.#segmentBytesMin);
   }
 
   #allocate(bytes: number, done: AcquireCallback): void {

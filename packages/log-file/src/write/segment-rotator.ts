@@ -71,6 +71,7 @@ export class SegmentRotator {
     const { directory, writeBytesMax } = this.#options;
     const previous = state.current;
     const carryOver = state.buildCarryOver();
+    // The first block holds the segment header.
     const neededBytes =
       blockBytes + roundUp(carryOver.bytes, blockBytes) + roundUp(bytes, blockBytes);
     const header: Omit<SegmentHeader, 'size'> = {
@@ -91,6 +92,7 @@ export class SegmentRotator {
     });
   }
 
+  /** Turns a preallocated spare file into the next segment, and directs writes to it. */
   #activate(
     spareFile: string,
     header: SegmentHeader,

@@ -24,8 +24,8 @@ export class SegmentSpace {
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    // Reject writes to a segment that was created before the log's random store ID changed, which
-    // happens after a rollback, for example.
+    // A segment accepts no more writes once the log's identity (its store ID) has changed, for
+    // example after a rollback.
     if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
@@ -37,8 +37,8 @@ export class SegmentSpace {
   }
 
   /**
-   * Returns the space that a write must leave free in the segment. Only a sync marker that frees
-   * older segments may use the last reserved block.
+   * Returns the space that a write must leave free in the segment. A sync marker may use the first
+   * reserved block. It may use the second only if writing the marker frees older segments.
    */
   reservedBytes(isMarker: boolean): number {
     if (this.#pool.hasSpare) return 0;
@@ -46,7 +46,9 @@ export class SegmentSpace {
     return this.hasNewlyObsoleteSegments() ? 0 : blockBytes;
   }
 
-  /** True if some segments are obsolete, but cannot be freed until a write records that on disk. */
+  /**
+   * True if some segments are obsolete, but cannot be freed until a write marks them as obsolete.
+   */
   hasNewlyObsoleteSegments(): boolean {
     const oldestNeeded = this.#catalog.oldestNeededSegment();
     const oldest = this.#catalog.segments[0]?.sequence ?? oldestNeeded;

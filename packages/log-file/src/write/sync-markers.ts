@@ -1,7 +1,8 @@
 /**
  * Schedules a sync marker (an append without records) when the log is idle. An append starts only
- * after the previous one is synced, so if a marker follows an invalid write, recovery knows that
- * the write is corrupt rather than torn by a crash. The marker also records the latest truncation.
+ * after the previous one is synced, so a marker proves that the write before it completed. If that
+ * write is invalid, recovery knows that it was corrupted later, not torn by a crash. The marker
+ * also records the latest truncation.
  */
 import type { Clock } from '@rsl/core';
 

@@ -9,7 +9,7 @@ import path from 'node:path';
 /** Each step frees `deleteStepBytes`, then pauses for `deleteStepMs`: about 60 MiB per second. */
 export const deleteStepBytes = 1024 * 1024;
 export const deleteStepMs = 16;
-/** Once this many files are pending, further ones are deleted without throttling. */
+/** Once this many files are pending, further files are deleted without throttling. */
 export const pendingDeletesMax = 64;
 /** Below this fraction of free disk space, throttling is disabled. */
 const freeSpaceRatioMin = 0.1;
@@ -60,6 +60,7 @@ export class ThrottledDeleter {
     return this.#pending.length > 0 ? deleteStepMs : Infinity;
   }
 
+  /** Frees `bytes` of the pending files without throttling, oldest file first. */
   freeNow(bytes: number): void {
     for (let remaining = bytes; remaining > 0; ) {
       const [oldest] = this.#pending;

@@ -1,7 +1,9 @@
 /**
- * Detects writes that `sync: 'none'` may have lost. Unsynced writes survive a process crash but not
- * a power failure, and a replica that forgets a vote can undo a decision. Before the first write, a
- * flag file records the kernel's boot ID. If the flag survives a reboot, the log fails to open.
+ * Detects whether writes made with `sync: 'none'` may have been lost. Unsynced writes survive a
+ * process crash but not a power failure, and a replica that forgets a vote can undo a decision.
+ *
+ * Before the first write, the log creates a flag file with the kernel's boot ID. The file is
+ * deleted once the log has been synced. If it still exists after a reboot, the log fails to open.
  */
 import fs from 'node:fs';
 import path from 'node:path';

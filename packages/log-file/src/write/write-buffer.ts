@@ -1,4 +1,7 @@
-/** Collects several write groups (each the records of one append) into one write to a log file. */
+/**
+ * Collects several *write groups* into one write to a segment (a log file). A write group holds the
+ * records of one atomic append.
+ */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
@@ -23,18 +26,20 @@ export class WriteBuffer {
   sharedBuffer: SharedArrayBuffer;
   memory: ByteView;
   segment: Segment;
-  /** The offset in `segment`, the log file being written, at which the write starts. */
+  /** The offset in `segment` at which the write starts. */
   start: number;
   usedBytes = 0;
   callbacks: AppendCallback[] = [];
   /** The part of `Appender.waitingBytes` (appended but not yet durable) that is in this buffer. */
   waitingBytes = 0;
-  /** True if this write holds data. A later write must then record that this one was synced. */
+  /**
+   * True if this write holds data, so that a later write (a *sync marker*) must record its fsync.
+   */
   needsSyncMarker = false;
   /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */
   oldestNeededSegment = 0;
   firstSlot: Slot = 1;
-  #lastGroupAt = -1;
+  #lastGroupOffset = -1;
 
   constructor(index: 0 | 1, bytes: number, segment: Segment) {
     this.index = index;
@@ -56,10 +61,13 @@ export class WriteBuffer {
     this.callbacks = [];
     this.waitingBytes = 0;
     this.needsSyncMarker = false;
-    this.#lastGroupAt = -1;
+    this.#lastGroupOffset = -1;
   }
 
-  /** True if `bytes` more fit in the buffer and the segment, leaving `reservedBytes` unused. */
+  /**
+   * True if `bytes` more fit in both the buffer and the segment, without using the segment's last
+   * `reservedBytes`.
+   */
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
@@ -91,7 +99,7 @@ export class WriteBuffer {
       syncedSegment: this.segment.sequence,
       syncedOffset: this.start,
     });
-    this.#lastGroupAt = this.usedBytes;
+    this.#lastGroupOffset = this.usedBytes;
     this.usedBytes += writeGroup.bytes;
     this.oldestNeededSegment = fields.oldestNeededSegment;
     this.firstSlot = fields.firstSlot;
@@ -109,11 +117,11 @@ export class WriteBuffer {
   }
 
   #sealLastGroup(end: number): void {
-    if (this.#lastGroupAt < 0) return;
+    if (this.#lastGroupOffset < 0) return;
     sealWriteGroup(
       this.memory,
-      this.#lastGroupAt,
-      end - this.#lastGroupAt,
+      this.#lastGroupOffset,
+      end - this.#lastGroupOffset,
       this.segment.checksumSeed,
     );
   }

@@ -1,4 +1,4 @@
-/** The file log's writer thread. Its blocking loop never returns to the event loop until exit. */
+/** The file log's writer thread. It runs one blocking loop and does not use the event loop. */
 import fs from 'node:fs';
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { FileTask } from '../format/file-system.ts';
@@ -17,8 +17,8 @@ const tasks: FileTask[] = [];
 let activeTaskSteps: Generator<void> | undefined;
 let writesDone = 0;
 /**
- * The file being written. Set only if this thread cannot use the log's descriptor, and must open
- * the file itself.
+ * The file being written. Set only on Deno, where this thread cannot use another thread's file
+ * descriptor and must open the file itself.
  */
 let target: WriteTarget | undefined;
 let targetFd: number | undefined;
@@ -42,6 +42,7 @@ for (;;) {
   const deleteWaitMs = deleter.runDueStep();
   const [task] = tasks;
   isIdle &&= writtenBytes === 0;
+  // Preallocation keeps pace with the writes, or runs when idle. All other tasks run at once.
   if (task !== undefined && task.kind !== 'preallocate') stepTask();
   else if (writtenBytes > 0) {
     preallocationDueBytes = task === undefined ? 0 : preallocationDueBytes + 2 * writtenBytes;
@@ -113,7 +114,8 @@ function stepTask(): void {
 }
 
 function* stepsOf(task: FileTask): Generator<void> {
-  // First free as much space from deleted files as this task needs, so disk usage does not grow.
+  // `deleter` normally frees the space of deleted files gradually. Before a preallocation, free as
+  // much as the new file needs, so that disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(Infinity);
   if (task.kind !== 'retire' || task.spare !== undefined || task.isUrgent)

@@ -27,7 +27,7 @@ export class InlineWriter implements Writer {
   readonly #files: FileSystem;
   readonly #defer: (run: () => void) => void;
   readonly #buffers: Uint8Array[] = [];
-  #preallocation: { readonly steps: Generator<void>; readonly finished: IoCallback } | undefined;
+  #preallocation: { readonly steps: Generator<void>; readonly onFinished: IoCallback } | undefined;
   #isClosed = false;
 
   constructor(files: FileSystem, defer: (run: () => void) => void) {
@@ -51,7 +51,7 @@ export class InlineWriter implements Writer {
       return tryIo(() => runTask(this.#files, task), deferCallback(done));
     // Zero-fill one chunk per event loop iteration. A whole file would block for too long.
     this.#finishPreallocation();
-    this.#preallocation = { steps: taskSteps(this.#files, task), finished: done };
+    this.#preallocation = { steps: taskSteps(this.#files, task), onFinished: done };
     this.#defer(() => this.#stepPreallocation());
   }
 
@@ -64,7 +64,7 @@ export class InlineWriter implements Writer {
       },
       (error) => {
         if (error !== undefined) this.#preallocation = undefined;
-        if (this.#preallocation === undefined) preallocation.finished(error);
+        if (this.#preallocation === undefined) preallocation.onFinished(error);
         else this.#defer(() => this.#stepPreallocation());
       },
     );
@@ -76,7 +76,7 @@ export class InlineWriter implements Writer {
     this.#preallocation = undefined;
     tryIo(() => {
       while (!preallocation.steps.next().done);
-    }, deferCallback(preallocation.finished));
+    }, deferCallback(preallocation.onFinished));
   }
 
   async close(): Promise<void> {
@@ -142,8 +142,8 @@ export class ThreadWriter implements Writer {
   }
 
   /**
-   * On Deno, tells the writer thread to open the file itself, because a descriptor there is valid
-   * only on the thread that opened it.
+   * Tells the writer thread to open the file itself. Only Deno needs this, because its file
+   * descriptors are valid only on the thread that opened them.
    */
   setTarget(target: WriteTarget): void {
     if ('deno' in process.versions) this.#send({ kind: 'set-target', target });

@@ -13,7 +13,7 @@ import {
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
 /** Most queues start with a small slab, since a connection may have queues for 1,000 groups. */
-export const firstSlabBytes = smallMessageBytesMax;
+export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
 const pooledSlabsMax = 64;
@@ -37,7 +37,7 @@ export class SlabPool {
 /** A contiguous run of bytes to write. */
 export interface Chunk {
   readonly bytes: Uint8Array;
-  /** The bytes that count toward the send queue's limit: those of frames, not control messages. */
+  /** How many bytes belong to frames. Control messages do not count toward the queue's limit. */
   readonly frameBytes: number;
   /** Set on the last chunk of a slab. The slab can be reused once this chunk is written. */
   slab: Buffer | undefined;
@@ -102,6 +102,7 @@ export class ChunkQueue {
     this.#bytes += bytes;
   }
 
+  /** Appends a control message whose body is a single number, such as a ping. */
   pushNumber(type: NumberType, number: number): void {
     const bytes = envelopeBytes + numberBodyBytes;
     const slab = this.#reserve(bytes);
@@ -164,7 +165,7 @@ export class ChunkQueue {
     this.#chunks.push({ bytes: part, frameBytes, slab: undefined, endsFrame: false });
   }
 
-  /** Returns a slab with `bytes` free. `position` is 'mid-frame' if a frame is partly queued. */
+  /** Returns a slab with `bytes` free. Pass 'mid-frame' if a frame is only partly queued. */
   #reserve(bytes: number, position: 'mid-frame' | 'frame-end' = 'frame-end'): Buffer {
     if (this.#slab !== undefined) {
       if (this.#slab.length - this.#dataEnd >= bytes) return this.#slab;
@@ -172,7 +173,7 @@ export class ChunkQueue {
     }
     this.#dataEnd = this.#chunkStart = 0;
     let size = this.#chunks.length === 0 ? this.#firstSlabBytes : slabBytes;
-    if (this.usesSmallSlabs) size = firstSlabBytes;
+    if (this.usesSmallSlabs) size = smallSlabBytes;
     this.#slab = this.#slabs.acquire(bytes <= size ? size : slabBytes);
     return this.#slab;
   }

@@ -3,8 +3,8 @@
  * writes, detects a dead peer, and closes on the first protocol violation.
  *
  * Two replica processes share a pair of connections, called lanes. The *bulk lane* carries large
- * messages, so that they do not delay the *votes lane*. A connection is *admitted* while a local
- * group lists the other end as a peer.
+ * messages, so that they do not delay the *votes lane*. A connection is *admitted* if its other end
+ * is a listed peer of a local Paxos group, or a client that has logged in.
  */
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
@@ -63,7 +63,7 @@ export class Connection<Hello = Handshake> {
   /** The host, without the port. */
   readonly remoteAddress: string | undefined;
   owner: ConnectionOwner<Hello>;
-  /** When the socket was accepted or dialed, in the time of the context's clock. */
+  /** When the socket was accepted or dialed, according to `context.time`. */
   openedAtMs: number;
   readonly #socket: SocketLike;
   readonly #context: ConnectionContext;
@@ -74,7 +74,7 @@ export class Connection<Hello = Handshake> {
   #splitter: FrameSplitter | undefined;
   /** Limits the bytes in flight. Set only on a bulk lane. */
   #pacer: Pacer | undefined;
-  #hasHandshake = false;
+  #hasReceivedHandshake = false;
   #hasSentHandshake = false;
   #closed = false;
   #paused = false;
@@ -82,15 +82,15 @@ export class Connection<Hello = Handshake> {
   #writing: WriteBatch | undefined;
   #writesStarted = 0;
   #writesFinished = 0;
-  /** The number of ticks since the last write began. */
-  #writeTicks = 0;
+  #ticksSinceWrite = 0;
   #flushScheduled = false;
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
   #unsentBytes = 0;
-  /** True if the last read since the previous tick ended in the middle of a frame. */
+  /** True if data has arrived since the previous tick, and ended in the middle of a frame. */
   #isMidFrame = false;
   #wroteAtMs: number;
+  /** The numbers of the ping and the pong to send with the next write. */
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
   #isAdmitted = false;
@@ -162,7 +162,10 @@ export class Connection<Hello = Handshake> {
     });
   }
 
-  /** Handles a flow control message for this bulk lane. The message arrived on the votes lane. */
+  /**
+   * Handles a flow control message about this bulk lane, received on the votes lane. A sender
+   * announces a byte offset with `mark`, and the receiver answers `reached` after reading that far.
+   */
   onOffset(type: OffsetType, offset: number): void {
     if (this.#closed) return;
     if (type === 'mark') this.#pacer?.onMark(offset);
@@ -176,7 +179,7 @@ export class Connection<Hello = Handshake> {
     this.#scheduler.usesSmallSlabs = true;
   }
 
-  /** True while a local group lists the peer. An admitted connection is never evicted. */
+  /** True if the other end is a listed peer or a logged-in client. It is then never evicted. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
@@ -215,7 +218,7 @@ export class Connection<Hello = Handshake> {
    * asynchronously even if the buffer has room, so it is considered blocked only after two ticks.
    */
   get #wasWriteBlocked(): boolean {
-    return this.security?.isEncrypted !== true || this.#writeTicks >= 2;
+    return this.security?.isEncrypted !== true || this.#ticksSinceWrite >= 2;
   }
 
   sendHandshake(bytes: Uint8Array): void {
@@ -258,7 +261,7 @@ export class Connection<Hello = Handshake> {
 
   /**
    * Treats a partly received frame on `other` as activity on this connection, because that frame
-   * can delay this connection's traffic. Call before `tick` on either connection.
+   * can delay this connection's traffic. Call this before calling `tick` on either connection.
    */
   shareActivityOf(other: Connection<Hello>): void {
     if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
@@ -292,9 +295,9 @@ export class Connection<Hello = Handshake> {
     const { nowMs } = this.#context.time;
     // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
     const unsentBytes = this.#socket.writableLength;
-    const isProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
-    if (isProgress) this.#liveness.recordActivity(nowMs);
-    this.#writeTicks += 1;
+    const hasWriteProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
+    if (hasWriteProgress) this.#liveness.recordActivity(nowMs);
+    this.#ticksSinceWrite += 1;
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
@@ -320,7 +323,7 @@ export class Connection<Hello = Handshake> {
     this.#socket.destroy();
   }
 
-  /** Sends `refusalHandshake`, if given, and queued data, then closes. Does not call the owner. */
+  /** Sends any `refusalHandshake` and the queued data, then closes. The owner is not notified. */
   closeGracefully(refusalHandshake?: Uint8Array): void {
     if (this.#closed) return;
     if (refusalHandshake !== undefined) this.sendHandshake(refusalHandshake);
@@ -373,11 +376,11 @@ export class Connection<Hello = Handshake> {
   }
 
   #receiveHandshake(bytes: Uint8Array): void {
-    if (this.#hasHandshake)
+    if (this.#hasReceivedHandshake)
       throw new WireViolation('early', 'the peer sent data before its handshake was accepted');
     const result = this.#helloReader.push(bytes);
     if (result === undefined) return;
-    this.#hasHandshake = true;
+    this.#hasReceivedHandshake = true;
     this.owner.onHandshake(this, result.handshake);
     if (result.rest.length > 0 && !this.#closed) {
       if (this.#splitter === undefined) throw new WireViolation('early', 'peer sent data too soon');
@@ -395,7 +398,8 @@ export class Connection<Hello = Handshake> {
       this.reportViolation(error);
       return;
     }
-    // This is a local bug, but we must close: the splitter has lost its position in the stream.
+    // Any other error is a local bug. Close anyway, because the exception interrupted the splitter,
+    // which no longer knows where the next frame starts.
     this.#abort(`frame handler threw ${String(error)}`, new Error(String(error), { cause: error }));
     throw error;
   }
@@ -443,7 +447,7 @@ export class Connection<Hello = Handshake> {
     if (batch === undefined) return;
     this.#writing = batch;
     this.#writesStarted += 1;
-    this.#writeTicks = 0;
+    this.#ticksSinceWrite = 0;
     this.#wroteAtMs = this.#context.time.nowMs;
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;

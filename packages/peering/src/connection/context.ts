@@ -13,9 +13,7 @@ export interface ConnectionContext {
   readonly settings: LivenessSettings;
   readonly time: PauseTolerantClock;
   readonly log: RateLimitedLog;
-  /**
-   * Logs warnings that unauthenticated peers can trigger. Rate limited separately from `log`.
-   */
+  /** Logs warnings that unauthenticated peers can trigger. It has its own rate limit. */
   readonly strangerLog: RateLimitedLog;
   readonly counters: Counters;
   readonly slabs: SlabPool;

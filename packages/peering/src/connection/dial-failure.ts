@@ -25,7 +25,7 @@ export class DialError extends Error {
 
 const shownBytesMax = 48;
 
-/** The first bytes of a connection belong to none of the RSL protocols. */
+/** Thrown if the first bytes of a connection belong to none of the RSL protocols. */
 export class ForeignProtocolError extends FrameError {
   /** The first bytes, quoted. */
   readonly firstBytes: string;
@@ -50,7 +50,9 @@ export function escapeText(text: string, unsafe = /\p{C}/gu): string {
   });
 }
 
-/** Classifies what ended a connection before its handshake. No `error` means a clean close. */
+/**
+ * Classifies why a connection ended before its handshake. `error` is undefined on a clean close.
+ */
 export function describeDialError(error: NodeJS.ErrnoException | undefined): DialFailure {
   const closed = 'closed the connection during the handshake';
   if (error === undefined) return { reason: 'closed', description: closed };
@@ -76,7 +78,7 @@ export function describeDialError(error: NodeJS.ErrnoException | undefined): Dia
   return { reason: code === 'ETIMEDOUT' ? 'timeout' : 'unreachable', description };
 }
 
-const stalledPhases: Readonly<Record<DialPhase, string>> = {
+const timeoutDescriptions: Readonly<Record<DialPhase, string>> = {
   resolving: 'the resolve hook did not answer',
   connecting: 'no connection',
   tls: 'accepted the connection but did not complete the TLS handshake',
@@ -84,5 +86,8 @@ const stalledPhases: Readonly<Record<DialPhase, string>> = {
 };
 
 export function describeDialTimeout(phase: DialPhase, ms: number): DialFailure {
-  return { reason: 'timeout', description: `timed out: ${stalledPhases[phase]} within ${ms} ms` };
+  return {
+    reason: 'timeout',
+    description: `timed out: ${timeoutDescriptions[phase]} within ${ms} ms`,
+  };
 }

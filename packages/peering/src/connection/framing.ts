@@ -1,9 +1,15 @@
-/** Delimits the messages in a byte stream by prefixing each with a header, called the envelope. */
+/**
+ * Delimits the messages in a byte stream by prefixing each with a header, called the *envelope*.
+ * Several groups can share a connection between replicas, each on its own numbered *channel*.
+ */
 import { FrameError } from '@rsl/core';
 import { guestFrameBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 
-/** Each reason has a counter, `invalid.<reason>`. `early` means that a message came too soon. */
+/**
+ * Why a message is invalid. `early` means that it came too soon. Each reason has a counter,
+ * `invalid.<reason>`.
+ */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
 export class WireViolation extends FrameError {
@@ -36,11 +42,11 @@ export const envelopeTypes = {
   mark: 11,
   reached: 12,
 } as const;
-/** Flow control messages. Each carries a byte offset in the bulk data connection; see `Pacer`. */
+/** Flow control messages. Each carries a byte offset in the stream of bulk data; see `Pacer`. */
 export type OffsetType = 'mark' | 'reached';
 /** Messages whose body is one u32. They belong to no channel. */
 export type NumberType = 'ping' | 'pong' | OffsetType;
-/** Messages that manage a channel, which is one group's stream within a connection. */
+/** Messages that manage a channel. */
 export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberType>;
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
@@ -116,7 +122,7 @@ export interface SplitterEvents {
 /** The size of the largest message that a guest can send or receive, with its header. */
 export const smallMessageBytesMax = envelopeBytes + guestFrameBytesMax;
 const assemblyBytesMin = 64 * 1024;
-/** Larger assembly buffers are freed after use. This size holds a snapshot chunk or a batch. */
+/** The largest assembly buffer to keep for reuse. It can hold a snapshot chunk or a batch. */
 const reusedBufferBytesMax = 1280 * 1024;
 
 /**
@@ -245,6 +251,7 @@ export class FrameSplitter {
           `frame length ${length} not in 1..${this.#frameBytesMax}`,
         );
       }
+      // The channel must be nonzero on a connection with channels, and zero on any other.
       if (hasChannels !== channel > 0)
         throw new WireViolation('channel', `frame on invalid channel ${channel}`);
       return length;

@@ -18,7 +18,10 @@ export interface Handshake {
   readonly versionMax: number;
   /** Two processes share a *link* of two connections (lanes): one for votes, one for bulk data. */
   readonly lane: Lane;
-  /** An unknown flag in bits 16 to 31 must cause a refusal. One in bits 0 to 15 may be ignored. */
+  /**
+   * Feature flags. The receiver must refuse a handshake with an unknown flag in bits 16 to 31, but
+   * may ignore unknown flags in bits 0 to 15.
+   */
   readonly flags: number;
   readonly frameBytesMax: number; // The largest frame that the sender accepts.
   /** The link's number, assigned by the dialer. It is the same on both connections. */
@@ -86,7 +89,7 @@ const crcBytes = 4;
 export const handshakeBytesMax = 512;
 const kinds: readonly HandshakeKind[] = ['hello', 'welcome', 'refusal'];
 const lanes: readonly Lane[] = ['votes', 'bulk'];
-const processPattern = /^[0-9a-f]{16}$/;
+const processIdPattern = /^[0-9a-f]{16}$/;
 
 /**
  * Derives a process's ID from its secret. Anyone can learn the ID by connecting to the process. A
@@ -98,7 +101,10 @@ export function processIdOf(secret: string): string {
 
 /** Encodes a handshake, including its checksum. */
 export function encodeHandshake(handshake: Handshake): Buffer {
-  requires(() => processPattern.test(handshake.processId), 'peering-7 a process ID is well formed');
+  requires(
+    () => processIdPattern.test(handshake.processId),
+    'peering-7 a process ID is well formed',
+  );
   const length = fixedBytes + crcBytes;
   const bytes = Buffer.alloc(length);
   bytes.writeUInt32LE(magic, 0);
@@ -116,7 +122,10 @@ export function encodeHandshake(handshake: Handshake): Buffer {
   return bytes;
 }
 
-/** Throws FrameError if `bytes` is malformed. Ignores extra fields added by a later version. */
+/**
+ * Decodes a handshake, ignoring any fields added by a later version. Throws FrameError if `bytes`
+ * is malformed.
+ */
 export function decodeHandshake(bytes: Buffer): Handshake {
   const length = checkPrefix(bytes);
   checkField(length === bytes.length, 'length');

@@ -45,7 +45,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Records that we send a pong without having read a ping. Returns 0, a number no ping uses. */
+  /** Records that we are sending an unsolicited pong. Returns its number, 0, which no ping uses. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;

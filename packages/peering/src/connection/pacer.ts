@@ -17,10 +17,11 @@ const initialWindowBytes = 32 * KiB;
 /** Offsets wrap around at 2^32, so the window must be much smaller for them to be comparable. */
 const windowBytesMax = 256 * KiB * KiB;
 /** How long bytes may queue in the network. */
-const queueMs = 50;
+const queueDelayMs = 50;
 /**
- * The smallest window at which simultaneous answers indicate a busy process. With a smaller window,
- * even a slow network can deliver the bytes of several marks in one TCP segment or TLS record.
+ * Answers that arrive together (*bunched*) indicate a busy process, but only if the window is at
+ * least this large. With a smaller window, even a slow network can deliver the bytes of several
+ * marks in one TCP segment or TLS record.
  */
 const bunchedWindowBytesMin = 128 * KiB;
 /** After this long at the minimum window, assume that a longer route is causing the delay. */
@@ -65,9 +66,9 @@ export class Pacer {
   /** The estimated round-trip time without any queueing delay. */
   #baseRoundTripMs = Infinity;
   #minWindowSinceMs = Infinity;
-  /** The start of the current period of `queueMs`, and `#reachedOffset` at that time. */
-  #periodAtMs = -Infinity;
-  #periodOffset = 0;
+  /** The start of the current period of `queueDelayMs`, and `#reachedOffset` at that time. */
+  #periodStartMs = -Infinity;
+  #periodStartOffset = 0;
   #receivedOffset = 0;
   readonly #peerMarks: number[] = [];
 
@@ -75,7 +76,7 @@ export class Pacer {
     this.#ports = ports;
   }
 
-  /** True while a write waits for the window. The next write must not start until it is done. */
+  /** True while a write waits for room in the window. No other write may start meanwhile. */
   get isHolding(): boolean {
     return this.#held !== undefined;
   }
@@ -142,14 +143,14 @@ export class Pacer {
   #resizeWindow(mark: Mark, isBunched: boolean, nowMs: number): void {
     const ms = Math.max(1, nowMs - mark.atMs);
     this.#updateBaseRoundTrip(ms, nowMs);
-    const spareMs = this.#baseRoundTripMs + queueMs - ms;
+    const spareMs = this.#baseRoundTripMs + queueDelayMs - ms;
     // At most double the window per round trip, because a slow network may pass a short burst at
-    // full speed. Capping the divisor lets the window grow by up to half even if latency is high.
-    // It would otherwise take minutes to reach full throughput.
-    const factor = Math.min(2, 1 + spareMs / (spareMs > 0 ? Math.min(ms, 2 * queueMs) : ms));
-    if (nowMs - this.#periodAtMs >= queueMs) {
-      this.#periodAtMs = nowMs;
-      this.#periodOffset = mark.offset;
+    // full speed. When growing, cap the divisor, so that the window can gain up to 50% per round
+    // trip even at high latency. Otherwise, reaching full throughput would take minutes.
+    const factor = Math.min(2, 1 + spareMs / (spareMs > 0 ? Math.min(ms, 2 * queueDelayMs) : ms));
+    if (nowMs - this.#periodStartMs >= queueDelayMs) {
+      this.#periodStartMs = nowMs;
+      this.#periodStartOffset = mark.offset;
     }
     // Do not shrink the window for bunched answers. They are late because a process was busy: on a
     // slow network, answers arrive one at a time.
@@ -157,7 +158,7 @@ export class Pacer {
     const bytes =
       factor < 1 && !isBunched
         ? Math.min(this.#windowBytes, allowedBytes)
-        : Math.max(this.#windowBytes, allowedBytes, mark.offset - this.#periodOffset);
+        : Math.max(this.#windowBytes, allowedBytes, mark.offset - this.#periodStartOffset);
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
   }
 
@@ -169,7 +170,7 @@ export class Pacer {
     // Raise the estimate only enough for the window to grow again. Otherwise, connections that
     // share a network path would mistake each other's queueing for latency, and keep lengthening
     // the queue.
-    this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, ms - 0.8 * queueMs);
+    this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, ms - 0.8 * queueDelayMs);
     this.#minWindowSinceMs = Infinity;
   }
 

@@ -1,12 +1,13 @@
 /**
- * A clock for timeouts that advances by at most `stepMsMax` per tick. While the local event loop is
- * stalled, messages from peers go unread, so the stall must not make healthy peers time out.
+ * A clock for timeouts that advances by at most `advanceMsMax` per tick. While the local event loop
+ * is stalled, messages from peers go unread. The cap keeps such a stall from making healthy peers
+ * time out.
  */
 import type { Clock } from '@rsl/core';
 
 /** The period of the timer that checks all timeouts. */
 export const tickMs = 25;
-const stepMsMax = 4 * tickMs;
+const advanceMsMax = 4 * tickMs;
 
 export class PauseTolerantClock {
   readonly #clock: Clock;
@@ -20,8 +21,8 @@ export class PauseTolerantClock {
   }
 
   /**
-   * Returns a time for measuring round trips. Unlike `nowMs`, it advances between ticks, but it
-   * stops while a tick is overdue.
+   * Returns a timestamp for measuring round trips. Unlike `nowMs`, this time also advances between
+   * ticks. It stops while a tick is overdue.
    */
   readUnstalledMs(): number {
     return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);
@@ -29,7 +30,7 @@ export class PauseTolerantClock {
 
   tick(): void {
     const realMs = this.#clock.nowMs();
-    this.nowMs += Math.min(realMs - this.#lastTickMs, stepMsMax);
+    this.nowMs += Math.min(realMs - this.#lastTickMs, advanceMsMax);
     this.#lastTickMs = realMs;
     this.#ticks += 1;
   }

@@ -41,7 +41,7 @@ export class RateLimitedLog {
     for (const [key, { untilMs }] of this.#recent) if (nowMs >= untilMs) this.#recent.delete(key);
   }
 
-  /** `info` and `debug` bypass the rate limit. */
+  /** Logs without a rate limit, as does `debug`. */
   info(fields: object, message: string): void {
     this.#logger.info(fields, message);
   }

@@ -1,13 +1,13 @@
 /**
  * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. A
- * channel has lower limits while either end is a *guest*, which means that it is not on the other
- * end's list of peers.
+ * *guest* is a replica that is not on the other end's list of peers. A channel has lower limits
+ * while either of its ends is a guest.
  */
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
-import { firstSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
+import { smallSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
 /** A soft limit on one write, so that blocked senders can resume before the backlog is all sent. */
 export const writeBytesMax = 1024 * 1024;
@@ -36,17 +36,17 @@ export class SendQueue {
   #waitingBytes = 0;
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
-  /** The size of the largest rejected frame, or 0. `onDrain` is not called until it fits. */
+  /** The size of the largest rejected frame, or 0. `onDrain` waits for this much free space. */
   #neededBytes = 0;
   #hasGuestLimits = false;
-  /** True if a frame exceeded the guest limits. `onDrain` is called once they are lifted. */
-  #isAwaitingAdmission = false;
+  /** True if a frame exceeded the guest limits. Lifting the limits then triggers `onDrain`. */
+  #isBlockedByGuestLimits = false;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
     this.channel = channel;
     this.#scheduler = scheduler;
     this.#onDrain = onDrain;
-    this.#chunks = new ChunkQueue(slabs, firstSlabBytes);
+    this.#chunks = new ChunkQueue(slabs, smallSlabBytes);
   }
 
   get queuedBytes(): number {
@@ -56,8 +56,8 @@ export class SendQueue {
   /** Applies or lifts the limits for a channel with a guest at either end. Queued frames stay. */
   setGuestLimits(hasGuestLimits: boolean): void {
     this.#hasGuestLimits = this.#chunks.usesSmallSlabs = hasGuestLimits;
-    if (hasGuestLimits || !this.#isAwaitingAdmission) return;
-    this.#isAwaitingAdmission = false;
+    if (hasGuestLimits || !this.#isBlockedByGuestLimits) return;
+    this.#isBlockedByGuestLimits = false;
     this.#neededBytes = Math.max(this.#neededBytes, 1);
     this.#scheduler.markNeedsDrain(this);
   }
@@ -74,13 +74,13 @@ export class SendQueue {
     return this.#chunks.bytes === 0;
   }
 
-  /** Returns false if the queue is full, the frame is too large, or the connection is closed. */
+  /** Queues a frame. Returns false if it does not fit the limits or the connection is closed. */
   send(parts: readonly Uint8Array[]): boolean {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     requires(() => bytes > 0, 'peering-14 a frame is not empty');
     if (this.#hasGuestLimits && bytes > guestFrameBytesMax) {
-      this.#isAwaitingAdmission = true;
+      this.#isBlockedByGuestLimits = true;
       return false;
     }
     const scheduler = this.#scheduler;
@@ -173,12 +173,12 @@ export class WriteScheduler {
   /** Control messages queued while a write is in progress. They go ahead of the queued frames. */
   readonly #controlQueue: ChunkQueue;
   /** Queues that hold data, in round-robin order. */
-  readonly #waiting = new Set<SendQueue>();
+  readonly #waitingQueues = new Set<SendQueue>();
   /** Queues with frames in the current or next write. */
-  #inWrite: SendQueue[] = [];
+  #queuesInWrite: SendQueue[] = [];
   /** Queues that have rejected a send, and have not called `onDrain` yet. */
-  readonly #needDrain = new Set<SendQueue>();
-  #reached: number | undefined;
+  readonly #blockedQueues = new Set<SendQueue>();
+  #pendingReachedOffset: number | undefined;
   /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
   isWriting = false;
@@ -194,7 +194,7 @@ export class WriteScheduler {
     this.scheduleFlush = scheduleFlush;
     this.#slabs = slabs;
     this.nextWrite = new ChunkQueue(slabs);
-    this.#controlQueue = new ChunkQueue(slabs, firstSlabBytes);
+    this.#controlQueue = new ChunkQueue(slabs, smallSlabBytes);
   }
 
   createQueue(channel: number, onDrain: () => void): SendQueue {
@@ -206,7 +206,7 @@ export class WriteScheduler {
   }
 
   get hasPending(): boolean {
-    return this.nextWrite.bytes > 0 || this.#controlQueue.bytes > 0 || this.#waiting.size > 0;
+    return this.nextWrite.bytes > 0 || this.#controlQueue.bytes > 0 || this.#waitingQueues.size > 0;
   }
 
   get controlBytes(): number {
@@ -221,6 +221,7 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
+  /** Sends a flow control `mark`, which the peer answers once it has read up to `offset`. */
   sendMark(offset: number): void {
     if (this.isClosed) return;
     (this.isWriting ? this.#controlQueue : this.nextWrite).pushNumber('mark', offset);
@@ -228,42 +229,43 @@ export class WriteScheduler {
   }
 
   /**
-   * Answers the peer's flow control `mark`; see `Pacer`. Only the latest offset is kept, so a flood
-   * of marks uses no memory.
+   * Answers the peer's `mark` by reporting that we have read up to `offset`. Only the latest offset
+   * is kept, so a flood of marks uses no memory.
    */
   sendReached(offset: number): void {
-    this.#reached = offset;
+    this.#pendingReachedOffset = offset;
     this.scheduleFlush();
   }
 
   markWaiting(queue: SendQueue): void {
-    this.#waiting.add(queue);
+    this.#waitingQueues.add(queue);
   }
 
   markInWrite(queue: SendQueue): void {
-    this.#inWrite.push(queue);
+    this.#queuesInWrite.push(queue);
   }
 
   markNeedsDrain(queue: SendQueue): void {
-    this.#needDrain.add(queue);
+    this.#blockedQueues.add(queue);
     this.scheduleFlush();
   }
 
-  /** Returns the next batch, if any. It includes a pong or ping if the caller gives its number. */
+  /** Returns the next batch to write, if any. Adds a pong and a ping if their numbers are given. */
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
     if (pong !== undefined) nextWrite.pushNumber('pong', pong);
     if (ping !== undefined) nextWrite.pushNumber('ping', ping);
-    if (this.#reached !== undefined) nextWrite.pushNumber('reached', this.#reached);
-    this.#reached = undefined;
+    if (this.#pendingReachedOffset !== undefined)
+      nextWrite.pushNumber('reached', this.#pendingReachedOffset);
+    this.#pendingReachedOffset = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Deleting and re-adding a queue moves it to the end of the set.
-    for (const queue of this.#waiting) {
+    for (const queue of this.#waitingQueues) {
       if (nextWrite.bytes >= writeBytesMax) break;
-      this.#waiting.delete(queue);
+      this.#waitingQueues.delete(queue);
       queue.moveFramesTo(nextWrite);
-      if (!queue.isEmpty) this.#waiting.add(queue);
+      if (!queue.isEmpty) this.#waitingQueues.add(queue);
     }
     const { bytes } = nextWrite;
     if (bytes === 0) return undefined;
@@ -274,28 +276,29 @@ export class WriteScheduler {
   /** Must be called once the kernel has accepted the batch, so that its buffers can be reused. */
   completeWrite(batch: WriteBatch): void {
     this.isWriting = false;
-    const queues = this.#inWrite;
-    this.#inWrite = [];
+    const queues = this.#queuesInWrite;
+    this.#queuesInWrite = [];
     for (const queue of queues) queue.completeWrite();
     for (const { slab } of batch.chunks) if (slab !== undefined) this.#slabs.release(slab);
   }
 
   emitDrains(): void {
-    if (this.#needDrain.size === 0) return;
-    const queues = [...this.#needDrain];
+    if (this.#blockedQueues.size === 0) return;
+    const queues = [...this.#blockedQueues];
     for (const queue of queues) {
       // Delete first: the drain handler may send, be rejected, and add the queue again.
-      this.#needDrain.delete(queue);
-      if (!queue.tryEmitDrain()) this.#needDrain.add(queue);
+      this.#blockedQueues.delete(queue);
+      if (!queue.tryEmitDrain()) this.#blockedQueues.add(queue);
     }
   }
 
   close(): void {
     this.isClosed = true;
-    for (const queue of [...this.#waiting, ...this.#inWrite, ...this.#needDrain]) queue.clear();
-    this.#inWrite = [];
-    this.#waiting.clear();
-    this.#needDrain.clear();
+    for (const queue of [...this.#waitingQueues, ...this.#queuesInWrite, ...this.#blockedQueues])
+      queue.clear();
+    this.#queuesInWrite = [];
+    this.#waitingQueues.clear();
+    this.#blockedQueues.clear();
     this.nextWrite.clear();
     this.#controlQueue.clear();
   }

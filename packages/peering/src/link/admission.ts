@@ -37,7 +37,7 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0,
-    // A hello proves our process ID by carrying the secret from which the ID is hashed.
+    // Our process ID is a hash of `processSecret`. A hello sends the secret to prove the ID.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -91,7 +91,10 @@ export function refuseConnection(
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
 
-/** Explains a peer's refusal in words. `reason` may be unknown to this version of the library. */
+/**
+ * Explains a peer's refusal in words. `reason` may be unknown to this version of the library.
+ * `responder` describes a replica in the refusing process.
+ */
 export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'client-port')
     return "an RSL client-only port answered; use the replica's peer address";
@@ -110,8 +113,8 @@ export function describeRefusal(reason: string, responder?: Responder): string {
 }
 
 /**
- * Returns the log level for a refusal. Without a `responder`, 'no-such-group' means that the
- * process has no groups at all. It is only starting or stopping, so no warning is needed.
+ * Returns the log level for a refusal. 'no-such-group' without a `responder` is not a warning: the
+ * refusing process has no groups at all, which means that it is starting or stopping.
  */
 const logLevelOf = (reason: string, responder: Responder | undefined): 'info' | 'warn' =>
   reason === 'no-such-group' && responder === undefined ? 'info' : 'warn';
@@ -140,8 +143,8 @@ export function reportJoinRefused(
 }
 
 /**
- * Checks that the certificate on `connection` belongs to replica `id` of `group`. Otherwise counts,
- * logs and returns the problem.
+ * Checks that the certificate on `connection` belongs to replica `id` of `group`. If it does not,
+ * counts and logs the refusal, and returns the problem.
  */
 export function checkCertificate(
   { remote, security }: Connection,
@@ -170,8 +173,8 @@ export function reportRefusedByPeer(
   join?: { readonly group: string; readonly peer: number },
   responder?: Responder,
 ): void {
-  // An unknown reason contains a number that the peer chose. Replace it with a fixed name, so that
-  // a peer cannot create many different counters and log keys.
+  // An unknown reason has the form `reason N`, where the peer chose N. Replace it with a fixed
+  // name, so that a peer cannot create many different counters and log keys.
   const name = reason.startsWith('reason ') ? 'unknown' : reason;
   context.counters.increment(`refusedBy.${name}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;

@@ -13,7 +13,7 @@ import type { RefusalReason } from '../connection/handshake.ts';
 import type { JoinIdentity, Responder } from './join-codec.ts';
 import type { SendQueue } from '../connection/write-scheduler.ts';
 
-/** The part of a link that channels and their owners use. */
+/** The part of a link that `Channel` and `ChannelOwner` use. */
 export interface ChannelLink {
   /** The lane for latency-sensitive messages, such as votes, and for control messages. */
   readonly votes: Connection;
@@ -24,10 +24,10 @@ export interface ChannelLink {
   readonly isAdmitted: boolean;
   /** Requests a channel to replica `targetId`. Returns undefined if the link has closed. */
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined;
-  /** Accepts a join. The channel comes up when the peer confirms it. */
+  /** Accepts a join. The channel comes up when the peer confirms with `opened`. */
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
   refuse(join: IncomingJoin, reason: RefusalReason, responder?: Responder): void;
-  /** Postpones the answer to a join. `owner` is notified if the peer cancels it meanwhile. */
+  /** Postpones the answer to a join. `owner` is notified if the peer cancels the join. */
   defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
   /** Called when the channel's `isAdmitted` has changed. */
@@ -54,7 +54,7 @@ export class Channel {
   readonly deadlineMs: number;
   readonly #votes: SendQueue;
   readonly #bulk: SendQueue;
-  /** For an outbound channel, undefined until the peer accepts our join. */
+  /** The peer's identity. On an outbound channel, undefined until the peer accepts our join. */
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
   #upSinceMs: number | undefined;
@@ -174,6 +174,7 @@ export class Channel {
   }
 }
 
+/** Receives the events of the channels to one peer in one group. */
 export interface ChannelOwner extends ProbeOwner {
   /** True if the peer is in the group's peer list. */
   readonly isAdmitted: boolean;

@@ -88,7 +88,7 @@ export class Dialer implements ConnectionOwner {
   /** Calls `onLinkReady` as soon as a link is up, possibly synchronously. */
   requestLink(subscriber: DialerSubscriber): void {
     this.#waiters.add(subscriber);
-    if (this.#link?.isUp === true) this.#notifyWaiting();
+    if (this.#link?.isUp === true) this.#notifyWaiters();
     else this.#dialIfDue();
   }
 
@@ -103,10 +103,13 @@ export class Dialer implements ConnectionOwner {
   }
 
   onLinkUp(link: Link): void {
-    if (link === this.#link) this.#notifyWaiting();
+    if (link === this.#link) this.#notifyWaiters();
   }
 
-  /** The outcome is 'stable' if the link stayed up long enough for the backoff to be reset. */
+  /**
+   * Schedules the next dial. `outcome` is 'stable' if the link stayed up long enough to reset the
+   * backoff.
+   */
   onLinkClosed(link: Link, outcome: 'stable' | 'failed', reason: string): void {
     if (link !== this.#link) return;
     this.#lastError = link.wasUp ? undefined : `the handshake failed (${reason})`;
@@ -171,17 +174,17 @@ export class Dialer implements ConnectionOwner {
       this.#failAttempt(describeRefusal(reasonName));
       return;
     }
-    // Reuse the existing link. Either that process dialed us, or we dialed it at another address.
+    // Reuse the existing link. Either the peer dialed us, or we dialed it at another address.
     this.close();
     this.#setLink(link);
   }
 
   #setLink(link: Link | undefined): void {
     this.#link = link;
-    if (link?.isUp === true) this.#notifyWaiting();
+    if (link?.isUp === true) this.#notifyWaiters();
   }
 
-  #notifyWaiting(): void {
+  #notifyWaiters(): void {
     const link = this.#link;
     if (link === undefined) return;
     const waiting = [...this.#waiters];

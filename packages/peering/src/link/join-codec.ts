@@ -28,14 +28,14 @@ export function isStoreId(text: string): boolean {
   return storeIdPattern.test(text);
 }
 
-/** The `join` request consists of a `JoinIdentity` followed by the group name. */
+/** Encodes a `join` request: a `JoinIdentity` followed by the group name. */
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
   requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
   return Buffer.concat([encodeJoined(local, targetId), group]);
 }
 
-/** The `joined` reply consists of a `JoinIdentity` only. */
+/** Encodes a `joined` reply, which is just a `JoinIdentity`. */
 export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
@@ -72,7 +72,7 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
-/** Describes the process that refused a join, so that the requester can report what it reached. */
+/** Describes the process that refused a join. The requester uses this for diagnostics. */
 export interface Responder {
   /** The number of groups that the process serves, capped at 65,535. */
   readonly groupCount: number;
@@ -85,7 +85,7 @@ export interface Responder {
 /** Sent to unknown peers. It reveals only that the process serves some other group. */
 export const undisclosedResponder: Responder = { groupCount: 0, group: '', id: 0 };
 
-/** The `refused` reply is the reason code (u16), optionally followed by a `Responder`. */
+/** Encodes a `refused` reply: the reason code (u16), optionally followed by a `Responder`. */
 export function encodeRefused(code: number, responder?: Responder): Uint8Array {
   const reason = Uint8Array.of(code, code >>> 8);
   if (responder === undefined) return reason;
@@ -106,6 +106,7 @@ export function decodeResponder(body: Uint8Array): Responder | undefined {
   return { groupCount: bytes.readUInt16LE(2), id: bytes.readUInt16LE(4), group };
 }
 
+/** Returns the reason code of a `refused` reply. */
 export function decodeRefused(body: Uint8Array): number {
   return (body[0] ?? 0) | ((body[1] ?? 0) << 8);
 }

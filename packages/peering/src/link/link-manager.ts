@@ -16,12 +16,12 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** The reconnect backoff is reset if a link, or a group's channel on it, stayed up this long. */
+/** The reconnect backoff is reset if a link, or one group's use of a link, lasted this long. */
 export const stableAfterMs = 1_000;
 
 /**
- * Returns the map key for a remote process. A peer could send a false process ID, so the key
- * includes the certificate. A peer therefore cannot disturb a link that uses another certificate.
+ * Returns the map key for a remote process. The key includes the certificate's fingerprint, so that
+ * a peer with a false process ID cannot disturb a link that uses another certificate.
  */
 const processKeyOf = (processId: string, { security }: Connection): string =>
   `${processId} ${security?.fingerprint}`;

@@ -11,7 +11,7 @@ import type { RemoteProcess } from './remote-process.ts';
 interface Renewal {
   readonly processId: string;
   readonly remote: string;
-  /** The number of open channels to the process, one per group, before its link was closed. */
+  /** The number of groups that used the link before it was closed. Each has one *channel*. */
   readonly channelCount: number;
   readonly deadlineMs: number;
 }

@@ -43,12 +43,9 @@ import type { TransportContext } from '../connection/context.ts';
 /** Limits the replies that are queued for a peer that keeps sending joins but does not read. */
 export const controlBytesMax = 1024 * 1024;
 
-/** Each lane's byte limit until the link is first admitted: 64 KiB plus 16 KiB per local group. */
+/** The most bytes that each lane may carry before the link is first admitted. */
 const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;
-/**
- * How many joins a link accepts from guests per `handshakeTimeoutMs`. A guest needs one join per
- * group.
- */
+/** The limit on guests' joins per link and `handshakeTimeoutMs`. A guest needs one per group. */
 const guestJoinsMax = (groupCount: number): number => 8 + 2 * groupCount;
 
 export interface LinkOwner {
@@ -63,7 +60,7 @@ export interface LinkOwner {
 }
 
 export class Link implements ConnectionOwner, ChannelLink {
-  /** The link number, assigned by the dialing side. Both lanes send it, so they can be paired. */
+  /** Assigned by the dialing side and sent on both lanes, so that the peer can pair them. */
   readonly number: number;
   readonly isOutbound: boolean;
   readonly votes: Connection;
@@ -79,7 +76,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   #highestInboundChannel = 0;
   readonly #probeOwners = new Set<ProbeOwner>();
   readonly #admittedChannels = new Set<Channel>();
-  #wasAdmitted = false;
+  #wasEverAdmitted = false;
   #unadmittedSinceMs: number;
   #guestJoins = 0;
   #guestJoinsSinceMs = 0;
@@ -185,7 +182,8 @@ export class Link implements ConnectionOwner, ChannelLink {
     const channel = new Channel(this, join, owner, this.#replyDeadline());
     this.#channels.set(join.number, channel);
     this.#inboundByGroup.set(join.group, channel);
-    // `guest` precedes `joined`, so that the peer knows its limits before it can send a frame.
+    // `setGuestDeadline` sends a `guest` message. It must precede `joined`, so that the peer knows
+    // its frame size limit before it can send a frame.
     if (owner.isAdmitted) this.updateAdmission(channel);
     else channel.setGuestDeadline(this.#replyDeadline());
     this.votes.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
@@ -217,7 +215,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (channel.isAdmitted && channel.phase !== 'closed') this.#admittedChannels.add(channel);
     else this.#admittedChannels.delete(channel);
     if (this.isAdmitted === wasAdmitted) return;
-    this.#wasAdmitted = true;
+    this.#wasEverAdmitted = true;
     this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
     this.votes.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
   }
@@ -265,9 +263,9 @@ export class Link implements ConnectionOwner, ChannelLink {
       return;
     }
     if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
-    // Check the size again, because the peer may have become a guest while the frame was arriving.
+    // Drop a guest's large frame. The peer may have become a guest after `#acceptsLargeFrame` ran.
     if (frame.length > guestFrameBytesMax && !channel.isAdmitted) return;
-    // A frame on the bulk lane can overtake `opened`, so the frame also counts as confirmation.
+    // A frame on the bulk lane can overtake `opened`, so a frame also opens the channel.
     if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
     try {
       if (channel.phase === 'up') channel.owner.onFrame(channel, frame);
@@ -334,7 +332,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   #acceptsLargeFrame(number: number, length: number): boolean {
     const channel = this.#channels.get(number);
     if (channel?.isAdmitted === true) return true;
-    if (!this.#wasAdmitted) {
+    if (!this.#wasEverAdmitted) {
       throw new WireViolation(
         'length',
         `a frame of ${length} bytes from a peer that is not listed`,

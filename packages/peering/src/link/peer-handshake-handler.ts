@@ -1,7 +1,7 @@
 /**
  * Validates each inbound connection's hello (first message), then passes the connection to the
- * `LinkManager`. When `connectionsMax` is reached, a new connection evicts an existing one.
- * Connections to a replica in some group's peer list are *admitted*, and are never evicted.
+ * `LinkManager`. When `connectionsMax` is reached, a new connection evicts an existing one. A
+ * connection is *admitted*, and is never evicted, if a local group lists the other end as a peer.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
@@ -46,6 +46,7 @@ export class PeerHandshakeHandler implements PeerHandler {
     else refuseConnection(connection, hello, reason, linkDeps);
   }
 
+  /** Evicts one connection if more than `spared` are evictable. Returns whether it did. */
   evict(spared: number): boolean {
     return [...this.#connections].filter(isEvictable).length > spared && this.#evictOne();
   }

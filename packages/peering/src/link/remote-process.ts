@@ -9,7 +9,7 @@ import { Link, type LinkOwner } from './link.ts';
 import type { TransportContext } from '../connection/context.ts';
 import { dialLane } from './dialer.ts';
 
-/** A hello (handshake request) whose reply waits until the existing link proves alive or dead. */
+/** A hello (handshake request) that we answer once we know whether the existing link is alive. */
 interface HeldHello {
   readonly connection: Connection;
   readonly hello: Handshake;

@@ -17,8 +17,8 @@ import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
 /**
- * At this size, `#peersAwaitingDrain` drops the IDs of peers that no longer exist. No group is this
- * large, so the limit is reached only if many non-members connect with different IDs.
+ * The size at which `send` removes peers that no longer exist from `#peersAwaitingDrain`. No group
+ * is this large, so the limit is reached only if many non-members connect with different IDs.
  */
 const peersAwaitingDrainMax = 1_024;
 
@@ -121,7 +121,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     this.#onClose();
   }
 
-  /** Handles a peer's request to open a channel for this group on an existing connection. */
+  /** Handles a peer's request to use an existing connection for this group's traffic. */
   onIncomingJoin(join: IncomingJoin): void {
     this.#getOrCreatePeer(join.peer.id).onIncomingJoin(join);
   }

@@ -139,11 +139,11 @@ export class PeerTransport implements Transport {
       id: local.id,
     };
     reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
-    // Anyone who knows a group's name can try to join it. Reveal the name of another group only if
-    // the link is admitted, which means that a replica in one of our peer lists already uses it.
-    const disclosed =
+    // Anyone who knows a group's name can try to join that group. Reveal the name of another group
+    // only over an admitted link, that is, a link that a known peer already uses.
+    const redactedResponder =
       endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
-    link.refuse(join, reason, link.isAdmitted ? responder : responder && disclosed);
+    link.refuse(join, reason, link.isAdmitted ? responder : responder && redactedResponder);
   }
 
   /**

@@ -73,8 +73,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #identity: ConnectedPeer | undefined;
   /** An incoming join that we have neither accepted nor refused yet. */
   #heldJoin: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
-  /** The links on which another process has claimed this peer's ID. See rule 5. */
-  #claimants: WeakSet<ChannelLink> | undefined;
+  /** The links on which another process has claimed this peer's ID. See rule 5 above. */
+  #claimantLinks: WeakSet<ChannelLink> | undefined;
   #isAdmitted = false;
   #nextJoinMs = 0;
   /** Why the last join failed or the last channel closed. */
@@ -227,7 +227,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Closes the channel once its queued votes are sent. The owner gets no further events. */
+  /** Closes the channel after sending its queued `votes` frames. The owner gets no more events. */
   close(): void {
     this.#closed = true;
     this.#dialer?.unsubscribe(this);
@@ -242,13 +242,13 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
-    if (this.#claimants?.delete(link) === true) this.#switchToLink(link);
+    if (this.#claimantLinks?.delete(link) === true) this.#switchToLink(link);
     if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
     const { context, local } = this.#owner;
-    // Check the certificate before joining. While a join to an impostor was pending, rule 2 could
-    // make us hold the real replica's join.
+    // Check the certificate before joining. Otherwise a pending join to an impostor could make us
+    // hold the real replica's join (rule 2).
     const problem = checkCertificate(link.votes, local.group, this.id, context);
     if (problem !== undefined)
       return this.#scheduleRetry(`TLS verification failed: ${problem.detail}`);
@@ -335,12 +335,12 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /**
-   * Requests a link to the peer's listed address. `onLinkReady` applies rule 5 if that link turns
-   * out to be `claimant`.
+   * Finds out whether `claimantLink` leads to the peer's listed address, by requesting a link to
+   * that address. If the dialer returns the same link, `onLinkReady` applies rule 5.
    */
-  #checkListedAddress(claimant: ChannelLink): void {
+  #checkListedAddress(claimantLink: ChannelLink): void {
     if (this.#dialer === undefined) return;
-    (this.#claimants ??= new WeakSet()).add(claimant);
+    (this.#claimantLinks ??= new WeakSet()).add(claimantLink);
     this.#awaitingLink = true;
     this.#dialer.requestLink(this);
   }

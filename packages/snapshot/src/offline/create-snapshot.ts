@@ -9,7 +9,7 @@ import {
   writeInitialState,
 } from './write-initial-state.ts';
 
-/** The bytes that a byte-level state machine's `load` receives, whole or in chunks. */
+/** A serialized state, whole or in chunks, in the format that `StateMachine.load` expects. */
 export type StateBytes = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
 /** A machine from `defineMachine`, and a function that edits its state. */
@@ -44,7 +44,7 @@ export type CreateSnapshotOptions<S = unknown> = RestoreTarget & NewContent<S>;
 /** Options for `rewriteSnapshot`. */
 export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & ContentChange<S>;
 
-const commonNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
+const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
   to: true,
   group: true,
   slot: true,
@@ -55,24 +55,25 @@ const commonNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
 /**
  * Writes your own data to the snapshot directory of a new replica with an empty log. Replicas that
  * have the same snapshot can then bootstrap a group, which starts with that state. Create the
- * snapshot once, and pass it to `restoreBackup` for each further member.
+ * snapshot once, and copy it to each of the other members with `restoreBackup`.
  *
- * `edit` receives the machine's initial state. If the version is above 1, the machine first
- * executes an empty slot in order to run its migrations.
+ * `edit` receives the machine's initial state. If `version` is above 1, the machine first executes
+ * an empty slot in order to run its migrations.
  *
- * Rejects with RSL_INVALID_OPTION if `to` is not empty, or with RSL_UNSUPPORTED_VALUE if the state
- * cannot be saved. Errors from `edit`, `data` and the disk are passed on. A failed call leaves no
- * snapshot behind.
+ * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, or with RSL_UNSUPPORTED_VALUE
+ * if the state cannot be saved. Errors from `edit`, `data` and the disk are passed on. A failed
+ * call leaves no snapshot behind.
  */
 export async function createSnapshot<S>(
   options: CreateSnapshotOptions<S>,
 ): Promise<RestoredBackup> {
-  checkOptionNames(options, { ...commonNames, data: true, version: true, timeMs: true });
+  checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
   const edited = editedStateOf<S>(options, 'data');
   const instance = edited?.machine.create({ checks: false });
   const { slot = 1, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkIntegerOption('version', version, 1, instance?.version ?? 65_535);
+  // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
     yield createEmptyImage(1, timeMs, version);
   }
@@ -95,7 +96,12 @@ export async function createSnapshot<S>(
 export async function rewriteSnapshot<S>(
   options: RewriteSnapshotOptions<S>,
 ): Promise<RestoredBackup> {
-  checkOptionNames(options, { ...commonNames, backup: true, transform: true, onProgress: true });
+  checkOptionNames(options, {
+    ...commonOptionNames,
+    backup: true,
+    transform: true,
+    onProgress: true,
+  });
   const edited = editedStateOf<S>(options, 'transform');
   if (edited === undefined) {
     const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;
@@ -134,7 +140,9 @@ function editedStateOf<S>(options: object, alternative: string): EditedState<S> 
   return { machine, edit };
 }
 
-/** Copies each chunk, because the store takes ownership and the source may reuse its buffer. */
+/**
+ * Yields a copy of each chunk: the snapshot store keeps it, and the source may reuse its buffer.
+ */
 async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
   const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
   for await (const chunk of bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes) {

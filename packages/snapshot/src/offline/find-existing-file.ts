@@ -9,9 +9,9 @@ import { join } from 'node:path';
 const depthMax = 2;
 
 /**
- * Returns the path of a file under `directory`, or undefined if the directory is missing or unused.
- * Empty subdirectories and `lost+found` do not count, because the directory and its subdirectories
- * may be the roots of new volumes. Rejects if a directory cannot be read.
+ * Returns the path of any file under `directory`, or undefined if it is missing or has no files.
+ * Ignores empty subdirectories and `lost+found`, which appear where new volumes are mounted.
+ * Rejects if a directory cannot be read.
  */
 export const findExistingFile = (directory: string): Promise<string | undefined> =>
   findIn(directory, depthMax);

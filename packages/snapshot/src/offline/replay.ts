@@ -38,13 +38,15 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots whose commands must not be executed. Slots that the log marks as skipped are added. */
+  /** Slots whose commands must not be executed, in addition to those the log marks as skipped. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
   /** Receives a warning for each snapshot that is skipped. */
   readonly logger?: Logger;
-  /** Called for each slot and each chunk, including during `writeInitialState`. Must not throw. */
+  /**
+   * Called for each slot and each snapshot chunk, also during `writeInitialState`. Must not throw.
+   */
   readonly onProgress?: (progress: OfflineProgress) => void;
 }
 

@@ -32,9 +32,9 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
 
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
- * Replicas restored from the same backup can then bootstrap a group, which starts at the next slot.
- * Client sessions, the group's versions and the state machine's clock (replicated time) carry over,
- * but ballots restart.
+ * Replicas restored from the same backup can then bootstrap a group, which starts at the slot after
+ * the backup. The new group keeps the client sessions, the protocol and application versions, and
+ * the state machine's clock (replicated time). Ballots start over.
  *
  * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT), or if it is
  * missing or the directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.

@@ -25,8 +25,8 @@ export interface RestoreTarget {
   readonly slot?: Slot;
 }
 
-/** Half of the safe integer range, which leaves the other 2^52 slot numbers for the new group. */
-const firstSlotMax = 2 ** 52;
+/** The highest `RestoreTarget.slot`. It leaves half of the safe integers for the new group. */
+const targetSlotMax = 2 ** 52;
 
 export function checkIntegerOption(name: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
@@ -58,8 +58,8 @@ export interface SourceState {
 }
 
 /**
- * Writes the source state to `target` as the initial snapshot of a new group. The snapshot's
- * membership is empty except for the old group's ID, which the new group records as its source.
+ * Writes the source state to `target` as the initial snapshot of a new group. The snapshot lists no
+ * members. It holds the old group's ID, so that the new group can record where it came from.
  */
 export async function writeInitialState(
   target: RestoreTarget,
@@ -68,7 +68,7 @@ export async function writeInitialState(
   const { group, slot = sourceSlot, to } = target;
   // Reject a slot below `sourceSlot`. The state contains slot numbers, for example in session IDs,
   // and the new group must not reuse them.
-  checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, firstSlotMax));
+  checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, targetSlotMax));
   const descriptor = { slot, membership: { ...emptyMembership, group: from }, layout: imageLayout };
   const { meta, location } = await writeSnapshot({
     directory: to,

@@ -13,7 +13,7 @@ export interface WriteSnapshotOptions {
   /** The group's name. */
   readonly group: string;
   readonly descriptor: SnapshotDescriptor;
-  /** Returns the snapshot's content (its *image*): the serialized state, in chunks. */
+  /** Returns the snapshot's content: the serialized state, in chunks. */
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }

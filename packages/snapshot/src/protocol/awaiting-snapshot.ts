@@ -3,9 +3,9 @@
  * starts after slot 1. The log still holds the replica's promise and votes, so the protocol runs
  * and votes, but it executes nothing and does not lead until a peer's snapshot is installed.
  *
- * The protocol starts as if a snapshot had covered exactly the truncated slots. It receives the
- * log's decided slots as `backlog`, which means that they cannot execute yet. A 1b reports these
- * slots as decided, and they execute after the install.
+ * The inner protocol starts as if it had a snapshot of the slot just before the log. The log's
+ * decided slots are passed to it as `backlog`: slots that are decided but cannot execute yet. A 1b
+ * reports these slots as decided, and they execute once a snapshot is installed.
  */
 import { requires } from '@rsl/contracts';
 import type {
@@ -63,6 +63,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     if (this.#stage === 'installed') return this.#inner.step(input, nowMs);
     if (this.#stage === 'waiting') return this.#handle(input, nowMs);
     this.#stage = 'waiting';
+    // On the first input, tell the inner protocol that a snapshot is loading.
     const effects = this.#inner.step({ kind: 'loading', isLoading: true }, nowMs);
     return [...effects, ...this.#handle(input, nowMs)];
   }

@@ -3,7 +3,7 @@
  *
  *   0 …… written …… drained …… requested …… totalBytes      requested − written ≤ windowBytes
  *
- * Bytes before `written` are in the file. Bytes before `drained` were passed on to be written.
+ * Bytes before `written` are in the file. Bytes before `drained` have been handed to the writer.
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
  */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
@@ -27,8 +27,8 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
-  /** Limits the unanswered requests on a slow network, where chunks would delay other messages. */
-  readonly #linkWindow = new SendWindow(Infinity);
+  /** A second limit on unanswered requests, which keeps chunks from saturating a slow network. */
+  readonly #congestionWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
   #written: number;
@@ -75,8 +75,8 @@ export class ChunkWindow {
     for (;;) {
       const bytes = Math.min(this.#chunkBytes, this.totalBytes - this.#requested);
       if (bytes === 0 || this.inFlightBytes + bytes > this.#windowBytes) break;
-      if (!this.#linkWindow.hasRoomFor(bytes)) break;
-      this.#linkWindow.add(bytes, nowMs);
+      if (!this.#congestionWindow.hasRoomFor(bytes)) break;
+      this.#congestionWindow.add(bytes, nowMs);
       ranges.push(this.#request(this.#requested, bytes, nowMs));
       this.#requested += bytes;
     }
@@ -124,10 +124,11 @@ export class ChunkWindow {
     if (request === undefined || bytes.length === 0 || bytes.length > request.bytes) return false;
     this.#pending.delete(offset);
     this.#answeredSequence = Math.max(this.#answeredSequence, request.sequence);
-    // A peer with a smaller chunk limit sends fewer bytes. Mark the rest as overdue for a retry.
+    // A peer with a smaller chunk limit sends fewer bytes than requested. Record the missing bytes
+    // as an overdue request, so that `retryOverdue` asks for them.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
-    else this.#linkWindow.acknowledge(1, nowMs);
+    else this.#congestionWindow.acknowledge(1, nowMs);
     this.#received.set(offset, bytes);
     return true;
   }
@@ -150,7 +151,7 @@ export class ChunkWindow {
     return chunks;
   }
 
-  /** `bytes` is the total written so far. */
+  /** Records that the file now holds the first `bytes` bytes of the snapshot. */
   onWritten(bytes: number): void {
     requires(
       () => bytes >= this.#written && bytes <= this.#drained,

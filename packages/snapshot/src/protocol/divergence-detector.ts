@@ -14,7 +14,7 @@ import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { digestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** How many peers are tracked at most. No group is this large. */
+/** The maximum number of peers to track. No group is this large. */
 const peersMax = 256;
 
 export interface DivergenceDetectorContext {
@@ -33,7 +33,7 @@ export class DivergenceDetector {
   #difference: StateDifference | undefined;
   /** While the verdict is `unknown`: when to stop waiting for more digests. */
   #deadlineMs: number | undefined;
-  #isOverdue = false;
+  #isVerdictOverdue = false;
   #requestedAtMs = -Infinity;
 
   constructor(context: DivergenceDetectorContext) {
@@ -41,7 +41,7 @@ export class DivergenceDetector {
   }
 
   get isIdle(): boolean {
-    return this.#deadlineMs === undefined || this.#isOverdue;
+    return this.#deadlineMs === undefined || this.#isVerdictOverdue;
   }
 
   onHashing(slot: Slot): void {
@@ -51,7 +51,7 @@ export class DivergenceDetector {
   onLocalDigest(local: StateDigest, nowMs: number, out: SnapshotOutbox): void {
     this.#hashingSlot = 0;
     this.#localDigests = [...this.#localDigests, local].slice(-digestsMax);
-    this.#send(this.#context.peers(), { isRequest: false }, out);
+    this.#sendDigests(this.#context.peers(), { isRequest: false }, out);
     this.#compare(nowMs, out);
   }
 
@@ -59,12 +59,12 @@ export class DivergenceDetector {
   onInstalled(nowMs: number, out: SnapshotOutbox): void {
     if (this.#localDigests.length === 0) return;
     this.#localDigests = [];
-    this.#send(this.#context.peers(), { isRequest: false }, out);
+    this.#sendDigests(this.#context.peers(), { isRequest: false }, out);
     this.#compare(nowMs, out);
   }
 
   onMessage(from: ReplicaId, message: DigestsMessage, nowMs: number, out: SnapshotOutbox): void {
-    if (message.isRequest) this.#send([from], { isRequest: false }, out);
+    if (message.isRequest) this.#sendDigests([from], { isRequest: false }, out);
     if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) return;
     this.#peerDigests.set(from, [...message.digests, ...this.#disputedDigestOf(from)]);
     // Extend the deadline while a member is still hashing the disputed slot. Its digest may yet
@@ -89,7 +89,7 @@ export class DivergenceDetector {
   /** Exchanges digests, since either side may have missed some, or restarted with a new state. */
   onConnected(peer: ReplicaId, out: SnapshotOutbox): void {
     if (this.#localDigests.length === 0 && !this.#peerDigests.has(peer)) return;
-    this.#send([peer], { isRequest: true }, out);
+    this.#sendDigests([peer], { isRequest: true }, out);
   }
 
   /**
@@ -101,10 +101,15 @@ export class DivergenceDetector {
     if (nowMs - this.#requestedAtMs < this.#context.options.queryIntervalMs) return;
     this.#requestedAtMs = nowMs;
     this.#compare(nowMs, out);
-    if (this.#deadlineMs !== undefined) this.#send(this.#context.peers(), { isRequest: true }, out);
+    if (this.#deadlineMs !== undefined)
+      this.#sendDigests(this.#context.peers(), { isRequest: true }, out);
   }
 
-  #send(peers: Iterable<ReplicaId>, { isRequest }: { isRequest: boolean }, out: SnapshotOutbox) {
+  #sendDigests(
+    peers: Iterable<ReplicaId>,
+    { isRequest }: { isRequest: boolean },
+    out: SnapshotOutbox,
+  ) {
     const [digests, hashingSlot] = [this.#localDigests, this.#hashingSlot];
     for (const peer of peers) out.send(peer, { kind: 'digests', digests, hashingSlot, isRequest });
   }
@@ -119,14 +124,14 @@ export class DivergenceDetector {
     this.#difference = difference;
     if (difference?.verdict !== 'unknown') {
       this.#deadlineMs = undefined;
-      this.#isOverdue = false;
+      this.#isVerdictOverdue = false;
       return;
     }
     this.#deadlineMs ??= nowMs + this.#context.options.digestWaitMs;
     const { voters } = new Quorum(this.#context.membership());
-    const isComplete = voters.every((id) => this.#digestAt(id, difference.slot) !== undefined);
-    if (this.#isOverdue || (nowMs < this.#deadlineMs && !isComplete)) return;
-    this.#isOverdue = true;
+    const hasAllDigests = voters.every((id) => this.#digestAt(id, difference.slot) !== undefined);
+    if (this.#isVerdictOverdue || (nowMs < this.#deadlineMs && !hasAllDigests)) return;
+    this.#isVerdictOverdue = true;
     out.toApplication({ kind: 'verdict-overdue' });
   }
 
@@ -157,7 +162,10 @@ export class DivergenceDetector {
     return latest;
   }
 
-  /** Splits members by whether their digest equals `local`. Ignores other format versions. */
+  /**
+   * Splits members by whether their digest equals `local`. Skips members whose digest is missing or
+   * has a different format version (`layout`).
+   */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];

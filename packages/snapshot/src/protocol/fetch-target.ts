@@ -36,7 +36,7 @@ export class FetchTarget {
     return this.goal.purpose === 'store' || slot > this.#context.dispatchedThrough();
   }
 
-  onCopyStarted(key: SnapshotKey, nowMs: number): void {
+  rememberPartialCopy(key: SnapshotKey, nowMs: number): void {
     this.#partial = { key, sinceMs: nowMs };
   }
 
@@ -57,7 +57,7 @@ export class FetchTarget {
   /**
    * Returns the offer to download, preferring the partially downloaded snapshot. If no peer offers
    * that snapshot, returns undefined for up to `giveUpMs`, and then the best other offer. The wait
-   * ends early once all peers have responded, because a waiting leader would stall the group.
+   * ends early once all peers have responded, because it stalls the group if this replica leads.
    */
   chooseOffer(
     sources: SourceSelector,

@@ -1,7 +1,7 @@
 /**
  * Turns the protocol's effects into membership and leadership notifications. A membership is
- * reported when execution reaches its slots, because a snapshot of slot n must store the membership
- * of slot n + 1 rather than the latest membership.
+ * reported only when one of its slots is about to execute. This is because a snapshot of slot n
+ * must store the membership of slot n + 1, which may not be the latest membership.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
@@ -30,7 +30,7 @@ export class MembershipNotifier {
     // executes slots that precede the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
-    // A stop value is the last value of a configuration, so always notify for the slot after it.
+    // A `stop` ends a configuration. Forget the membership, so that the next slot is reported.
     this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
     return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }

@@ -43,7 +43,7 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often a replica queries all its peers while it needs a snapshot or their state digests. */
+  /** How often a replica repeats its request to peers for snapshots or state digests. */
   queryIntervalMs: 1_000,
   /** How long to collect snapshot offers before choosing the source: the peer to download from. */
   offerWaitMs: 250,

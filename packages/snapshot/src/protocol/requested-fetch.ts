@@ -8,14 +8,14 @@ import type { FetchOutcome, SnapshotResponse } from '../messages.ts';
 export class RequestedFetch {
   /** The snapshot must be at or after this slot. */
   readonly neededSlot: Slot;
-  readonly #giveUpMs: number;
+  readonly #giveUpAfterMs: number;
   /** For each member that has listed its snapshots: whether one of them is new enough. */
   readonly #hasNewer = new Map<ReplicaId, boolean>();
   #progressAtMs: number;
 
-  constructor(neededSlot: Slot, giveUpMs: number, nowMs: number) {
+  constructor(neededSlot: Slot, giveUpAfterMs: number, nowMs: number) {
     this.neededSlot = neededSlot;
-    this.#giveUpMs = giveUpMs;
+    this.#giveUpAfterMs = giveUpAfterMs;
     this.#progressAtMs = nowMs;
   }
 
@@ -47,7 +47,7 @@ export class RequestedFetch {
     const isNoneOffered = this.#hasNewer.size > 0 && ![...this.#hasNewer.values()].includes(true);
     const haveAllAnswered = others.every((id) => this.#hasNewer.has(id) || !connected.has(id));
     if (isNoneOffered && haveAllAnswered) return { kind: 'none' };
-    if (nowMs - this.#progressAtMs < this.#giveUpMs) return undefined;
+    if (nowMs - this.#progressAtMs < this.#giveUpAfterMs) return undefined;
     return { kind: isNoneOffered ? 'none' : 'no-source' };
   }
 }

@@ -32,7 +32,10 @@ export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   digests: 7,
 };
 
-/** Which classes of peers may send and receive each message. */
+/**
+ * Which classes of peers may send and receive each message. `readers` are the peers that may read
+ * the log, and `sources` are the peers that are trusted to report what was decided.
+ */
 const messageAccess: Readonly<Record<SnapshotMessage['kind'], MessageAccess>> = {
   query: { from: readers, to: sources },
   get: { from: readers, to: sources },

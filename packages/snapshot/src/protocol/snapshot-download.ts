@@ -17,7 +17,7 @@ export class SnapshotDownload {
   readonly requestId: number;
   readonly #options: Options;
   readonly #sources: SourceSelector;
-  /** Undefined until the store has reported how many bytes it already has. */
+  /** Tracks the requested chunks. Undefined until the store reports how many bytes it has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
   /** The sources used so far. All are notified at the end, and penalized if the copy is corrupt. */
@@ -69,8 +69,11 @@ export class SnapshotDownload {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  /** Called once the store has opened the file. Earlier attempts wrote `resumeOffset` bytes. */
-  onCopyStarted(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
+  /**
+   * Starts requesting chunks once the store has opened the file, which already holds `resumeOffset`
+   * bytes from earlier attempts.
+   */
+  rememberPartialCopy(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, resumeOffset, this.#options);
     this.#lastProgressAtMs = nowMs;
@@ -132,7 +135,7 @@ export class SnapshotDownload {
     if (source === undefined) return;
     this.usedSources.add(source);
     if (isNewSource || !window.hasPendingRequests) this.#stallTimer.start(nowMs);
-    // A new source takes over the pending requests of the previous one.
+    // Resend all pending requests to a new source, or only the overdue ones to the same source.
     const { chunkRetryMs } = this.#options;
     const retries = isNewSource ? window.retryAll(nowMs) : window.retryOverdue(chunkRetryMs, nowMs);
     for (const { offset, bytes } of [...retries, ...window.requestNext(nowMs)]) {

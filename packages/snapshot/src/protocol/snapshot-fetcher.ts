@@ -1,6 +1,9 @@
 /**
- * Downloads (copies) a snapshot from peers. A fetch with the purpose `state` then installs it, for
- * a replica that has fallen behind its peers' logs. A `store` fetch only keeps it on disk.
+ * Downloads (copies) a snapshot from peers, which are called *sources*. A fetch has one of two
+ * purposes:
+ * - A `state` fetch installs the snapshot, because peers have truncated slots that this replica
+ *   needs.
+ * - A `store` fetch only saves the snapshot to disk.
  *
  *   idle ── needed ─▶ discovering ── source chosen ─▶ copying ── committed ─▶ installing ─▶ idle
  *                          ▲                             │                        │
@@ -34,7 +37,10 @@ export interface SnapshotFetcherContext {
 
 type State =
   | { readonly kind: 'idle' }
-  /** Collects offers until `chooseAtMs`, then picks the best, or else waits for a suitable one. */
+  /**
+   * Collects the peers' snapshot offers until `chooseAtMs`, then picks the best. If no offer is
+   * suitable, keeps waiting.
+   */
   | { readonly kind: 'discovering'; readonly chooseAtMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
   /** Execution is paused until the `install` request is answered. */
@@ -54,10 +60,7 @@ export class SnapshotFetcher {
   #requestId = 0;
   #missingBytes = 0;
   #lastQueryAtMs = -Infinity;
-  /**
-   * When the fetch last had a responsive source (a peer to copy from), or when it last sent the
-   * `no-source` warning.
-   */
+  /** When the fetch last had a responsive source, or last sent the `no-source` warning. */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
 
@@ -73,7 +76,7 @@ export class SnapshotFetcher {
     return this.#state.kind;
   }
 
-  /** True if no ticks are needed. That includes a `store` fetch that is waiting for an offer. */
+  /** True if no ticks are needed: there is no fetch, or a `store` fetch is waiting for an offer. */
   get isIdle(): boolean {
     const { state } = this;
     return state === 'idle' || (state === 'discovering' && this.#target.goal?.purpose === 'store');
@@ -87,7 +90,10 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
   }
 
-  /** The bytes that a `state` fetch has yet to write, even between attempts. Otherwise 0. */
+  /**
+   * The bytes that a `state` fetch has yet to write, even between attempts. 0 if there is no such
+   * fetch.
+   */
   get missingBytes(): number {
     return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }
@@ -113,7 +119,8 @@ export class SnapshotFetcher {
 
   #suspendCopy({ usedSources, meta }: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
     out.toApplication({ kind: 'suspend-copy' });
-    this.#target.onCopyStarted(meta, nowMs);
+    // Remember the partial copy, to resume it later.
+    this.#target.rememberPartialCopy(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
     if (meta.slot > this.#context.dispatchedThrough()) return;
     // The state machine is already past this snapshot, so the copy will never be resumed.
@@ -169,7 +176,7 @@ export class SnapshotFetcher {
     const links = this.#context.links();
     const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs, links);
     this.#state = { kind: 'copying', copy };
-    this.#target.onCopyStarted(meta, nowMs);
+    this.#target.rememberPartialCopy(meta, nowMs);
     out.toApplication(request);
   }
 
@@ -196,9 +203,9 @@ export class SnapshotFetcher {
   }
 
   /**
-   * Switches to another snapshot if no peer serves the current one, and returns true if it did.
-   * Switching discards the partial copy, so if any bytes have been copied, it first waits
-   * `giveUpMs` for a source to return.
+   * Switches to another snapshot if no peer serves the current one. Returns true if it switched.
+   * Switching discards any bytes already copied, so a non-empty copy first waits `giveUpMs` for a
+   * source to come back.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
@@ -271,7 +278,7 @@ export class SnapshotFetcher {
       this.#missingBytes = state.copy.meta.bytes - response.bytes;
     switch (response.kind) {
       case 'copying':
-        return state.copy.onCopyStarted(response.bytes, nowMs, out);
+        return state.copy.rememberPartialCopy(response.bytes, nowMs, out);
       case 'written':
         return state.copy.onWritten(response.bytes, nowMs, out);
       case 'copied':
@@ -295,11 +302,11 @@ export class SnapshotFetcher {
   #onCopyFailed(copy: SnapshotDownload, code: string, nowMs: number, out: SnapshotOutbox): void {
     if (code !== 'RSL_SNAPSHOT_CORRUPT') {
       // The disk is full or temporarily failing. Remember the partial copy, to resume it later.
-      this.#target.onCopyStarted(copy.meta, nowMs);
+      this.#target.rememberPartialCopy(copy.meta, nowMs);
       return this.#discover(this.#options.writeRetryMs, nowMs, out);
     }
     this.#target.clearPartialCopy();
-    this.#penalize(copy.usedSources, nowMs, out);
+    this.#penalizeAndRetry(copy.usedSources, nowMs, out);
   }
 
   #install(meta: SnapshotMeta, out: SnapshotOutbox): void {
@@ -323,11 +330,11 @@ export class SnapshotFetcher {
 
   #onInstallFailed(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
     this.#failedDigest = meta.digest;
-    this.#penalize(this.#installSources, nowMs, out);
+    this.#penalizeAndRetry(this.#installSources, nowMs, out);
   }
 
   /** Deprioritizes the peers that served a bad snapshot, and retries with backoff. */
-  #penalize(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
+  #penalizeAndRetry(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
     for (const peer of sources) this.#sources.recordFailure(peer, badSnapshotPenalty);
     this.#failureCount += 1;
     const { queryIntervalMs, giveUpMs } = this.#options;

@@ -34,7 +34,9 @@ import { computeTruncationPoint, type RetentionState } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
-/** How often to try to truncate the log, in addition to whenever the list of snapshots changes. */
+/**
+ * How often to try to truncate the log. A change to the list of snapshots also triggers an attempt.
+ */
 const truncateIntervalMs = 1_000;
 
 export class SnapshotLayer implements Protocol {
@@ -133,7 +135,7 @@ export class SnapshotLayer implements Protocol {
     }
   }
 
-  /** Passes an input to the protocol, or defers it during an install. */
+  /** Passes an input to the protocol. During an install, may buffer, reject or drop it instead. */
   #deliver(input: Input, nowMs: number): void {
     this.#reportLoading(nowMs);
     if (!this.#fetcher.isInstalling) return this.#stepInner(input, nowMs);
@@ -174,7 +176,8 @@ export class SnapshotLayer implements Protocol {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
-      // `SnapshotService` must receive each notification before the effect that triggered it.
+      // If an effect requires a membership notification to `SnapshotService`, insert the
+      // notification just before that effect.
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -339,18 +342,16 @@ export class SnapshotLayer implements Protocol {
   /**
    * Returns the first slot to retain. When space is low, the log retains fewer slots. When space is
    * critically low, the log also drops the slots kept for peers that are downloading a snapshot.
-   * The replica then depends on its newest snapshot alone, so that snapshot is verified first.
+   * Either reduction can leave the replica dependent on its newest snapshot alone, so that snapshot
+   * is verified first.
    */
   #chooseTruncationPoint(retention: RetentionState): Slot {
     const { executedThrough, firstSlot } = this.#inner.view;
     const pressure = this.#pressure;
     const regular = computeTruncationPoint(retention, this.#options);
-    const retainableSlots = pressure.retainableSlots(executedThrough + 1 - firstSlot);
+    const slotsThatFit = pressure.slotsThatFit(executedThrough + 1 - firstSlot);
     const pinned = pressure.isCritical ? [] : retention.pinned;
-    const reduced = computeTruncationPoint(
-      { ...retention, retainableSlots, pinned },
-      this.#options,
-    );
+    const reduced = computeTruncationPoint({ ...retention, slotsThatFit, pinned }, this.#options);
     if (reduced <= Math.max(regular, firstSlot)) return regular;
     if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
       this.#out.toApplication({ kind: 'verify-newest' });
@@ -372,8 +373,8 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * Downloads a snapshot if the newest local one is stale and this replica is the leader. With
-   * `followersOnly`, the leader does not save snapshots automatically.
+   * Downloads a snapshot if this replica is the leader and its newest snapshot is stale. This
+   * replaces the leader's automatic saves under the `followersOnly` option.
    */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { downloadAfterBytes, downloadAfterSlots } = this.#options;

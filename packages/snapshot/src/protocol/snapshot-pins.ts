@@ -6,18 +6,20 @@
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 
-interface Reader {
+interface Download {
   /** The end offset of the furthest range that the peer has requested. */
   endOffset: number;
   /** When this peer's pin expires, unless the peer requests a further range. */
-  untilMs: number;
+  expiresAtMs: number;
   isDone: boolean;
 }
 
 interface Pin {
   readonly meta: SnapshotMeta;
-  readonly readers: Map<ReplicaId, Reader>;
-  /** The snapshot is open (or opening) in `SnapshotService`. If false, only the log is pinned. */
+  readonly downloads: Map<ReplicaId, Download>;
+  /**
+   * True if `SnapshotService` has opened or is opening the file. Otherwise only the log is pinned.
+   */
   isOpen: boolean;
 }
 
@@ -53,14 +55,14 @@ export class SnapshotPins {
   tryPin(peer: ReplicaId, meta: SnapshotMeta, endOffset: number, nowMs: number): boolean {
     const pin = this.#pins.get(meta.digest) ?? this.#add(meta);
     if (pin === undefined) return false;
-    for (const other of this.#pins.values()) if (other !== pin) other.readers.delete(peer);
-    const reader = pin.readers.get(peer);
-    if (reader === undefined || reader.isDone) {
-      pin.readers.set(peer, { endOffset, untilMs: nowMs + this.#pinMs, isDone: false });
-    } else if (endOffset > reader.endOffset) {
+    for (const other of this.#pins.values()) if (other !== pin) other.downloads.delete(peer);
+    const download = pin.downloads.get(peer);
+    if (download === undefined || download.isDone) {
+      pin.downloads.set(peer, { endOffset, expiresAtMs: nowMs + this.#pinMs, isDone: false });
+    } else if (endOffset > download.endOffset) {
       // Only progress extends the pin, so repeating one request cannot hold it forever.
-      reader.endOffset = endOffset;
-      reader.untilMs = nowMs + this.#pinMs;
+      download.endOffset = endOffset;
+      download.expiresAtMs = nowMs + this.#pinMs;
     }
     pin.isOpen = true;
     ensures(() => this.#pins.size <= this.#pinsMax, 'serve-1 at most pinsMax snapshots are pinned');
@@ -73,17 +75,17 @@ export class SnapshotPins {
       if (closedEntry === undefined) return undefined;
       this.#pins.delete(closedEntry[0]);
     }
-    const pin = { meta, readers: new Map<ReplicaId, Reader>(), isOpen: true };
+    const pin = { meta, downloads: new Map<ReplicaId, Download>(), isOpen: true };
     this.#pins.set(meta.digest, pin);
     return pin;
   }
 
   /** Records that `peer` has finished its download. The log stays pinned for another `pinMs`. */
   markDone(peer: ReplicaId, digest: string, nowMs: number): void {
-    const reader = this.#pins.get(digest)?.readers.get(peer);
-    if (reader === undefined || reader.isDone) return;
-    reader.isDone = true;
-    reader.untilMs = nowMs + this.#pinMs;
+    const download = this.#pins.get(digest)?.downloads.get(peer);
+    if (download === undefined || download.isDone) return;
+    download.isDone = true;
+    download.expiresAtMs = nowMs + this.#pinMs;
   }
 
   /** Unpins a snapshot that has become unreadable. Returns true if it was open. */
@@ -93,19 +95,19 @@ export class SnapshotPins {
     return isOpen;
   }
 
-  /** Removes expired readers. Returns the digests of the snapshots that the caller should close. */
+  /** Removes expired downloads. Returns the digests of the snapshots that the caller must close. */
   sweep(nowMs: number): string[] {
     const released: string[] = [];
     for (const [digest, pin] of this.#pins) {
-      for (const [peer, { untilMs }] of pin.readers) {
-        if (untilMs <= nowMs) pin.readers.delete(peer);
+      for (const [peer, { expiresAtMs }] of pin.downloads) {
+        if (expiresAtMs <= nowMs) pin.downloads.delete(peer);
       }
-      const hasActiveReader = [...pin.readers.values()].some(({ isDone }) => !isDone);
-      if (pin.isOpen && !hasActiveReader) {
+      const hasActiveDownload = [...pin.downloads.values()].some(({ isDone }) => !isDone);
+      if (pin.isOpen && !hasActiveDownload) {
         pin.isOpen = false;
         released.push(digest);
       }
-      if (pin.readers.size === 0) this.#pins.delete(digest);
+      if (pin.downloads.size === 0) this.#pins.delete(digest);
     }
     return released;
   }

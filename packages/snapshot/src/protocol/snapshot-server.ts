@@ -85,8 +85,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Replies with the available snapshots. If the peer must load a newer snapshot than any of them,
-   * also asks this replica to save one.
+   * Replies with the available snapshots. If they are all too old, and the peer wants to load a
+   * snapshot rather than only store it, also asks this replica to save a new one.
    */
   #onQuery(
     from: ReplicaId,
@@ -116,8 +116,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Unpins all snapshots but the newest, so that their files and the log after them can be freed.
-   * A peer that was downloading one of them has to start again.
+   * Unpins all snapshots but the newest, so that their files can be freed and the log truncated. A
+   * peer that was downloading an older snapshot has to start again.
    */
   dropOlderPins(out: SnapshotOutbox): void {
     for (const { digest } of this.#pins.snapshots) {

@@ -1,7 +1,7 @@
 /** Tracks which peers offer which snapshots, and picks the best source (peer to download from). */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 
-/** Ranks the leader as if this many downloads from it had failed, to keep load off the leader. */
+/** The leader is ranked as if this many downloads from it had failed, to keep load off it. */
 const leaderPenalty = 3;
 /** Bounds the number of tracked peers. No group has this many members. */
 const sourcesMax = 256;
@@ -63,7 +63,7 @@ export class SourceSelector {
     return this.bestOffer((meta) => meta.digest === digest)?.from;
   }
 
-  /** Returns the newest matching snapshot from the peers with the lowest penalty for failures. */
+  /** Returns the matching offer whose peer has the lowest penalty. In a tie, the newest wins. */
   bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
     let lowestPenalty = Infinity;

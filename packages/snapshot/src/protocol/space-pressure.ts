@@ -1,13 +1,16 @@
 /**
- * Uses the log's free space to decide when to save a snapshot and how much of the log to retain.
- * The *reserve* (`logReserveBytes`) is log space that is kept free for elections, and *room* is the
- * free space beyond the reserve. A `space-needed` request has one of three levels:
- *   - `short`: the room has halved from its peak since the previous request.
- *   - `critical`: the room is less than half of the reserve.
- *   - `full`: there is no room, so commands are refused.
+ * Uses the log's free space to decide when to save a snapshot and how much of the log to retain. It
+ * does not matter whether that space is limited by a shared volume, a quota or a fixed size.
  *
- * Only the reported free space is used, so it does not matter whether the log is limited by a
- * shared volume, a quota or a fixed size.
+ * - The *reserve* (`logReserveBytes`) is log space that is kept free for elections.
+ * - The *room* is the log's free space beyond the reserve.
+ * - The *snapshot space* is disk space (headroom) that the log leaves free for the next snapshot.
+ *
+ * As the room shrinks, the snapshot service is sent a `space-needed` request with a level:
+ *
+ * - `short`: the room has halved from its peak since the previous request.
+ * - `critical`: the room is less than half of the reserve.
+ * - `full`: there is no room, so commands are refused.
  */
 import type { LayerContext } from '@rsl/core/protocol';
 import type { SnapshotResponse } from '../messages.ts';
@@ -20,7 +23,7 @@ export interface Unsaved {
   /** The number of slots executed since the newest snapshot. `bytes` is their total size. */
   readonly slots: number;
   readonly bytes: number;
-  /** The bytes left to download of a snapshot that this replica needs, or 0 if it needs none. */
+  /** The bytes still to download from a peer's snapshot, or 0 if no snapshot is needed. */
   readonly downloadBytes: number;
   /** True while that download is running. False while it waits to retry. */
   readonly isDownloading: boolean;
@@ -30,11 +33,8 @@ export interface Unsaved {
 const slotOverheadBytesMax = 4_096;
 /** How often a save is requested again while the log stays full. */
 const repeatIntervalMs = 1_000;
-/**
- * The *headroom* is the disk space that the log leaves free for the next snapshot. It is a multiple
- * of this size, and never zero.
- */
-const headroomStepBytes = 1024 * 1024;
+/** The snapshot space is a nonzero multiple of this size. */
+const snapshotSpaceUnitBytes = 1024 * 1024;
 
 export class SpacePressure {
   readonly #context: Pick<LayerContext, 'limits' | 'logUsage'>;
@@ -44,8 +44,8 @@ export class SpacePressure {
   #wasCritical = false;
   #isFull = false;
   #footprint: Footprint | undefined;
-  #headroomBytes = 0;
-  /** The part of the headroom that is lent to the log, so that commands can delete data. */
+  #snapshotSpaceBytes = 0;
+  /** The snapshot space lent to a full log, so that users can run commands that delete data. */
   #lentBytes = 0;
   /** True if a snapshot write failed for lack of space, and no snapshot has succeeded since. */
   #wasStoreFull = false;
@@ -61,10 +61,10 @@ export class SpacePressure {
   }
 
   /**
-   * Estimates how many old slots the log may retain. They may use as many bytes as half of the
-   * current room. `slotCount` is the number of slots now in the log.
+   * Estimates how many old slots the log may retain: as many as fit in half of the room.
+   * `slotCount` is the number of slots now in the log.
    */
-  retainableSlots(slotCount: number): number {
+  slotsThatFit(slotCount: number): number {
     if (this.isCritical) return 0;
     const { bytesUsed } = this.#context.logUsage();
     const budgetBytes = this.#roomBytes / 2;
@@ -73,7 +73,7 @@ export class SpacePressure {
 
   /** Asks the snapshot service to free space if necessary. Returns true if it sent a request. */
   onTick(unsaved: Unsaved, nowMs: number, out: SnapshotOutbox): boolean {
-    this.#updateHeadroom(unsaved, out);
+    this.#updateSnapshotSpace(unsaved, out);
     const { isCritical } = this;
     const roomBytes = this.#roomBytes;
     const [wasCritical, wasFull] = [this.#wasCritical, this.#isFull];
@@ -89,11 +89,11 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    // Save only if that would free enough of the log. A snapshot itself reduces the room, so
-    // otherwise each save could trigger the next.
+    // Save only if truncating the log afterwards could free a quarter of the room. A snapshot
+    // itself uses up room, so without this check each save could trigger the next.
     const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
-    // Do not save during a download: both would compete for space, and the downloaded snapshot will
-    // allow the whole log to be truncated anyway.
+    // Do not save during a download. The save would compete with it for space, and the downloaded
+    // snapshot will allow the whole log to be truncated anyway.
     const shouldSave = (this.#isFull || freesEnough) && !unsaved.isDownloading;
     out.toApplication({ kind: 'space-needed', level, shouldSave });
     return true;
@@ -104,10 +104,10 @@ export class SpacePressure {
   }
 
   /**
-   * Called after `saveNow` succeeds. If the log is still full, the state itself fills the volume,
-   * so part of the headroom is lent to the log to let the user delete data. This is not automatic,
-   * because commands that delete data cannot be told apart from other commands. A later snapshot
-   * still fits, because `onStoreFull` makes the log give up half of its reserve.
+   * Lends some snapshot space to the log if the log is still full after a successful `saveNow`. The
+   * state itself then fills the volume, and the user needs log space for commands that delete data.
+   * Automatic saves lend nothing, because any other command could use up the space too. A later
+   * snapshot still fits, because `onStoreFull` makes the log give up half of its reserve.
    */
   onSavedOnRequest(): void {
     this.#wasStoreFull = false;
@@ -115,8 +115,8 @@ export class SpacePressure {
   }
 
   /**
-   * Called when a snapshot did not fit. Its size may have been underestimated, so the headroom
-   * grows by half of the log's reserve.
+   * Called when a snapshot did not fit. Its size may have been underestimated, so the snapshot
+   * space grows by half of the log's reserve.
    */
   onStoreFull(): void {
     this.#lentBytes = 0;
@@ -131,7 +131,7 @@ export class SpacePressure {
    * Tells the log how much space to leave for the next snapshot, in case they share a volume. The
    * estimate is the size of the newest snapshot plus the size of the commands executed since then.
    */
-  #updateHeadroom(unsaved: Unsaved, out: SnapshotOutbox): void {
+  #updateSnapshotSpace(unsaved: Unsaved, out: SnapshotOutbox): void {
     if (this.#footprint === undefined) return;
     const { draftBytes, newestBytes, volume } = this.#footprint;
     if (this.#roomBytes > 2 * this.#lentBytes) this.#lentBytes = 0;
@@ -139,9 +139,9 @@ export class SpacePressure {
     const extraBytes = this.#wasStoreFull ? this.#context.limits.logReserveBytes / 2 : 0;
     const neededBytes =
       extraBytes + (unsaved.downloadBytes > 0 ? unsaved.downloadBytes : saveBytes);
-    const bytes = (1 + Math.round(neededBytes / headroomStepBytes)) * headroomStepBytes;
-    if (bytes === this.#headroomBytes) return;
-    this.#headroomBytes = bytes;
+    const bytes = (1 + Math.round(neededBytes / snapshotSpaceUnitBytes)) * snapshotSpaceUnitBytes;
+    if (bytes === this.#snapshotSpaceBytes) return;
+    this.#snapshotSpaceBytes = bytes;
     out.add({ kind: 'leave-free', volume, bytes });
   }
 

@@ -10,8 +10,10 @@ export interface RetentionState {
   /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
-  /** How many slots before the newest snapshot the log has room for. Unlimited by default. */
-  readonly retainableSlots?: number;
+  /**
+   * The most slots that the log has space to keep before the newest snapshot. Default: no limit.
+   */
+  readonly slotsThatFit?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }
 
@@ -23,14 +25,15 @@ type Options = Pick<
 /**
  * Returns the first slot to retain, or 0 if there is no snapshot. Slots after the newest snapshot
  * are always retained. Earlier slots are retained for three reasons:
- *   - Up to `retainSlots` or `retainBytes`, so that slightly lagging followers need no snapshot.
- *   - Back to the `spareSnapshots` previous snapshots, in case the newest snapshot is corrupt.
- *   - Back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
- *     install it, find that the next slot is already truncated, and start over, forever.
  *
- * `retainSlotsMax` and `retainBytesMax` limit how much is retained for any of these reasons. The
- * byte limits count only the values that were executed since startup. `retainableSlots` limits
- * the first two reasons only.
+ * 1. Slightly lagging followers should not need a snapshot. Up to `retainSlots` slots or
+ *    `retainBytes` bytes are retained for them.
+ * 2. The newest snapshot may be corrupt. The log reaches back to `spareSnapshots` older snapshots.
+ * 3. A peer is copying a snapshot or has just copied it, and needs the slots that follow. Without
+ *    them, the peer would install the snapshot only to start over with a newer one, forever.
+ *
+ * `slotsThatFit` limits the first two reasons. `retainSlotsMax` and `retainBytesMax` are hard
+ * limits on all three. The byte limits count only the values that were executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;
@@ -40,11 +43,11 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
     Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithin(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const firstRetainable = newest + 1 - (retention.retainableSlots ?? Infinity);
-  const firstUnpinned = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstRetainable);
-  const desired = Math.min(firstUnpinned, ...pinned.map((slot) => slot + 1));
+  const firstThatFits = newest + 1 - (retention.slotsThatFit ?? Infinity);
+  const firstIgnoringPins = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstThatFits);
+  const firstWanted = Math.min(firstIgnoringPins, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
-  const first = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
+  const first = Math.min(Math.max(firstWanted, firstWithinCap, 0), newest + 1, executedThrough + 1);
   ensures(() => first <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
   ensures(() => first <= executedThrough + 1, 'snap-3 only executed slots are truncated');
   return first;

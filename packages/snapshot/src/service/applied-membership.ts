@@ -1,6 +1,7 @@
 /**
  * Tracks the membership that a snapshot must store: the membership of the next slot to execute. A
- * notification can arrive early or late, so it includes the first slot to which it applies.
+ * notification of a new membership may arrive before or after execution reaches the change, so each
+ * notification includes the first slot to which it applies.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';

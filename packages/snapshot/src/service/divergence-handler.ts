@@ -22,8 +22,8 @@ export class DivergenceHandler {
   }
 
   /**
-   * An error while the state may be wrong, because its digest or the checksums of executed slots
-   * differ between members.
+   * The error to report while this replica's state may be wrong, that is, while members disagree on
+   * the state digest or on the checksums of executed slots.
    */
   get error(): RslError | undefined {
     return this.#unconfirmedStateError ?? this.#context.replica.divergence();
@@ -43,6 +43,7 @@ export class DivergenceHandler {
     if (verdict === 'this-replica') replica.fail(error);
   }
 
+  /** Raises the alarm when no quorum has established in time which digest is correct. */
   onVerdictOverdue(): void {
     this.#context.replica.setDivergence(this.#unconfirmedStateError);
   }

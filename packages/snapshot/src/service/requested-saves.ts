@@ -64,7 +64,7 @@ export class RequestedSaves {
   }
 }
 
-/** Returns true if the membership took effect at or before `slot`, and still applies after it. */
+/** Returns true if the membership took effect at or before `slot`, and no stop has ended it. */
 export function appliesAfter(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
@@ -72,7 +72,7 @@ export function appliesAfter(
   return stopSlot < firstSlot && firstSlot <= slot;
 }
 
-/** Frees a captured state that will not be saved. Errors are ignored, since nothing uses it. */
+/** Frees a captured state that will not be saved, ignoring any error. */
 export async function release({ image }: Pick<RequestedSave, 'image'>): Promise<void> {
   await image.return?.().catch(() => {});
 }

@@ -31,9 +31,9 @@ export const defaultSaveOptions = {
   /** The delay before retrying a save that failed, for example because the disk was full. */
   saveRetryMs: 30_000,
   /**
-   * Limits the disk and CPU load of a save. 0 means unlimited. A slower save uses more memory,
-   * because if data changes during the save, its old value stays in memory until it is written.
-   * The limit also applies, separately, to computing a digest.
+   * The rate limit for a save and, separately, for computing a digest. It bounds their disk and CPU
+   * load. 0 means unlimited. A slower save uses more memory, because the old version of any data
+   * that changes stays in memory until it has been saved.
    */
   saveBytesPerSecondMax: 32 * MiB,
   /** How many snapshots can be open at once for peers to copy. */

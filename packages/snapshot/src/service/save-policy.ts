@@ -1,6 +1,7 @@
 /**
- * Decides when a snapshot is due. Slots and leader time (how long the group has had a leader) are
- * the same on all members, so each member offsets its intervals. Otherwise all would save at once.
+ * Decides when a snapshot is due. Intervals are measured in slots, in bytes, and in leader time
+ * (how long the group has had a leader). These values are the same on all members, so each member
+ * offsets its intervals to avoid saving at the same time as the other members.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -118,8 +119,7 @@ export class SavePolicy {
 
   /**
    * Restarts and staggers the intervals after the state machine requests a snapshot. All members
-   * save that slot and reset their byte counts together, so their next saves would otherwise
-   * coincide.
+   * save a requested snapshot at the same slot, so their next saves would otherwise coincide.
    */
   onRequestedSave(slot: Slot, leaderTimeMs: number): void {
     this.restartIntervals(slot, leaderTimeMs);
@@ -132,8 +132,8 @@ export class SavePolicy {
   }
 
   /**
-   * Forces a save, even on a leader with `followersOnly`, because the leader may be the only
-   * replica that has the state that the peer needs.
+   * Forces a save because a peer needs a snapshot. Ignores `followersOnly`, since the leader may be
+   * the only replica with a recent enough state.
    */
   markNeededByPeer(): void {
     this.#isNeededByPeer = true;

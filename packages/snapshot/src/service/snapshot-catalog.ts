@@ -15,6 +15,7 @@ export class SnapshotCatalog {
   readonly #logger: Logger;
   readonly #reporter: ProgressReporter;
   readonly #onChanged: (metas: readonly SnapshotMeta[]) => void;
+  /** The stored snapshots as of the last `refresh`, newest first. */
   snapshots: readonly SnapshotMeta[] = [];
 
   constructor(

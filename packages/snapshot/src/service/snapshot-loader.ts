@@ -44,10 +44,11 @@ export class SnapshotLoader {
 
   /**
    * Loads the newest snapshot that passes verification. `firstSlot` is the log's first slot.
-   * Rejects with RSL_WRONG_STORE if a snapshot and the log belong to different groups, and with
-   * RSL_INCOMPATIBLE if this replica is too old for the snapshot. If the log has been truncated,
-   * no snapshot loads, and the last attempt failed with an I/O error, rejects with that error,
-   * because the snapshot may be readable after a restart.
+   * Rejects:
+   * - With RSL_WRONG_STORE if a snapshot and the log belong to different groups.
+   * - With RSL_INCOMPATIBLE if the snapshot needs newer software.
+   * - With the last attempt's I/O error if no snapshot loads and the log has been truncated. The
+   *   snapshot may be readable after a restart.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -85,7 +86,7 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Loads a snapshot into the state machine. Pass 'verified' if it was checked when it arrived. */
+  /** Loads a snapshot into the state machine. The mode 'verified' skips the integrity check. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
     checkLayoutIsKnown(meta);

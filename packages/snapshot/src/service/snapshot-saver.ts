@@ -47,13 +47,17 @@ export const saveCallersMax = 1_024;
 const earlyRetryMsMin = 1_000;
 
 export interface SnapshotSaverContext {
-  /** Tracks the membership in effect for the next slot that the state machine executes. */
+  /**
+   * The membership that applies to the next slot to execute, if known. `stopSlot` is the last
+   * executed slot that ended a configuration.
+   */
   readonly appliedMembership: {
     readonly membership: Membership | undefined;
     readonly stopSlot: Slot;
   };
-  /** The latest membership in the log at startup. It is the only one known during log replay. */
+  /** The latest membership in the log at startup. No other membership is known during replay. */
   readonly logMembership: Membership | undefined;
+  /** The number of snapshots to retain. */
   readonly keep: number;
   readonly catalog: SnapshotCatalog;
   readonly policy: SavePolicy;
@@ -64,11 +68,12 @@ export interface SnapshotSaverContext {
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
   /**
-   * Returns an error while the state may be wrong. Nothing is saved then, because a new snapshot
-   * would replace the older snapshots and the log, from which a correct state can be rebuilt.
+   * Returns an error if this replica's state may be wrong, which blocks all saves. A new snapshot
+   * would cause the older snapshots and the log to be deleted, and they are needed to rebuild a
+   * correct state.
    */
-  readonly divergence: () => Error | undefined;
-  /** Called with the bytes that the running save has written so far, or with 0 if it has failed. */
+  readonly divergenceError: () => Error | undefined;
+  /** Called with the bytes written so far during a save, and with 0 if the save fails. */
   readonly onDraftBytes: (bytes: number) => void;
   /** Called when a save has failed for lack of space. */
   readonly onStoreFull: () => void;
@@ -78,16 +83,15 @@ export interface SnapshotSaverContext {
 
 export class SnapshotSaver {
   readonly #context: SnapshotSaverContext;
-  readonly #requested: RequestedSaves;
+  /** The queued saves that the state machine asked for. */
+  readonly #requestedSaves: RequestedSaves;
   /** The `saveNow` calls for which no save has started yet. */
   #waiters: Waiter[] = [];
   /** The number of pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  /**
-   * True if the running save is automatic: neither `saveNow` nor the state machine asked for it.
-   */
-  #isScheduledSave = true;
+  /** True if neither `saveNow` nor the state machine asked for the running save. */
+  #isAutomaticSave = true;
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
@@ -100,7 +104,7 @@ export class SnapshotSaver {
 
   constructor(context: SnapshotSaverContext) {
     this.#context = context;
-    this.#requested = new RequestedSaves(context.keep);
+    this.#requestedSaves = new RequestedSaves(context.keep);
   }
 
   saveNow(): Promise<SavedSnapshot> {
@@ -116,23 +120,26 @@ export class SnapshotSaver {
     });
   }
 
-  /** Call right after a slot in which the state machine called `requestSnapshot`. */
+  /**
+   * Captures the state and queues a save. Call right after a slot in which the state machine called
+   * `requestSnapshot`.
+   */
   onSaveRequested(): void {
-    const { appliedMembership, catalog, divergence, logger, logMembership, policy, state } =
+    const { appliedMembership, catalog, divergenceError, logger, logMembership, policy, state } =
       this.#context;
     const { executedThrough: slot, leaderTimeMs } = state;
-    if (this.#isSuspended || divergence() !== undefined) return;
+    if (this.#isSuspended || divergenceError() !== undefined) return;
     policy.onRequestedSave(slot, leaderTimeMs);
     if (catalog.findBySlot(slot) !== undefined) return;
     const { membership, stopSlot } = appliedMembership;
     try {
-      const skipped = this.#requested.add({ slot, image: state.save(), stopSlot, membership });
+      const skipped = this.#requestedSaves.add({ slot, image: state.save(), stopSlot, membership });
       if (skipped !== undefined)
         logger.debug({ slot: skipped }, 'skipped a requested snapshot in favor of later ones');
     } catch (cause) {
       this.#onFailure(slot, toError(cause), []);
     }
-    if (logMembership !== undefined) this.#requested.onMembership(logMembership);
+    if (logMembership !== undefined) this.#requestedSaves.onMembership(logMembership);
   }
 
   /** Saves the current state, so that the log can be truncated. */
@@ -159,16 +166,16 @@ export class SnapshotSaver {
   }
 
   onMembership(membership: Membership): void {
-    this.#requested.onMembership(membership);
+    this.#requestedSaves.onMembership(membership);
   }
 
   saveIfDue(): void {
     const { state } = this.#context;
     if (this.#runningSave !== undefined || this.#isSuspended || this.#isClosed) return;
-    const requested = this.#requested.take();
+    const requested = this.#requestedSaves.take();
     if (requested !== undefined) {
-      // Let this save also answer the `saveNow` calls whose slots it includes. Otherwise a state
-      // machine that keeps requesting snapshots could make those calls wait forever.
+      // Use this save for the `saveNow` calls made at or before its slot. Otherwise a state machine
+      // that keeps requesting snapshots could make those calls wait forever.
       const waiters = this.#waiters.filter(({ slot }) => slot <= requested.slot);
       this.#waiters = this.#waiters.filter(({ slot }) => slot > requested.slot);
       return this.#start(this.#runSave(requested, waiters));
@@ -177,9 +184,9 @@ export class SnapshotSaver {
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
-    const divergence = this.#context.divergence();
-    if (divergence !== undefined) {
-      for (const { reject } of waiters) reject(divergence);
+    const divergenceError = this.#context.divergenceError();
+    if (divergenceError !== undefined) {
+      for (const { reject } of waiters) reject(divergenceError);
       return;
     }
     const { executedThrough: slot, leaderTimeMs } = state;
@@ -197,8 +204,8 @@ export class SnapshotSaver {
   }
 
   /** Aborts the running save, unless a `saveNow` caller or the state machine asked for it. */
-  abortScheduledSave(): void {
-    if (this.#isScheduledSave) this.#isAborted = true;
+  abortAutomaticSave(): void {
+    if (this.#isAutomaticSave) this.#isAborted = true;
   }
 
   /**
@@ -208,7 +215,7 @@ export class SnapshotSaver {
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#isAborted = true;
-    await Promise.all([this.#runningSave, this.#requested.clear()]);
+    await Promise.all([this.#runningSave, this.#requestedSaves.clear()]);
   }
 
   resume(): void {
@@ -223,9 +230,9 @@ export class SnapshotSaver {
   }
 
   /**
-   * The membership to store with the current state, if known. After log replay, the engine reports
-   * the membership only when the next slot executes, which may never happen in an idle group. A
-   * save that cannot wait therefore uses `logMembership`, if it applies to the current slot.
+   * The membership to store with the current state, if known. After log replay, `appliedMembership`
+   * stays unknown until another slot executes, which may never happen in an idle group. A save that
+   * cannot wait therefore uses `logMembership`, provided that it applies to the current slot.
    */
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, logMembership, policy, state } = this.#context;
@@ -252,7 +259,7 @@ export class SnapshotSaver {
     const existing = catalog.findBySlot(slot);
     if (existing !== undefined && image !== undefined) void release({ image });
     this.#isAborted = false;
-    this.#isScheduledSave = waiters.length === 0 && image === undefined;
+    this.#isAutomaticSave = waiters.length === 0 && image === undefined;
     const startMs = clock.nowMs();
     try {
       const meta = existing ?? (await this.#write(save));
@@ -270,7 +277,8 @@ export class SnapshotSaver {
   }
 
   async #write({ image, membership, slot }: Save): Promise<SnapshotMeta> {
-    const { catalog, clock, divergence, saveBytesPerSecondMax, state, reporter } = this.#context;
+    const { catalog, clock, divergenceError, saveBytesPerSecondMax, state, reporter } =
+      this.#context;
     const descriptor = { slot, membership, layout: imageLayout };
     requires(
       () => image !== undefined || state.executedThrough === slot,
@@ -278,7 +286,7 @@ export class SnapshotSaver {
     );
     const chunks = image ?? state.save();
     const throttle = new WriteThrottle(saveBytesPerSecondMax);
-    const isAborted = (): boolean => this.#isAborted || divergence() !== undefined;
+    const isAborted = (): boolean => this.#isAborted || divergenceError() !== undefined;
     reporter.report({ kind: 'saving', slot, bytes: 0 });
     const meta = await saveImage(catalog.store, descriptor, chunks, {
       isAborted,

@@ -47,7 +47,7 @@ const immediateKinds = [
   'space-needed',
   'verify-newest',
   'diverged',
-  'verdict-overdue',
+  'verdict-overdue', // The members' states differ, and no quorum agrees on one.
   'divergence-ended',
 ] as const;
 
@@ -56,7 +56,7 @@ type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)
 const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
   (immediateKinds as readonly string[]).includes(request.kind);
 
-/** During the log replay at startup, progress is reported to the engine after this many bytes. */
+/** During log replay at startup, the number of bytes between progress reports to the engine. */
 const replayReportBytes = 1024 * 1024;
 
 interface Components {
@@ -89,7 +89,7 @@ export class SnapshotService implements ApplicationLayer {
   #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
   /** Log bytes replayed at startup but not yet reported. Undefined once the engine is running. */
-  #replayedBytes: number | undefined = 0;
+  #unreportedReplayBytes: number | undefined = 0;
 
   constructor(store: SnapshotStore, options: SaveOptions, context: OpenContext) {
     this.#store = store;
@@ -135,7 +135,7 @@ export class SnapshotService implements ApplicationLayer {
 
   onRequest(layerRequest: LayerRequest): void {
     const request = layerRequest as SnapshotRequest;
-    this.#replayedBytes = undefined;
+    this.#unreportedReplayBytes = undefined;
     if (isImmediate(request)) return this.#handleImmediate(request);
     void this.#enqueue(() => this.#handleQueued(request));
   }
@@ -179,7 +179,7 @@ export class SnapshotService implements ApplicationLayer {
 
   pauseSaving(): void {
     this.#policy.setPaused(true);
-    this.#components?.saver.abortScheduledSave();
+    this.#components?.saver.abortAutomaticSave();
   }
 
   resumeSaving(): void {
@@ -223,8 +223,8 @@ export class SnapshotService implements ApplicationLayer {
       setAlarms: (active) => replica.setAlarms(active),
     });
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
-      // Report nothing during startup. The snapshots are not yet verified, and the engine would
-      // rely on them to truncate the log.
+      // Do not report the list of snapshots during startup. They are not yet verified, and the
+      // engine would truncate the slots that they cover.
       if (!this.#isStartupLoadDone) return;
       this.#respond({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
@@ -283,7 +283,7 @@ export class SnapshotService implements ApplicationLayer {
       clock,
       logger,
       reporter,
-      divergence: () => divergence.error,
+      divergenceError: () => divergence.error,
       onDraftBytes: (bytes) => space.onDraftBytes(bytes),
       onStoreFull: () => space.onStoreFull('save'),
       fail: (error) => replica.fail(error),
@@ -313,6 +313,7 @@ export class SnapshotService implements ApplicationLayer {
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
       case 'space-needed':
+        // The levels, in order of urgency, are 'short', 'critical' and 'full'.
         if (request.shouldSave) saver.onSpaceNeeded(request.level !== 'short');
         if (request.level === 'full' && !this.#isAwaitingSnapshot) saver.onLogFull();
         return space.onSpaceNeeded(request.level !== 'short');
@@ -379,11 +380,11 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   #countReplayed(slot: Slot, bytes: number): void {
-    if (this.#replayedBytes === undefined) return;
-    this.#replayedBytes += bytes;
-    if (this.#replayedBytes < replayReportBytes) return;
-    this.#respond({ kind: 'replayed', slot, bytes: this.#replayedBytes });
-    this.#replayedBytes = 0;
+    if (this.#unreportedReplayBytes === undefined) return;
+    this.#unreportedReplayBytes += bytes;
+    if (this.#unreportedReplayBytes < replayReportBytes) return;
+    this.#respond({ kind: 'replayed', slot, bytes: this.#unreportedReplayBytes });
+    this.#unreportedReplayBytes = 0;
   }
 
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
@@ -439,7 +440,8 @@ export class SnapshotService implements ApplicationLayer {
     } catch (cause) {
       const error = toError(cause);
       if (isFatal(error)) return replica.fail(error);
-      // An I/O error may be transient and this may be the only snapshot, so do not quarantine it.
+      // Quarantine the snapshot, except after an I/O error. Such an error may be transient, and
+      // this may be the only snapshot.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
       this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
       hasher.resume();

@@ -11,7 +11,7 @@ import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
-/** The progress of a save is reported in steps of this size. */
+/** The size of the *draft*, the snapshot being saved, is reported in steps of this many bytes. */
 const draftStepBytes = 1024 * 1024;
 /** This much of a save may still be in the store's buffers, and so take no space yet. */
 const bufferedBytesMax = 2 * draftStepBytes;
@@ -32,13 +32,16 @@ export interface SpaceReclaimerContext {
   readonly onFreed: () => void;
 }
 
-/** `free` deletes the older snapshots. `free-all` also deletes any partial download. */
+/**
+ * `free` deletes the older snapshots, and `free-if-short` does so only if space is low. `free-all`
+ * also deletes any partial download.
+ */
 type Task = 'measure' | 'verify' | 'free-if-short' | 'free' | 'free-all';
 
 export class SpaceReclaimer {
   readonly #context: SpaceReclaimerContext;
   /** The queued tasks, at most one of each kind. They run one at a time. */
-  readonly #waiting = new Set<Task>();
+  readonly #queuedTasks = new Set<Task>();
   #running: Promise<void> | undefined;
   #footprint: SnapshotFootprint | undefined;
   #draftBytes = 0;
@@ -99,13 +102,13 @@ export class SpaceReclaimer {
 
   #schedule(task: Task): void {
     if (this.#isClosed) return;
-    this.#waiting.add(task);
-    this.#running ??= this.#runWaiting();
+    this.#queuedTasks.add(task);
+    this.#running ??= this.#runQueuedTasks();
   }
 
-  async #runWaiting(): Promise<void> {
-    for (const task of this.#waiting) {
-      this.#waiting.delete(task);
+  async #runQueuedTasks(): Promise<void> {
+    for (const task of this.#queuedTasks) {
+      this.#queuedTasks.delete(task);
       await this.#run(task).catch((err: unknown) => this.#onFailure(err));
     }
     this.#running = undefined;
@@ -143,7 +146,7 @@ export class SpaceReclaimer {
       this.#footprint = await catalog.store.footprint?.();
       if (catalog.snapshots.length > 0 && !(await this.#hasSpaceFor(freeSnapshotsMin)))
         await this.#free({ partialCopy: false });
-      this.#isFootprintStale = this.#waiting.has('measure');
+      this.#isFootprintStale = this.#queuedTasks.has('measure');
     } finally {
       // After a failure, such as a lack of file descriptors, the last known size is reported.
       this.#report();

@@ -23,11 +23,11 @@ export interface StateHasherContext {
 export class StateHasher {
   readonly #context: StateHasherContext;
   /**
-   * The total time with a leader, as of the previous slot. This time is recorded in the log,
-   * so it is the same on all members.
+   * How long the group has had a leader in total, as of the previous slot. This time is recorded in
+   * the log, so it is the same on all members.
    */
   #leaderTimeMs = 0;
-  #running: Promise<void> | undefined;
+  #pendingHash: Promise<void> | undefined;
   #isSuspended = false;
 
   constructor(context: StateHasherContext) {
@@ -45,17 +45,17 @@ export class StateHasher {
     const isDue =
       crossesMultiple(slot - 1, slot, options.compareEverySlots) ||
       crossesMultiple(previousMs, this.#leaderTimeMs, options.compareEveryMs);
-    if (!isDue || this.#isSuspended || this.#running !== undefined) return;
+    if (!isDue || this.#isSuspended || this.#pendingHash !== undefined) return;
     if (!state.canSave || !state.isComparable) return;
-    this.#running = this.#hash(slot).finally(() => {
-      this.#running = undefined;
+    this.#pendingHash = this.#hash(slot).finally(() => {
+      this.#pendingHash = undefined;
     });
   }
 
   /** Stops hashing until `resume`. Resolves once the hasher has stopped reading the state. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
-    await this.#running;
+    await this.#pendingHash;
   }
 
   resume(): void {
@@ -81,7 +81,7 @@ export class StateHasher {
       respond({ kind: 'state-digest', slot, layout: imageLayout, digest });
     } catch (err) {
       if (err !== saveAbortedError) logger.warn({ err, slot }, 'failed to compute a state digest');
-      respond({ kind: 'hashing', slot: 0 });
+      respond({ kind: 'hashing', slot: 0 }); // Slot 0 means that hashing ended without a digest.
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Limits the rate at which a snapshot is written to disk. */
 import type { Clock } from '@rsl/core/protocol';
 
-/** A delayed writer may catch up on at most this much time, which prevents large bursts. */
+/** A writer that falls behind may make up at most this much lost time, which limits bursts. */
 const catchUpMsMax = 20;
 
 export class WriteThrottle {
@@ -27,7 +27,7 @@ export class WriteThrottle {
 /** A throttled save sleeps at most this long at a time, so that it notices an abort quickly. */
 const sleepMsMax = 50;
 
-/** Yields to the event loop at least once, and for as long as the rate limit requires. */
+/** Records a write and waits as the rate limit requires. Always yields to the event loop. */
 export async function waitForThrottle(
   throttle: WriteThrottle,
   bytes: number,

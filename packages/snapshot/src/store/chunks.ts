@@ -13,8 +13,9 @@ import {
 const deflateLevel = 1;
 
 /**
- * Writes consecutive chunks, starting at number `first`. Each chunk in `chunks` has a length and
- * checksum prefix. Compression does not move a chunk: the unused space becomes a hole in the file.
+ * Writes consecutive chunks, starting at number `first`. In `chunks`, each chunk is prefixed with
+ * its length and checksum. Chunks have fixed offsets, so the space that compression saves becomes a
+ * hole in the file.
  */
 export async function writeChunks(
   file: OpenFile,
@@ -62,8 +63,8 @@ export async function readChunk(
 }
 
 /**
- * Allocates without zero-filling. Returns a plain Uint8Array rather than a Buffer, whose `slice`
- * method does not copy.
+ * Allocates without zero-filling. Returns a plain Uint8Array, because callers expect `slice` to
+ * copy, and a Buffer's `slice` does not.
  */
 const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
@@ -72,7 +73,7 @@ async function decompress(stored: Uint8Array, bytes: number): Promise<Uint8Array
   try {
     const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
-    // Avoid returning a `Buffer`, whose `slice` does not copy, or memory shared with zlib's pool.
+    // Return a plain Uint8Array, whose `slice` copies. Copy the bytes if zlib pooled their memory.
     const ownsBuffer = content.buffer.byteLength === bytes;
     return ownsBuffer ? new Uint8Array(content.buffer) : new Uint8Array(content);
   } catch {

@@ -14,7 +14,7 @@ export interface CopySnapshotOptions {
   readonly group: string;
   /** The metadata of the snapshot to copy. */
   readonly meta: SnapshotMeta;
-  /** Returns at least one byte from `offset` on, for example from a `Snapshots.open` reader. */
+  /** Returns one or more bytes of the snapshot, starting at `offset`. See `Snapshots.open`. */
   readonly read: (offset: number) => Promise<Uint8Array>;
   /** Called with the number of bytes copied so far, out of `meta.bytes`. */
   readonly onBytes?: (bytes: number) => void;
@@ -57,7 +57,7 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
 // newest and would be restored.
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
-  // A snapshot that was restored from a backup has no members, so it is compatible with any group.
+  // A snapshot that was restored from a backup has an empty membership, and fits any group.
   if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);

@@ -21,7 +21,10 @@ interface WriteResult {
   readonly bytesWritten: number;
 }
 
-/** Wraps two handles to one file. A write may be partial, and writes must not be concurrent. */
+/**
+ * Wraps a buffered handle and a direct I/O handle to the same file. A write may be partial, and
+ * writes must not be concurrent.
+ */
 export class DirectFile implements WritableHandle {
   readonly #buffered: WritableHandle;
   readonly #direct: WritableHandle;

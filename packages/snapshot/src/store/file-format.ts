@@ -174,12 +174,12 @@ export function decodeFooter(header: Uint8Array, encoded: Uint8Array): SnapshotF
 
 /** Computes the file offsets of the chunks and the footer. */
 export class ChunkOffsets {
-  readonly #start: number;
+  readonly #headerBytes: number;
   readonly chunkBytes: number;
   readonly compression: Compression;
 
   constructor(headerBytes: number, { chunkBytes, compression }: SnapshotHeader) {
-    this.#start = headerBytes;
+    this.#headerBytes = headerBytes;
     this.chunkBytes = chunkBytes;
     this.compression = compression;
   }
@@ -190,7 +190,7 @@ export class ChunkOffsets {
 
   /** The file offset of the chunk's prefix. */
   chunkOffset(chunkNumber: number): number {
-    return this.#start + chunkNumber * (chunkPrefixBytes + this.chunkBytes);
+    return this.#headerBytes + chunkNumber * (chunkPrefixBytes + this.chunkBytes);
   }
 
   /** The chunk's size in the file, with its prefix. `contentBytes` is the total of all chunks. */

@@ -1,4 +1,7 @@
-/** A `SnapshotStore` that stores each snapshot as a file in one directory. */
+/**
+ * A `SnapshotStore` that stores each snapshot as a file in one directory. A snapshot is written
+ * either by a *save* of the local state or by a *copy* from a peer.
+ */
 import path from 'node:path';
 import {
   InvalidOptionError,
@@ -61,14 +64,17 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #context: StoreContext;
   readonly #files: FileSystem;
   readonly #committed = new Map<Slot, SnapshotMeta>();
-  /** The slots of the latest save and the latest copy, which may be committing at the same time. */
+  /**
+   * The slots of the latest save and the latest copy. If they are equal, both writers have the same
+   * target file, so a writer that fails must not delete that file.
+   */
   readonly #writtenSlots = { save: 0, copy: 0 };
   readonly #readers = new Set<SnapshotReader>();
   readonly #deleter: ThrottledDeleter;
   #pendingOpens = 0; // The number of readers that are being opened, and so are not in `#readers`.
   #saveWriter: SnapshotWriter | 'opening' | undefined;
-  #copyWriter: SnapshotWriter | 'opening' | undefined; // Writes a copy of a peer's snapshot.
-  #draftCount = 0; // Numbers the drafts: the temporary files of saves in progress.
+  #copyWriter: SnapshotWriter | 'opening' | undefined;
+  #draftCount = 0; // Used to name each save's temporary file (draft).
   #lock: DirectoryLock | undefined;
   #isClosed = false;
 
@@ -236,14 +242,19 @@ export class FileSnapshotStore implements SnapshotStore {
     });
   }
 
-  /** Deletes a snapshot, gradually if so configured. Also makes earlier deletions durable. */
+  /**
+   * Unlinks a snapshot and syncs the directory. If throttling is enabled and no reader may be using
+   * the file, `#deleter` then frees the file's space gradually.
+   */
   async #removeAndSync(slot: Slot): Promise<void> {
     const name = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
-    const isInstant = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
+    const isUnthrottled = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
     // If the file cannot be opened, it is deleted without throttling.
-    let file = isInstant ? undefined : await this.#files.open(name, 'write').catch(() => undefined);
+    let file = isUnthrottled
+      ? undefined
+      : await this.#files.open(name, 'write').catch(() => undefined);
     try {
       await this.#files.remove(name);
       await this.#files.syncDirectory(this.#directory);
@@ -304,7 +315,7 @@ export class FileSnapshotStore implements SnapshotStore {
     else await this.#moveToQuarantine(file);
   }
 
-  /** Reads a file's metadata. Returns undefined if it is corrupt or the file has the wrong name. */
+  /** Reads a file's metadata. Returns undefined if it is corrupt or contradicts the file name. */
   async #readInfo(name: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
     const info = await readMetadata(file);
     if (info.header !== undefined) this.#checkGroup(info.header);

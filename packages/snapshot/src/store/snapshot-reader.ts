@@ -7,9 +7,9 @@ import { withStorageErrors } from '../errors.ts';
 import type { OpenFile } from './file-system.ts';
 import type { ChunkOffsets } from './file-format.ts';
 
-/** Read-ahead uses at most three of Node's four I/O threads. It always reads at least one chunk. */
-const aheadChunksMax = 3;
-const aheadBytesMax = 4 * 1024 * 1024;
+/** Read ahead by one to three chunks, which leaves one of Node's four I/O threads free. */
+const readAheadChunksMax = 3;
+const readAheadBytesMax = 4 * 1024 * 1024;
 
 const noop = (): void => {};
 
@@ -23,7 +23,7 @@ export class FileSnapshotReader implements SnapshotReader {
    * The number and content of the last chunk read. `#lastContent` is cleared if `read` hands that
    * buffer to its caller.
    */
-  #lastNumber = -1;
+  #lastChunkNumber = -1;
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
   readonly #readAheads: Promise<Uint8Array>[] = [];
@@ -46,19 +46,19 @@ export class FileSnapshotReader implements SnapshotReader {
   }
 
   read(offset: number, bytesMax: number): Promise<Uint8Array> {
-    return this.#serialize(() => this.#read(offset, bytesMax));
+    return this.#enqueue(() => this.#read(offset, bytesMax));
   }
 
   verify(onBytes?: (bytes: number) => void): Promise<void> {
-    return this.#serialize(() => this.#verify(onBytes));
+    return this.#enqueue(() => this.#verify(onBytes));
   }
 
   close(): Promise<void> {
-    return this.#serialize(() => this.#close());
+    return this.#enqueue(() => this.#close());
   }
 
   /** Runs calls one at a time, because overlapping calls would consume each other's read-ahead. */
-  #serialize<T>(call: () => Promise<T>): Promise<T> {
+  #enqueue<T>(call: () => Promise<T>): Promise<T> {
     const result = this.#queue.then(call);
     this.#queue = result.then(noop, noop);
     return result;
@@ -96,26 +96,30 @@ export class FileSnapshotReader implements SnapshotReader {
 
   /** Returns a chunk, and starts read-ahead if access is sequential. */
   async #getChunk(number: number): Promise<Uint8Array> {
-    if (number === this.#lastNumber && this.#lastContent !== undefined) return this.#lastContent;
-    const isSequential = number === this.#lastNumber + 1;
+    if (number === this.#lastChunkNumber && this.#lastContent !== undefined)
+      return this.#lastContent;
+    const isSequential = number === this.#lastChunkNumber + 1;
     this.#spareBuffer = this.#lastContent;
     this.#lastContent = undefined;
     // If this read fails, the next one must not count as sequential.
-    this.#lastNumber = NaN;
+    this.#lastChunkNumber = NaN;
     // After a seek or a failure, discard the read-ahead, which holds the wrong chunks.
     if (!isSequential) await this.#dropReadAhead();
     const content = await (this.#readAheads.shift() ?? this.#fetchChunk(number));
     this.#lastContent = content;
-    this.#lastNumber = number;
+    this.#lastChunkNumber = number;
     if (isSequential) this.#startReadAhead();
     return content;
   }
 
   #startReadAhead(): void {
     const { chunkBytes } = this.#offsets;
-    const chunksMax = Math.max(1, Math.min(aheadChunksMax, Math.floor(aheadBytesMax / chunkBytes)));
+    const chunksMax = Math.max(
+      1,
+      Math.min(readAheadChunksMax, Math.floor(readAheadBytesMax / chunkBytes)),
+    );
     while (this.#readAheads.length < chunksMax) {
-      const number = this.#lastNumber + 1 + this.#readAheads.length;
+      const number = this.#lastChunkNumber + 1 + this.#readAheads.length;
       if (number * chunkBytes >= this.meta.bytes) return;
       const chunk = this.#fetchChunk(number);
       // Avoid an unhandled rejection. `#getChunk` throws the error if the chunk is ever requested.

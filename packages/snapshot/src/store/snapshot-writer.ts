@@ -200,9 +200,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
 
   /**
    * Keeps the valid full chunks at the start of the file, and truncates the file after them.
-   * Rewrites the data of the last two sync intervals, whose fsync may have failed just before a
-   * crash. After a failed fsync, data still reads back correctly from the page cache, but no later
-   * fsync writes it to disk.
+   *
+   * Also rewrites the last two sync intervals, in case their fsync failed just before a crash. Such
+   * data still reads back correctly from the page cache, but no later fsync would write it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
@@ -252,8 +252,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Waits for the previous batch, starts writing this one, and swaps the buffers. */
   async #flushBatch(): Promise<void> {
     await this.#writing;
-    // Stop writing after a failed fsync. The affected data must stay near the end of the file,
-    // because `#resume` rewrites only that part.
+    // Rethrow the error of a failed fsync instead of writing more. The unsynced data must stay near
+    // the end of the file, because `#resume` rewrites only that part.
     if (this.#hasSyncFailed) await this.#syncing;
     if (this.#batchBytes === 0) return;
     const batch = this.#batch.subarray(0, this.#batchBytes);

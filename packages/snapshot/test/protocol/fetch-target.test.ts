@@ -38,7 +38,7 @@ test('prefers a partially copied snapshot, and waits up to giveUpMs for an offer
   const { sources, target } = setUp();
   target.goal = { neededSlot: 10, purpose: 'state' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
-  target.onCopyStarted(metaAt(100), 0);
+  target.rememberPartialCopy(metaAt(100), 0);
   expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(100);
   sources.removeOffer(2, metaAt(100).digest);
   expect(target.chooseOffer(sources, 999)).toBeUndefined();
@@ -49,7 +49,7 @@ test('resetTimeout restarts the wait for a partially copied snapshot', () => {
   const { sources, target } = setUp();
   target.goal = { neededSlot: 10, purpose: 'state' };
   sources.onOffer(2, [metaAt(200)], false);
-  target.onCopyStarted(metaAt(100), 0);
+  target.rememberPartialCopy(metaAt(100), 0);
   target.resetTimeout();
   expect(target.chooseOffer(sources, 5_000)).toBeUndefined();
   expect(target.chooseOffer(sources, 5_999)).toBeUndefined();
@@ -60,7 +60,7 @@ test('does not wait for a partially copied snapshot that the state has passed', 
   const { sources, target } = setUp(150);
   target.goal = { neededSlot: 151, purpose: 'state' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
-  target.onCopyStarted(metaAt(100), 0);
+  target.rememberPartialCopy(metaAt(100), 0);
   expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(200);
 });
 

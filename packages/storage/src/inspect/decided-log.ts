@@ -168,7 +168,7 @@ export class ScannedLog implements DecidedLog {
         await buffer.flush();
       },
     });
-    // The first scan found `buffer.nextSlot`, so a running replica must have truncated it since.
+    // If a slot is missing now, a running replica must have truncated it since the first scan.
     if (buffer.nextSlot <= to) throw new LogTruncatedError(buffer.nextSlot, buffer.nextSlot + 1);
   }
 }

@@ -26,7 +26,10 @@ export interface Damage {
 export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
-  /** The store ID in the header. Undefined if the header is unreadable or is another segment's. */
+  /**
+   * The store ID in the header. Undefined if the header is unreadable or belongs to another
+   * segment.
+   */
   readonly store: StoreId | undefined;
   /** The file size. */
   readonly bytes: number;
@@ -34,13 +37,19 @@ export interface InspectedSegment {
   readonly usedBytes: number;
   /** The number of write groups. */
   readonly groups: number;
-  /** `files` if this file was copied, as from a backup; `device` if only its device ID changed. */
+  /**
+   * Whether this file is a copy: `'files'` if it was copied, for example from a backup, and
+   * `'device'` if only its device ID changed.
+   */
   readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
   readonly wasRemoved: boolean;
 }
 
-/** One replica's stored state, identified by the random ID `store`. A shared log holds many. */
+/**
+ * One replica's stored state, identified by the random ID `store`. A shared log holds the states of
+ * many replicas.
+ */
 export interface InspectedStore {
   readonly group: string;
   readonly replica: ReplicaId;
@@ -77,13 +86,13 @@ export interface InspectedStore {
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
   /**
-   * Bounds on the votes that may have been lost. Recorded when the log was last opened with records
-   * missing from its end.
+   * Upper bounds on the slots and ballots of votes that may have been lost. Recorded the last time
+   * that records were found missing from the end of the log.
    */
   readonly lostTail: VoteBounds | undefined;
   /**
-   * The latest migration between log stores. `store`, `position` and `lostTail` already include its
-   * effects.
+   * The latest migration between log stores. The fields `store`, `position` and `lostTail` are
+   * already adjusted for this migration.
    */
   readonly migration?: LogMigration;
 }

@@ -3,7 +3,7 @@ import type { Slot } from '@rsl/core/protocol';
 
 /** Locations take 8 bytes each, and are allocated in arrays (chunks) of this many slots. */
 const slotsPerChunk = 4_096;
-/** This is larger than any segment file, so a file ID and an offset can share one number. */
+/** This exceeds the size of any log file, so a file ID and an offset can share one number. */
 const offsetLimit = 2 ** 40;
 
 export class SlotLocations {

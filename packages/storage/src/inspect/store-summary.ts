@@ -6,7 +6,10 @@ import { MetadataRecords } from '../metadata-records.ts';
 import type { OwnerEntry } from './stored-types.ts';
 import type { InspectedStore } from './report.ts';
 
-/** The slots in which the first scan of the log found a corrupt value. Used by the second scan. */
+/**
+ * The slots in which a first scan of the log found a corrupt (*lost*) value. A second scan looks
+ * for intact copies of those values.
+ */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
@@ -20,7 +23,10 @@ export class StoreSummary {
   readonly #metadata = new MetadataRecords();
   readonly #losses = new LostValues();
   readonly #slotsWithLoss: LostSlots;
-  /** Per slot in `#slotsWithLoss`, the ballots of its intact records; undefined for a decision. */
+  /**
+   * For each slot in `#slotsWithLoss`, the ballots of its intact records. A decided value is listed
+   * as undefined.
+   */
   readonly #intactBallots = new Map<Slot, (Ballot | undefined)[]>();
   lostTail: InspectedStore['lostTail'];
   #voteCount = 0;
@@ -75,7 +81,7 @@ export class StoreSummary {
     this.#metadata.apply(record);
   }
 
-  /** Applies an `owner` record, which describes this replica in a shared log. */
+  /** Applies an `owner` record, which describes this replica in a log that several groups share. */
   applyOwnerEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
     this.applyStoreId(store);
     this.#wereFilesCopied = copied;

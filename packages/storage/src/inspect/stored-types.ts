@@ -18,10 +18,13 @@ export interface StoreIdentity {
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** The random ID that identifies the owner as an acceptor. A new ID applies from this record. */
+  /** The owner's random ID as an acceptor. A changed ID takes effect at this record. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** The number of the owner's last write group (atomic append). Used to detect rollbacks. */
+  /**
+   * The sequence number of the owner's last append. Used to detect that the log was replaced by an
+   * older copy.
+   */
   readonly position: number;
   /** True if the log's files were copied or restored since the owner got this store ID. */
   readonly copied: boolean;
@@ -31,11 +34,11 @@ export interface OwnerEntry {
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Written when compaction finds a vote's value corrupt, to preserve the slot and ballot. */
+  /** Replaces a vote whose value compaction found corrupt, and preserves its slot and ballot. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 
-/** Says that votes up to this slot and ballot may be missing, because the log lost its tail. */
+/** Votes up to this slot and ballot may be missing, because the log lost its newest records. */
 export interface LostTailRecord extends VoteBounds {
   readonly kind: 'lost-tail';
 }

@@ -13,7 +13,7 @@ export interface SurvivorLog extends DecidedLog {
    * to be decided: this member's votes are the only evidence left of what a majority accepted.
    */
   readonly knownThrough: Slot;
-  /** The number of slots after `decidedThrough` whose values are unusable, such as after a gap. */
+  /** The number of slots after `decidedThrough` with unusable values, such as those after a gap. */
   readonly omittedSlots: number;
 }
 

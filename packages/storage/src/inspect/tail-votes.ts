@@ -36,10 +36,9 @@ export class TailVotes {
   }
 
   /**
-   * Returns the last of the consecutive slots after `knownThrough` (the last slot known to be
-   * decided) that have a usable value. A vote is unusable if its configuration ended before the
-   * vote's slot. The search also stops at a value that ends a configuration, unless the next
-   * configuration is known.
+   * Advances from `knownThrough`, the last slot known to be decided, for as long as the next slot
+   * has a usable value. Returns the slot reached. A vote is unusable if its configuration ended
+   * before the vote's slot. The search also ends at a stop, unless the next configuration is known.
    */
   findLastContiguousSlot(knownThrough: Slot): Slot {
     let slot = knownThrough;

@@ -3,7 +3,7 @@
 
 namespace {
 
-/** As in librdmacm, a process shares one device object. After removal, its last user frees it. */
+/** A process has one shared device, as in librdmacm. The last user frees a removed device. */
 struct Device : ibv_context {
   int users = 0;
   bool removed = false;

@@ -44,7 +44,7 @@ void post_event(Id *id, rdma_cm_event_type type, int status = 0,
   signal_once(channel->fd);
 }
 
-uint16_t port_in(const sockaddr *address) {
+uint16_t port_of(const sockaddr *address) {
   return ntohs(reinterpret_cast<const sockaddr_in *>(address)->sin_port);
 }
 
@@ -156,7 +156,7 @@ int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
   }
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
-  static_cast<Id *>(id)->port = port_in(address) != 0 ? port_in(address) : next_port++;
+  static_cast<Id *>(id)->port = port_of(address) != 0 ? port_of(address) : next_port++;
   return 0;
 }
 int rdma_listen(rdma_cm_id *base, int) {
@@ -177,7 +177,7 @@ int rdma_resolve_addr(rdma_cm_id *id, sockaddr *, sockaddr *to, int) {
   if (should_fail()) return -1;
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
-  static_cast<Id *>(id)->port = port_in(to);
+  static_cast<Id *>(id)->port = port_of(to);
   post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ADDR_RESOLVED);
   return 0;
 }
@@ -191,14 +191,14 @@ int rdma_set_option(rdma_cm_id *, int, int, void *, size_t) { return 0; }
 
 int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *attributes) {
   std::lock_guard<std::mutex> lock(fabric);
-  static uint32_t numbers = 1;
+  static uint32_t next_qp_number = 1;
   if (lacks_device(id) || should_fail(ENOMEM)) return -1;
   auto *pair = track(new Pair{});
   pair->context = id->verbs;
   pair->pd = domain;
   pair->send_cq = pair->recv_cq = attributes->send_cq;
   pair->cap = attributes->cap;
-  pair->qp_num = numbers++;
+  pair->qp_num = next_qp_number++;
   pairs.push_back(pair);
   id->qp = pair;
   return 0;

@@ -1,4 +1,4 @@
-// A Node addon, linked against the fake verbs library, that removes and restores its device.
+// A Node addon that lets tests remove and restore the device of the fake verbs library.
 #include <node_api.h>
 
 extern "C" void fake_remove_device();

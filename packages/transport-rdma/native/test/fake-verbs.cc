@@ -38,7 +38,7 @@ bool should_fail(int error = EIO) {
   return true;
 }
 
-/** Returns true and sets errno if the variable RSL_FAKE_VERBS says `prerequisite` is missing. */
+/** Returns true and sets errno if the environment variable RSL_FAKE_VERBS equals `prerequisite`. */
 bool is_missing(const char *prerequisite, int error) {
   const char *missing = std::getenv("RSL_FAKE_VERBS");
   if (missing == nullptr || std::strcmp(missing, prerequisite) != 0) return false;

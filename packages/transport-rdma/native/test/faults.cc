@@ -29,7 +29,7 @@ bool run_transfer(const char *folder, bool busy_poll = false) {
   }
 }
 
-/** Checks that a sender sends one message per credit to a stalled receiver, and later resumes. */
+/** Checks that a sender pauses when it runs out of credits, and resumes with the receiver. */
 void test_stalled_receiver(const char *folder) {
   const rsl::Settings settings = rsl::make_settings(folder);
   rsl::TestSide one(settings, bytes_to_send), two(settings, 0);
@@ -55,12 +55,12 @@ int main(int, char **arguments) {
   const auto fail_after = rsl::fake<void (*)(int)>(folder, "fake_fail_after");
   const auto has_failed = rsl::fake<bool (*)()>(folder, "fake_has_failed");
   const auto objects = rsl::fake<int (*)()>(folder, "fake_objects");
-  const auto not_ready = rsl::fake<int (*)()>(folder, "fake_receivers_not_ready");
+  const auto not_ready_count = rsl::fake<int (*)()>(folder, "fake_receivers_not_ready");
   if (!run_transfer(folder)) rsl::fail_test("data was lost without any injected failure");
   test_stalled_receiver(folder);
-  if (not_ready() != 0) rsl::fail_test("a message arrived with no receive slot posted");
+  if (not_ready_count() != 0) rsl::fail_test("a message arrived with no receive slot posted");
   int failed = 0;
-  // Fail every call during setup, then every seventh of the repetitive data path calls.
+  // Fail each of the first 150 calls (setup), then only every seventh (the repetitive data path).
   for (int call = 1;; call += call < 150 ? 1 : 7) {
     fail_after(call);
     run_transfer(folder, call % 2 == 0);

@@ -59,7 +59,7 @@ class RawClient {
     std::copy(message.begin(), message.end(), buffer_);
     ibv_sge sge = make_sge(buffer_, static_cast<uint32_t>(message.size()));
     ibv_send_wr work = {}, *bad_work = nullptr;
-    work.wr_id = ++number_;
+    work.wr_id = ++last_send_id_;
     work.sg_list = &sge;
     work.num_sge = 1;
     work.opcode = IBV_WR_SEND;
@@ -69,7 +69,7 @@ class RawClient {
     ibv_wc done = {};
     const auto deadline = std::chrono::steady_clock::now() + timeout;
     while (std::chrono::steady_clock::now() < deadline) {
-      if (ibv_poll_cq(completions_, 1, &done) > 0 && done.wr_id == number_) return;
+      if (ibv_poll_cq(completions_, 1, &done) > 0 && done.wr_id == last_send_id_) return;
       std::this_thread::sleep_for(std::chrono::microseconds(20));
     }
     rsl::fail_test("a message arrived with no receive slot posted");
@@ -124,7 +124,7 @@ class RawClient {
   ibv_mr *region_ = nullptr;
   ibv_comp_channel *cq_channel_ = nullptr;
   ibv_cq *completions_ = nullptr;
-  uint64_t number_ = 0;
+  uint64_t last_send_id_ = 0;
   /** The first half is for sending and the second for receiving. */
   uint8_t buffer_[2 * half] = {};
 };

@@ -32,7 +32,7 @@ export interface ClientCertificateMatch extends CertificateMatch {
   readonly role?: Role;
 }
 
-/** Who the holder of a certificate is. An identity without `group` is valid in every group. */
+/** Identifies the holder of a certificate. An identity without `group` is valid in every group. */
 export type TlsIdentity = { readonly group?: string | undefined } & (
   | { readonly kind: 'member'; readonly id: number }
   | { readonly kind: 'client'; readonly name: string; readonly role?: Role | undefined }
@@ -40,9 +40,15 @@ export type TlsIdentity = { readonly group?: string | undefined } & (
 
 /** The argument of `TlsOptions.authorize`. */
 export interface AuthorizeRequest {
-  /** The certificate of the other end. It is pinned or signed by `ca`, and has not expired. */
+  /**
+   * The other end's certificate. It has not expired, and either is signed by `ca` or has its
+   * fingerprint listed in `members` or `clients`.
+   */
   readonly certificate: X509Certificate;
-  /** The identities found from the certificate's names, `members` and `clients`. May be empty. */
+  /**
+   * The identities that the certificate has according to its URI names and the `members` and
+   * `clients` options. May be empty.
+   */
   readonly identities: readonly TlsIdentity[];
   /** The address of the other end, as `host:port`. */
   readonly remote: string;
@@ -63,8 +69,8 @@ export interface TlsOptions {
   /** Decrypts `key`. */
   readonly passphrase?: string | undefined;
   /**
-   * The trusted CAs, which may be intermediate ones. Required unless fingerprints are pinned. The
-   * system's root CAs are never trusted.
+   * The trusted CAs, which may be intermediate CAs. Required unless certificates are selected by
+   * `fingerprint`. The system's root CAs are never trusted.
    */
   readonly ca?: Pem | readonly Pem[] | undefined;
   /**
@@ -97,7 +103,7 @@ export interface TlsOptions {
   readonly expiryWarningMs?: number | undefined;
 }
 
-/** The TLS settings in use. It contains no secrets. */
+/** The TLS settings in use, without any secrets. */
 export interface TlsStatus {
   readonly mode: TlsMode;
   /** The SHA-256 fingerprint of `cert`, in hex with colons. Undefined without `cert`. */

@@ -74,12 +74,16 @@ export class TlsContext {
   }
 
   /**
-   * Checks the other end's certificate after the handshake. `used` holds the settings with which
-   * the handshake began. A refused certificate does not reject the promise, so the caller must call
-   * one of the session's `check…` methods.
+   * Checks the other end's certificate after the handshake. `handshakeSettings` are the settings
+   * with which the handshake began. Resolves even if the certificate is refused, so the caller must
+   * call one of the session's `check…` methods.
    */
-  async verify(socket: TLSSocket, remote: string, used: TlsSettings): Promise<TlsSession> {
-    const ownFingerprint = used.chain[0]?.fingerprint256;
+  async verify(
+    socket: TLSSocket,
+    remote: string,
+    handshakeSettings: TlsSettings,
+  ): Promise<TlsSession> {
+    const ownFingerprint = handshakeSettings.chain[0]?.fingerprint256;
     const handshake = { version: socket.getProtocol(), ownFingerprint, chain: readChain(socket) };
     // Track the session before evaluating it, so that a concurrent reload also rechecks it.
     const session = this.#track(new TlsSession(this, remote, handshake), socket);
@@ -94,8 +98,8 @@ export class TlsContext {
     this.tick();
     const sessions = [...this.#streams.keys()];
     while (sessions.length > 0) {
-      const some = sessions.splice(0, concurrentRechecksMax);
-      await Promise.all(some.map((session) => this.#recheck(session)));
+      const batch = sessions.splice(0, concurrentRechecksMax);
+      await Promise.all(batch.map((session) => this.#recheck(session)));
     }
     await this.renewConnections();
   }
@@ -227,7 +231,7 @@ interface Report {
 
 const expired: TlsProblem = {
   reason: 'certificate-expired',
-  detail: 'its certificate, or a CA of it, has expired',
+  detail: 'its certificate, or a CA in its chain, has expired',
 };
 
 /**

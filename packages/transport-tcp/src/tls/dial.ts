@@ -8,12 +8,12 @@ import type { TlsSession } from './session.ts';
 
 export interface TlsDial {
   readonly target: HostPort;
-  /** The address as the user knows it, for messages. */
+  /** The address to show in errors and logs. */
   readonly remote: string;
   /** The group that the other end must be a member of. Undefined allows any group. */
   readonly group: string | undefined;
   readonly onread?: OnReadOpts;
-  /** Whether to tell an RSL listener why its certificate is refused. */
+  /** Whether to send the other end the reason if we refuse its certificate. */
   readonly sendsNotice: boolean;
   onSecured(session: TlsSession): void;
   /**

@@ -5,7 +5,7 @@ import { chooseEvicted } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
-/** A socket that is past any TLS handshake and yields application data. Not in flowing mode. */
+/** A plaintext socket, or a TLS socket that has finished its handshake. Not in flowing mode. */
 export type SecuredSocket = Socket & { readonly security: TlsSession };
 
 export interface HandshakeLimits {
@@ -15,12 +15,13 @@ export interface HandshakeLimits {
   count(event: string): void;
 }
 
-interface Pending {
+interface PendingHandshake {
   readonly socket: Socket;
   readonly remoteAddress: string | undefined;
   readonly remote: string;
   readonly acceptedAtMs: number;
   readonly onSecured: (socket: SecuredSocket, waitedMs: number) => void;
+  /** `silent` until the first byte arrives. `verifying` while the certificate is checked. */
   stage: 'silent' | 'handshake' | 'verifying';
   /** The raw socket at first, and the TLS socket once the handshake has started. */
   stream: Socket;
@@ -39,7 +40,7 @@ const handshakeBytesMax = 32 * 1024;
 export class TlsHandshakes {
   readonly #tls: TlsContext;
   readonly #limits: HandshakeLimits;
-  readonly #pending = new Set<Pending>();
+  readonly #pending = new Set<PendingHandshake>();
 
   constructor(tls: TlsContext, limits: HandshakeLimits) {
     this.#tls = tls;
@@ -51,11 +52,11 @@ export class TlsHandshakes {
    * receives plaintext connections and connections whose certificate was refused. The caller must
    * check `security`, and can then send a refusal in its own protocol.
    */
-  add(socket: Socket, remote: string, onSecured: Pending['onSecured']): void {
+  add(socket: Socket, remote: string, onSecured: PendingHandshake['onSecured']): void {
     const { remoteAddress } = socket;
     const acceptedAtMs = this.#limits.time.nowMs;
     const stream = socket;
-    const entry: Pending = {
+    const entry: PendingHandshake = {
       socket,
       stream,
       remoteAddress,
@@ -85,7 +86,7 @@ export class TlsHandshakes {
     for (const entry of this.#pending) if (this.#pending.delete(entry)) entry.stream.destroy();
   }
 
-  #onReadable(entry: Pending): void {
+  #onReadable(entry: PendingHandshake): void {
     if (!this.#pending.has(entry)) return;
     const { socket } = entry;
     const bytes = socket.read() as Buffer | null;
@@ -93,15 +94,15 @@ export class TlsHandshakes {
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
     // Wait a tick: the stream cannot flow until Node notices that the `readable` listener is gone.
-    else process.nextTick(() => this.#passPlaintext(entry));
+    else process.nextTick(() => this.#handOffPlaintext(entry));
   }
 
-  #onTimeout(entry: Pending): void {
+  #onTimeout(entry: PendingHandshake): void {
     // Treat a silent connection as plaintext if the mode allows it, because some plaintext clients
     // connect long before they send anything.
     if (entry.stage === 'silent' && this.#tls.settings.mode !== 'tls-only') {
       entry.socket.removeAllListeners('readable');
-      process.nextTick(() => this.#passPlaintext(entry));
+      process.nextTick(() => this.#handOffPlaintext(entry));
       return;
     }
     const { handshakeTimeoutMs } = this.#limits;
@@ -109,12 +110,12 @@ export class TlsHandshakes {
     this.#fail(entry, 'tls-timeout', detail);
   }
 
-  #passPlaintext(entry: Pending): void {
+  #handOffPlaintext(entry: PendingHandshake): void {
     if (this.#pending.has(entry))
-      this.#pass(entry, this.#tls.trackPlaintext(entry.socket, entry.remote));
+      this.#handOff(entry, this.#tls.trackPlaintext(entry.socket, entry.remote));
   }
 
-  #startTls(entry: Pending): void {
+  #startTls(entry: PendingHandshake): void {
     const tls = this.#tls;
     const { settings, socketOptions } = tls;
     const stream = new TLSSocket(entry.socket, {
@@ -136,14 +137,14 @@ export class TlsHandshakes {
     stream.once('secure', () => {
       entry.stage = 'verifying';
       tls.verify(stream, entry.remote, settings).then((session) => {
-        // Log now, because the other end may close without sending anything.
+        // Log a refusal now, because the other end may close without sending anything.
         if (session.problem !== undefined) tls.report('refused', entry.remote, session.problem);
-        this.#pass(entry, session);
+        this.#handOff(entry, session);
       }, onError);
     });
   }
 
-  #pass(entry: Pending, security: TlsSession): void {
+  #handOff(entry: PendingHandshake, security: TlsSession): void {
     if (!this.#pending.delete(entry) || entry.stream.destroyed) return;
     const waitedMs = this.#limits.time.nowMs - entry.acceptedAtMs;
     entry.onSecured(Object.assign(entry.stream, { security }), waitedMs);
@@ -155,7 +156,7 @@ export class TlsHandshakes {
     if (oldest !== undefined) this.#fail(oldest, 'too-many-handshakes', detail);
   }
 
-  #fail(entry: Pending, reason: string, detail: string): void {
+  #fail(entry: PendingHandshake, reason: string, detail: string): void {
     if (!this.#pending.delete(entry)) return;
     this.#limits.count(`refused.${reason}`);
     this.#tls.report('refused', entry.remote, { reason, detail });

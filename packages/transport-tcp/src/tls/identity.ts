@@ -1,4 +1,7 @@
-/** Finds a certificate's identities, from its URI names or the `members` and `clients` options. */
+/**
+ * Finds which members and clients a certificate identifies, from the `rsl:` URIs in its subject
+ * alternative names or from the `members` and `clients` options.
+ */
 import type { X509Certificate } from 'node:crypto';
 import type { ClientIdentity, Role } from '@rsl/core';
 import type { TlsIdentity } from './api.ts';
@@ -15,8 +18,8 @@ export interface IdentityRule {
 }
 
 /**
- * The rules for members and for clients. If a kind has a list of rules, even an empty one, the URI
- * names of that kind in certificates are ignored.
+ * The rules for members and for clients. If `member` is defined, even as an empty list, the member
+ * URIs in certificates are ignored. The same applies to `client` and client URIs.
  */
 export type IdentityRules = Readonly<
   Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
@@ -39,20 +42,21 @@ export function findIdentities(
 ): TlsIdentity[] {
   const isSigned = trust === 'signed';
   const subject = isSigned ? parseSubject(certificate.subject ?? '', '\n') : undefined;
-  const named = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
-  // Never match a client-only certificate to a member by subject. The subject holds the client's
-  // name, which could be the same as a member's host name.
-  const isOnlyClient = named.length > 0 && named.every(({ kind }) => kind === 'client');
-  const listed = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
+  const uriIdentities = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
+  // If a certificate has only client URIs, never match it to a member by subject. Its subject holds
+  // the client's name, which could be the same as a member's host name.
+  const hasOnlyClientUris =
+    uriIdentities.length > 0 && uriIdentities.every(({ kind }) => kind === 'client');
+  const matchingRules = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
     ({ fingerprints, identity, subjects }) =>
       fingerprints.includes(certificate.fingerprint256) ||
       (subject !== undefined &&
-        !(isOnlyClient && identity.kind === 'member') &&
+        !(hasOnlyClientUris && identity.kind === 'member') &&
         subjects.some((wanted) => hasAttributes(subject, wanted))),
   );
   return [
-    ...listed.map(({ identity }) => identity),
-    ...named.filter(({ kind }) => rules[kind] === undefined),
+    ...matchingRules.map(({ identity }) => identity),
+    ...uriIdentities.filter(({ kind }) => rules[kind] === undefined),
   ];
 }
 
@@ -120,7 +124,7 @@ export function isIdentity(value: unknown): value is TlsIdentity {
   return kind === 'client' && hasName && (role === undefined || isRole(role));
 }
 
-/** Returns true if `identities` includes member `id` of `group`. Omit either to match any value. */
+/** True if `identities` includes member `id` of `group`. An omitted argument matches any value. */
 export const hasMember = (
   identities: readonly TlsIdentity[],
   group?: string,
@@ -157,10 +161,10 @@ export function describeIdentity(identity: TlsIdentity): string {
   return `${holder} of ${describeGroup(identity.group)}`;
 }
 
-const describedMax = 4;
+const describedIdentitiesMax = 4;
 
 export function describeIdentities(identities: readonly TlsIdentity[]): string {
   if (identities.length === 0) return 'no member or client';
-  const more = identities.length > describedMax ? ' and others' : '';
-  return identities.slice(0, describedMax).map(describeIdentity).join(' and ') + more;
+  const more = identities.length > describedIdentitiesMax ? ' and others' : '';
+  return identities.slice(0, describedIdentitiesMax).map(describeIdentity).join(' and ') + more;
 }

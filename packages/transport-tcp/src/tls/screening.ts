@@ -6,7 +6,7 @@ import type { TlsContext } from './context.ts';
 import { tlsFirstByte } from './handshakes.ts';
 import { decodeNotice, describeTlsRefusal } from './refusals.ts';
 
-/** Returns the unread bytes of a paused stream, and leaves them unread. */
+/** Returns the buffered bytes of a paused stream without consuming them. */
 function peek({ stream }: Inbound): Buffer {
   const bytes = (stream.read() as Buffer | null) ?? Buffer.alloc(0);
   stream.unshift(bytes);
@@ -40,6 +40,7 @@ export function screenTlsPort(
   const session = inbound.stream.security;
   if (session === undefined) throw new Error('a connection bypassed the TLS handshake');
   if (protocol === 'unknown') {
+    // The other end sends a notice instead of a handshake if it has refused our certificate.
     const notice = session.isEncrypted ? decodeNotice(peek(inbound)) : undefined;
     if (notice !== undefined) {
       const detail = describeTlsRefusal(notice);

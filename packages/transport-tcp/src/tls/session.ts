@@ -11,7 +11,7 @@ import type { TlsProblem } from './refusals.ts';
 import type { TlsSettings } from './settings.ts';
 
 export interface TlsHandshake {
-  /** Such as `TLSv1.3`. */
+  /** The protocol version, such as `TLSv1.3`. */
   readonly version: string | null;
   /** The fingerprint of the certificate that we presented. */
   readonly ownFingerprint: string | undefined;
@@ -86,8 +86,8 @@ export class TlsSession implements SocketSecurity {
 
   /** The part of `checkClient` that does not depend on the group. */
   checkClientConnection(): TlsProblem | undefined {
-    const isMissing = this.isEncrypted && this.handshake?.chain === undefined;
-    if (isMissing && this.#owner.settings.requiresClientCertificate) return noCertificate;
+    const lacksCertificate = this.isEncrypted && this.handshake?.chain === undefined;
+    if (lacksCertificate && this.#owner.settings.requiresClientCertificate) return noCertificate;
     return this.checkConnection();
   }
 

@@ -118,11 +118,11 @@ function parseKey(key: TlsOptions['key'], passphrase: string | undefined): KeyOb
     return createPrivateKey({ key: text, passphrase: passphrase ?? '' });
   } catch {
     check(!text.includes('ENCRYPTED'), 'passphrase', 'is missing or does not decrypt tls.key');
-    throw new InvalidOptionError('tls.key', notPem('private key'));
+    throw new InvalidOptionError('tls.key', notPemMessage('private key'));
   }
 }
 
-const notPem = (content: string): string =>
+const notPemMessage = (content: string): string =>
   `contains no valid ${content} in PEM format; pass the contents of the file, not its path`;
 
 function textOf(option: string, pem: unknown): string {
@@ -135,7 +135,7 @@ function textOf(option: string, pem: unknown): string {
 function parseCertificates(option: string, pem: unknown): X509Certificate[] {
   // Split at the BEGIN lines only, so that a truncated certificate fails instead of being skipped.
   const [, ...blocks] = textOf(option, pem).split('-----BEGIN CERTIFICATE-----');
-  check(blocks.length > 0, option, notPem('certificate'));
+  check(blocks.length > 0, option, notPemMessage('certificate'));
   try {
     return blocks.map((block) => new X509Certificate(`-----BEGIN CERTIFICATE-----${block}`));
   } catch {
@@ -161,8 +161,13 @@ function parseTrust({ ca, clients, members }: TlsOptions, nowMs: number): Trust 
   });
   if (authorities.length === 0) {
     const all = [...(member ?? []), ...(client ?? [])];
-    const isPinned = all.length > 0 && all.every(({ subjects }) => subjects.length === 0);
-    check(isPinned, 'ca', 'is required, unless tls.members and tls.clients list only fingerprints');
+    const hasOnlyFingerprints =
+      all.length > 0 && all.every(({ subjects }) => subjects.length === 0);
+    check(
+      hasOnlyFingerprints,
+      'ca',
+      'is required, unless tls.members and tls.clients list only fingerprints',
+    );
   }
   return { authorities, rules: { member, client } };
 }
@@ -210,8 +215,8 @@ export function checkOwnChain(
 
 /** Throws RSL_INVALID_OPTION if peers with the `next` settings would stop accepting this member. */
 export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: number): void {
-  // Evaluate the previous certificate at a time before its expiry. Otherwise an expired certificate
-  // would skip the checks below.
+  // Check the previous certificate as of a time before its expiry. Otherwise, once it has expired,
+  // this function would return early and accept any new certificate.
   const before = checkOwnChain(previous, Math.min(nowMs, earliestExpiry(previous.chain) - 1));
   const after = checkOwnChain(next, nowMs);
   if (before === undefined || after === undefined || 'reason' in before) return;
@@ -246,7 +251,7 @@ const ciphers =
 export function createSecureContextFor({ authorities, chain, key }: TlsSettings): SecureContext {
   return createSecureContext({
     ...(key && { key: key.export({ type: 'pkcs8', format: 'pem' }), cert: chain.join('') }),
-    // Even an empty list replaces the system's root CAs.
+    // Pass the list even if it is empty, so that the system's root CAs are never trusted.
     ca: authorities.map(String),
     allowPartialTrustChain: true,
     minVersion: 'TLSv1.2',

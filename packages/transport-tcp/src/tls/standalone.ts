@@ -26,7 +26,10 @@ export interface TlsAcceptorOptions {
   readonly tls: TlsOptions;
   /** The group that client certificates must be valid in. */
   readonly group: string;
-  /** This member's ID. If set, an error is logged if peers would refuse `tls.cert` for this ID. */
+  /**
+   * This member's ID. If set, the acceptor checks that peers would accept `tls.cert` for this ID,
+   * and logs an error otherwise.
+   */
   readonly id?: number | undefined;
   /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
@@ -43,8 +46,8 @@ export interface TlsAcceptorOptions {
 /** A connection that a {@link TlsAcceptor} has accepted. */
 export interface AcceptedConnection {
   /**
-   * The socket to use from now on. Listen for `data`. The acceptor destroys the socket if its
-   * certificate expires or is no longer accepted after `reloadTls`.
+   * The socket to use from now on. Read from it with a `data` listener. The acceptor destroys the
+   * socket if the client's certificate expires or is no longer accepted after `reloadTls`.
    */
   readonly socket: Socket;
   /** The client's identity. Undefined if it presented no certificate or connected in plaintext. */
@@ -72,8 +75,8 @@ const acceptorRanges = {
 
 /** Creates an acceptor for the clients of one group. Throws RSL_INVALID_OPTION. */
 export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
-  const otherNames = ['tls', 'group', 'id', 'logger', 'formatRefusal', 'acceptsMembers'];
-  const limits = parseNumericOptions(acceptorRanges, options, otherNames);
+  const nonNumericOptions = ['tls', 'group', 'id', 'logger', 'formatRefusal', 'acceptsMembers'];
+  const limits = parseNumericOptions(acceptorRanges, options, nonNumericOptions);
   const { formatRefusal = (text) => `${text}\r\n`, group } = options;
   const logger = guardLogger(options.logger ?? stderrLogger);
   const acceptsMembers = options.acceptsMembers === true;

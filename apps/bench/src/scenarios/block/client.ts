@@ -74,8 +74,8 @@ export async function measureThroughput(
   };
   for (let i = 0; i < callsInFlight; i += 1) proposeBatch();
   await sleep(warmUpMs);
-  const [before, startMs] = [completed, performance.now()];
+  const [completedInWarmUp, startMs] = [completed, performance.now()];
   await sleep(ms);
   isRunning = false;
-  return Math.round((1_000 * (completed - before)) / (performance.now() - startMs));
+  return Math.round((1_000 * (completed - completedInWarmUp)) / (performance.now() - startMs));
 }

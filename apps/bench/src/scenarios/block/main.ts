@@ -79,7 +79,7 @@ async function blockLeader(
   const blockEnded = first.rpc(leaderId).block(first.name, 1_000 * seconds);
   // Avoid an unhandled rejection. `observe` awaits this promise later and throws any error.
   blockEnded.catch(() => {});
-  // Wait until the leader is blocked before the other replicas start to send probe commands.
+  // Wait until the leader is blocked before the other replicas start to send test commands.
   await sleep(100);
 
   async function observe(group: MultiProcessGroup, before: (typeof initial)[number]) {

@@ -14,8 +14,7 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
       figures.push(...(await measure(settings)));
     } catch (error) {
       if ((error as Error).name === 'AbortError') throw error;
-      // Report the error and continue, so that one missing tool does not prevent other
-      // measurements.
+      // Continue, so that one missing tool does not prevent the other measurements.
       console.error(`${name} failed: ${(error as Error).message}`);
       isCorrect = false;
     }
@@ -29,16 +28,20 @@ export async function run(settings: Settings, names: string[]): Promise<Verdict>
 const round = (value: number): number => Number(value.toPrecision(3));
 
 function summarize({ name, samples, min = -Infinity, max = Infinity }: Figure) {
+  // A sample with a reference measurement is reported as a ratio to that reference.
   const values = samples.map(([value, reference = 1]) => value / reference);
   const references = samples.flatMap(([, reference]) => reference ?? []);
-  const middle = median(values);
+  const medianValue = median(values);
   const target = max < Infinity ? `≤ ${max}` : `≥ ${min}`;
   return {
     name,
-    median: round(middle),
+    median: round(medianValue),
     lowest: round(Math.min(...values)),
     highest: round(Math.max(...values)),
-    ...((min > -Infinity || max < Infinity) && { target, isMet: middle >= min && middle <= max }),
+    ...((min > -Infinity || max < Infinity) && {
+      target,
+      isMet: medianValue >= min && medianValue <= max,
+    }),
     ...(references.length > 0 && {
       measured: round(median(samples.map(([value]) => value))),
       reference: round(median(references)),

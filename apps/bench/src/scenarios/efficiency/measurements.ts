@@ -142,6 +142,7 @@ function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
       const rate = await redisBenchmark(await waitForLeaderPort(ports), args, signal);
       return [rate, await redisBenchmark(redisPort, args, signal)] as const;
     };
+    // Warm up both systems.
     if (!small) await repeat(2, measurePair);
     const samples = await repeat(rounds, measurePair);
     return [{ name: 'SET/s, 50 connections, to Redis', samples, min: 0.6 }];

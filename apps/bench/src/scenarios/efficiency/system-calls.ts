@@ -1,6 +1,6 @@
 /**
- * `rsl-bench system-calls`: counts the system calls of three `rsl-server` processes per SET, with
- * one command in flight. The kernel's tracepoints count them; `strace` would slow the servers down
+ * `rsl-bench system-calls`: counts the system calls that three `rsl-server` processes make per SET,
+ * with one command in flight. Uses kernel tracepoints, because `strace` would slow the servers down
  * and so change the counts.
  */
 import { execFile } from 'node:child_process';
@@ -99,6 +99,7 @@ export function parseCounts(csv: string, elapsedMs: number): SystemCallCounts {
   const rows = csv.split('\n').map((line) => line.split(','));
   const entries = Object.entries(events).map(([name, event]) => {
     const count = Number(rows.find((row) => row[2] === event)?.[0]) / commandCount;
+    // Each command makes at least two replicas read, write and log, but may need no futex call.
     if (count >= (name === 'futex' ? 0 : 2)) return [name, roundTo(count, 2)];
     throw new Error(`perf reported no plausible count of ${event}:\n${csv}`);
   });

@@ -9,11 +9,11 @@ export interface SaturatedGroupsReport {
   readonly groups: number;
   readonly singleGroupInFlight: number;
   readonly perGroupInFlight: number;
-  /** Each round measures one group and then many. The rates are medians over all rounds. */
+  /** Each round measures one group and then many. The rates are medians, in commands per second. */
   readonly rounds: number;
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
-  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. Both rates are in commands. */
+  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. */
   readonly ratio: number;
   /** Like `ratio`, but for commands per second of CPU time, which background load affects less. */
   readonly cpuRatio: number;

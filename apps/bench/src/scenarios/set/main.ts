@@ -53,8 +53,8 @@ async function measure(
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
   await redisBenchmark(await waitForLeaderPort(ports), args, signal);
-  const sums = await Promise.all(
+  const counters = await Promise.all(
     ports.map((port) => redisCli(port, 'get', 'counter:__rand_int__')),
   );
-  return sums.every((sum) => Number(sum) === incrCount);
+  return counters.every((value) => Number(value) === incrCount);
 }

@@ -12,7 +12,7 @@ import { waitFor } from '../../wait-for.ts';
 
 const exec = promisify(execFile);
 
-/** Calls `use`, and then kills the servers that it has started and deletes their data. */
+/** Calls `use`. Afterwards, kills the servers that `use` started and deletes their data. */
 export async function withServers<T>(
   use: (servers: ServerProcesses, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {

@@ -78,7 +78,10 @@ export class LargeStateReplica {
     await this.#startedReplica.bootstrap(this.#options.members);
   }
 
-  /** Measures the raw transport, in bytes per second. Call it on both replicas before `open`. */
+  /**
+   * Measures the transport's bandwidth without consensus, in bytes per second. Call it on both the
+   * sending and the receiving replica, before `open`.
+   */
   measureLinkBandwidth(link: LinkBandwidthOptions): Promise<number> {
     return measureLinkBandwidth(this.#options, link);
   }

@@ -18,6 +18,7 @@ class PhaseRecorder {
   /** The number of commands sent during this phase. */
   offered = 0;
   errors = 0;
+  /** The number of commands acknowledged during this phase, whenever they were sent. */
   acknowledged = 0;
   #durationMs = 0;
 
@@ -49,6 +50,7 @@ class PhaseRecorder {
 function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
   return Array.from({ length: commandPoolSize }, () => {
+    // A linear congruential generator, so that every run picks the same keys.
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
     return encodePatch((state >>> 4) % keys, commandBytes);
   });
@@ -154,7 +156,7 @@ export async function measureMaxThroughput(
     replica.proposeMany(commands.slice(from, from + commandsPerCall), results, { timeoutMs });
   };
   for (let i = 0; i < callsInFlight; i += 1) propose(i);
-  await sleep(ms / 4);
+  await sleep(ms / 4); // Warm up.
   const [completedAtStart, startMs] = [completed, performance.now()];
   await sleep(ms);
   isRunning = false;

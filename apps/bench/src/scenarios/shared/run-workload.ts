@@ -6,7 +6,7 @@ import type { WorkloadSummary } from '../../summary.ts';
 /** The flags that `--small` appends to each workload, to make its run as short as possible. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
-/** Runs `rsl-bench` and prints its output. Throws only if the process prints no JSON summary. */
+/** Runs `rsl-bench`, prints its output, and returns its JSON summary. Throws if there is none. */
 export function runBenchProcess(flags: string): WorkloadSummary {
   console.log(`\nrsl-bench ${flags}`);
   const { signal, status, stdout } = spawnSync(

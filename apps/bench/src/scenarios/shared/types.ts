@@ -27,7 +27,7 @@ export interface LargeStateReplicaStatus {
   readonly valueCount: number;
 }
 
-/** Statistics for the commands that were sent in one phase (named period) of a fixed-rate load. */
+/** Statistics for the commands sent during one phase of a fixed-rate load. */
 export interface PhaseStats {
   readonly ms: number;
   /** The number of commands sent. */
@@ -35,7 +35,7 @@ export interface PhaseStats {
   readonly errors: number;
   /** Counts all commands acknowledged during the phase, even those sent in an earlier phase. */
   readonly acknowledgedPerSecond: number;
-  /** Latency is measured from when a command should have been sent, according to the rate. */
+  /** Latencies, measured from each command's scheduled send time instead of its actual one. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;

@@ -12,7 +12,9 @@ export interface ValueStore {
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/** Stores each value as a string. With 1 GiB of values, GC costs more than saving a snapshot. */
+/**
+ * Stores each value as a string. At 1 GiB, garbage collection costs more than saving a snapshot.
+ */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -100,7 +102,7 @@ class PagedStore implements ValueStore {
   }
 
   #assignCell(key: number, existing: number | undefined): number {
-    // A new value needs a cell that has never been used, because it must be all zeros.
+    // Give a new key a cell that has never been used, because its value must start as all zeros.
     const cell =
       (existing === undefined ? undefined : this.#freeCells.pop()) ?? this.#allocateCell();
     if (existing !== undefined) {

@@ -41,7 +41,7 @@ const growthMiBMax = { source: 256, follower: 512 };
 const cacheEvictionMs = 1_000;
 /** The follower has caught up once it is within this many slots of the surviving source. */
 const lagSlotsMax = 200;
-/** More frequent polling would slow down the follower. */
+/** How often to check the follower's progress. More frequent polling would slow it down. */
 const pollIntervalMs = 50;
 
 /**
@@ -105,7 +105,7 @@ async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Prom
   // A leader can serve truncated slots from its cache, so run more commands to evict those slots.
   await leader.rpc.measureMaxThroughput(load, cacheEvictionMs);
   await waitForCatchUp([leader, ...sources]);
-  const saved = await saveUntilEqual(sources);
+  const saved = await saveMatchingSnapshots(sources);
   await Promise.all(
     sources.map((replica) =>
       waitFor(`replica ${replica.id} to truncate its log`, async () => {
@@ -118,7 +118,9 @@ async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Prom
 }
 
 /** Saves until both sources have the same snapshot, so that a transfer can resume from either. */
-async function saveUntilEqual(sources: readonly ReplicaProcess[]): Promise<readonly SaveResult[]> {
+async function saveMatchingSnapshots(
+  sources: readonly ReplicaProcess[],
+): Promise<readonly SaveResult[]> {
   for (;;) {
     const saved = await Promise.all(sources.map((replica) => replica.rpc.save()));
     if (saved.every(({ digest }) => digest === saved[0]?.digest)) return saved;

@@ -26,10 +26,12 @@ export interface Combination {
   aggregate: keyof typeof aggregates;
   /** An intersection stops at this many members. */
   limit: number;
+  /** True if the reply includes the scores (WITHSCORES). */
   hasScores: boolean;
 }
 
-const weigh = (value: true | ScoredMember, weight: number): number =>
+/** `value` is `true` for a member of a plain set. */
+const weightedScore = (value: true | ScoredMember, weight: number): number =>
   value === true ? weight : value.score * weight;
 
 /** Returns the members of the result, in an order that is the same on all replicas. */
@@ -41,7 +43,7 @@ function unite({ aggregate, operands }: Combination): ScoredMember[] {
   for (const { members, weight } of operands) {
     for (let i = 0; i < members.size; i++) {
       const member = members.nameAt(i);
-      const score = zeroIfNaN(weigh(members.valueAt(i), weight));
+      const score = zeroIfNaN(weightedScore(members.valueAt(i), weight));
       const key = indexKeyOf(member);
       const item = result.get(key);
       if (item === undefined) result.set(key, { member, score });
@@ -61,11 +63,11 @@ function intersectOrSubtract({
   const result: ScoredMember[] = [];
   for (let i = 0; i < first.members.size && result.length < limit; i++) {
     const member = first.members.nameAt(i);
-    let score = zeroIfNaN(weigh(first.members.valueAt(i), first.weight));
+    let score = zeroIfNaN(weightedScore(first.members.valueAt(i), first.weight));
     const isIncluded = others.every(({ members, weight }) => {
       const value = members.get(member);
       if (value === undefined) return operation === 'diff';
-      score = aggregates[aggregate](score, weigh(value, weight));
+      score = aggregates[aggregate](score, weightedScore(value, weight));
       return operation === 'inter';
     });
     if (isIncluded) result.push({ member, score });

@@ -47,7 +47,7 @@ export function removeItems(
 ): number {
   const current = keyspace.find(key);
   if (current === undefined) return 0;
-  collectionOf(current, Type);
+  collectionOf(current, Type); // Throws WRONGTYPE if the key holds another type.
   const entry = keyspace.makeWritable(current);
   let removed = 0;
   for (const name of names) if (entry.removeItem(name)) removed++;

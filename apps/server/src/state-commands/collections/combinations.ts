@@ -15,7 +15,7 @@ import { estimateStore, store } from './changes.ts';
 import { tryChargeVisit, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
-interface Form {
+interface CommandForm {
   readonly type: 'set' | 'zset';
   readonly operation: Operation;
   /** Whether the command returns the members, stores them, or returns their number. */
@@ -23,14 +23,17 @@ interface Form {
 }
 
 const noMembers = new SetValue();
-/** The cost of parsing an argument. It is high because hexadecimal weights need bigints. */
+/**
+ * The cost of parsing an argument, in steps (the unit of a command's work limit). The cost is high
+ * because parsing a hexadecimal weight uses bigints.
+ */
 const stepsPerArgument = 16;
 const hashedBytesPerStep = 32;
 
-const nameOf = ({ operation, output, type }: Form): string =>
+const commandNameOf = ({ operation, output, type }: CommandForm): string =>
   `${type === 'set' ? 's' : 'z'}${operation}${output === 'members' ? '' : output}`;
 
-function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Form): Combination {
+function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: CommandForm): Combination {
   const operands = keys.map((key) => {
     const entry = keyspace.find(key);
     const members =
@@ -50,7 +53,7 @@ function parseLimit(args: Args, first: number): number {
   return limit === 0 ? Infinity : limit;
 }
 
-function parseSets(keyspace: Keyspace, args: Args, form: Form): Combination {
+function parseSets(keyspace: Keyspace, args: Args, form: CommandForm): Combination {
   const words = args.texts(form.output === 'members' ? 0 : 1);
   if (form.output !== 'card') return lookUp(keyspace, words, form);
   const keyCount = requireAtLeast(1, args.text(0), 'ERR numkeys should be greater than 0');
@@ -61,11 +64,13 @@ function parseSets(keyspace: Keyspace, args: Args, form: Form): Combination {
   return { ...lookUp(keyspace, words.slice(0, keyCount), form), limit };
 }
 
-function parseSortedSets(keyspace: Keyspace, args: Args, form: Form): Combination {
+function parseSortedSets(keyspace: Keyspace, args: Args, form: CommandForm): Combination {
   const firstKey = form.output === 'store' ? 2 : 1;
   const keyCount = Number(requireInteger(args.text(firstKey - 1)));
   if (keyCount < 1) {
-    throw new CommandError(`ERR at least 1 input key is needed for '${nameOf(form)}' command`);
+    throw new CommandError(
+      `ERR at least 1 input key is needed for '${commandNameOf(form)}' command`,
+    );
   }
   const firstOption = firstKey + keyCount;
   if (firstOption > args.count) throw new CommandError(syntaxError);
@@ -96,7 +101,7 @@ function parseAggregate(args: Args, index: number): Combination['aggregate'] {
 }
 
 /** Adds the command's cost to `work`, assuming that every visited member is in the result. */
-function estimate(work: Work, { hasScores, operands }: Combination, form: Form): void {
+function estimate(work: Work, { hasScores, operands }: Combination, form: CommandForm): void {
   const isUnion = form.operation === 'union';
   const visited = isUnion ? operands : operands.slice(0, 1);
   const count = visited.reduce((sum, { members }) => sum + members.size, 0);
@@ -113,9 +118,9 @@ function estimate(work: Work, { hasScores, operands }: Combination, form: Form):
 }
 
 export function planCombination(
-  type: Form['type'],
+  type: CommandForm['type'],
   operation: Operation,
-  output: Form['output'],
+  output: CommandForm['output'],
 ): Planner {
   const form = { type, operation, output };
   return (keyspace, args) => {
@@ -133,7 +138,7 @@ export function planCombination(
         if (output === 'card') reply.integer(items.length);
         else if (output === 'store') {
           const result = (type === 'set' ? createSetEntry : createSortedEntry)(args.text(0), items);
-          reply.integer(store(keyspace, result, nameOf(form)));
+          reply.integer(store(keyspace, result, commandNameOf(form)));
         } else if (type === 'zset') {
           items.sort(compareScored);
           writeMembers(reply, items, combination.hasScores ? 'scores' : 'names');

@@ -1,4 +1,7 @@
-/** Lists the items of a hash, set or sorted set by position: all of them, or with a cursor. */
+/**
+ * Commands that list the items of a hash, set or sorted set, all at once or with a cursor. Each
+ * command returns a plan with two methods: `estimate` computes the cost, and `execute` replies.
+ */
 import { globSteps, matchesGlob } from '../../glob.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { smallItemsMax } from '../../state/collections/item-table.ts';
@@ -10,6 +13,7 @@ import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
 import { tryChargeVisit, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
 
+/** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
 
 /** Adds to `work` the cost of returning the hash value or score at `position`. */
@@ -32,7 +36,7 @@ export function positionsFrom(first: number, count: number): number[] {
 }
 
 /** Plans a command that replies with one string per item, such as HKEYS or HVALS. */
-export const planColumn =
+export const planStringPerItem =
   <Items extends Collection>(
     Type: new () => Items,
     textAt: (items: Items, position: number) => string,
@@ -67,21 +71,21 @@ export const planScan =
     const { count, pattern } = parseScanOptions(args, 2);
     // As in Redis, a small collection is returned whole and in order.
     const isSmall = items.size <= smallItemsMax && entry.itemTextBytes <= smallTextBytesMax;
-    const before = cursor === 0 ? items.size : Math.min(cursor, items.size);
-    const first = isSmall ? 0 : Math.max(0, before - count);
+    const end = cursor === 0 ? items.size : Math.min(cursor, items.size);
+    const first = isSmall ? 0 : Math.max(0, end - count);
     return {
       estimate(work) {
-        if (!tryChargeVisit(work, 2 * (before - first))) return;
+        if (!tryChargeVisit(work, 2 * (end - first))) return;
         let nameBytes = 0;
-        for (let i = first; i < before; i++) {
+        for (let i = first; i < end; i++) {
           nameBytes += items.nameAt(i).length;
           work.addString(items.nameAt(i));
           estimateValue(work, items, i);
         }
-        if (pattern !== undefined) work.itemSteps += globSteps(pattern, before - first, nameBytes);
+        if (pattern !== undefined) work.itemSteps += globSteps(pattern, end - first, nameBytes);
       },
       execute(reply) {
-        const positions = positionsFrom(first, before - first).filter(
+        const positions = positionsFrom(first, end - first).filter(
           (i) => pattern === undefined || matchesGlob(pattern, items.nameAt(i)),
         );
         if (isSmall && items.type === 'zset') {

@@ -10,7 +10,7 @@ import { CommandError, type StateCommand } from '../command.ts';
 
 /** The cost of each operation on one item of a large collection, excluding per-byte costs. */
 export const stepsTo = {
-  draw: 6,
+  pickRandom: 6,
   lookUp: 3,
   changeTable: 6,
   walkTree: 3,

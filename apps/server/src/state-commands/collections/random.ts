@@ -15,7 +15,10 @@ import { tryChargeVisit, type Planner, replyOnly, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
-/** Picks up to `count` distinct positions below `size`. A negative count allows repeats. */
+/**
+ * Picks up to `count` distinct positions below `size`. If `count` is negative, picks `-count`
+ * positions, which may repeat.
+ */
 function draw(random: ReplicatedRandom, size: number, count: number): number[] {
   if (count >= size) return positionsFrom(0, size);
   if (count < 0) return positionsFrom(0, -count).map(() => random.below(size));
@@ -57,7 +60,8 @@ export const planRandom =
       return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
-        if (!tryChargeVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.draw)) return;
+        if (!tryChargeVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.pickRandom))
+          return;
         for (const position of draw(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
           if (hasValues) estimateValue(work, items, position);
@@ -87,7 +91,7 @@ export const planRandomPop: Planner = (keyspace, args) => {
     draw(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      if (!tryChargeVisit(work, Math.min(count, members.size) * stepsTo.draw)) return;
+      if (!tryChargeVisit(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
         work.itemSteps += stepsTo.changeTable + Math.floor(member.length / bytesPerStep);

@@ -27,7 +27,8 @@ function parseRank(text: string, side: Side): Bound {
 
 function parseScore(text: string, side: Side): Bound {
   const isExclusive = text.startsWith('(');
-  // Unlike a score, a bound may be empty, start with spaces, be out of range, or end at a NUL.
+  // Parse a bound more leniently than a score. It may be empty or start with spaces, its value may
+  // be out of range, and anything after a NUL is ignored.
   const [digits = ''] = text.slice(isExclusive ? 1 : 0).split('\0', 1);
   const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
   const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
@@ -43,7 +44,8 @@ function parseName(text: string, side: Side): Bound {
   if (!isExclusive && !text.startsWith('[')) {
     throw new CommandError('ERR min or max not valid string range item');
   }
-  // Appending a NUL gives the next possible name.
+  // An exclusive minimum or an inclusive maximum lies just after the name. Appending a NUL gives
+  // the next possible name.
   const name = text.slice(1) + (isExclusive === (side === 'min') ? '\0' : '');
   return (members) => members.rankOfName(name);
 }

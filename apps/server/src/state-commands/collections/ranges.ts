@@ -14,14 +14,16 @@ import { estimateScore } from './listing.ts';
 import { tryChargeVisit, type Planner, stepsTo } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
 
+/** `count` consecutive items of the sorted set `members`, starting at rank `first`. */
 export interface Selection extends Ranks {
   readonly members: SortedSet;
 }
 
 /**
- * The options implied by a command's name, as in ZREVRANGEBYSCORE. Arguments may set the others.
+ * The options that a command's name implies, as in ZREVRANGEBYSCORE. The command's arguments can
+ * set an option only if it is undefined here.
  */
-interface Form {
+interface ImpliedOptions {
   readonly kind?: RangeKind;
   readonly isReversed?: boolean;
 }
@@ -29,8 +31,8 @@ interface Form {
 const noMembers = new SortedSet();
 
 /** Parses the options. `keyIndex` locates the source key: 1 for ZRANGESTORE, and 0 otherwise. */
-function parseOptions(args: Args, keyIndex: 0 | 1, form: Form) {
-  let { isReversed, kind } = form;
+function parseOptions(args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
+  let { isReversed, kind } = implied;
   let [hasScores, offset, limit] = [false, 0, -1];
   for (let i = keyIndex + 3; i < args.count; i++) {
     if (keyIndex === 0 && args.is(i, 'WITHSCORES')) hasScores = true;
@@ -54,8 +56,8 @@ function parseOptions(args: Args, keyIndex: 0 | 1, form: Form) {
   return { kind, isReversed: isReversed === true, hasScores, offset, limit };
 }
 
-function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, form: Form) {
-  const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, form);
+function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
+  const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, implied);
   const [from, to] = [args.text(keyIndex + 1), args.text(keyIndex + 2)];
   const findRanks =
     isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
@@ -72,14 +74,23 @@ function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, form: Form) {
 export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
   members.range(first, count);
 
-/** Returns the selected items and charges `work` for them. Returns [] if they exceed its limit. */
+/**
+ * Returns the selected items, and adds the cost of visiting them to `work`. Returns [] if that cost
+ * exceeds the work limit.
+ */
 export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
   tryChargeVisit(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);
 
-/** Writes `items` as an array. The shape `scores` means `pairs` in RESP3 and `flat` in RESP2. */
+/**
+ * Writes `items` as an array in one of these shapes:
+ * - `names`: only the members.
+ * - `pairs`: a nested [member, score] array for each item.
+ * - `flat`: members and scores, alternating.
+ * - `scores`: `pairs` in RESP3, and `flat` in RESP2.
+ */
 export function writeMembers(
   reply: ReplySink,
   items: readonly ScoredMember[],
@@ -101,9 +112,9 @@ export function createSortedEntry(key: string, items: readonly ScoredMember[]): 
 }
 
 export const planRange =
-  (form: Form): Planner =>
+  (implied: ImpliedOptions): Planner =>
   (keyspace, args) => {
-    const selection = select(keyspace, args, 0, form);
+    const selection = select(keyspace, args, 0, implied);
     const { hasScores, isReversed, kind } = selection;
     return {
       estimate(work) {
@@ -144,6 +155,7 @@ export const planRangeCount =
   });
 
 export function estimateRemoval(work: Work, selection: Selection): void {
+  // Removing every member deletes the key, without visiting the members.
   if (selection.count === selection.members.size) return;
   work.itemSteps += selection.count * stepsTo.changeTree;
   const textBytes = textBytesOf(itemsForEstimate(work, selection));

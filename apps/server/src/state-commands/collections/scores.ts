@@ -50,6 +50,7 @@ function nextScore(
   return isExcluded ? undefined : score;
 }
 
+/** Returns the handler for ZADD, or for ZINCRBY if `implied` is INCR. */
 export const addScores =
   (...implied: Option[]) =>
   (keyspace: Keyspace, args: Args, reply: ReplySink): void => {
@@ -80,6 +81,7 @@ export function writeScore(reply: ReplySink, score: number | undefined): void {
   else reply.double(formatDouble(score));
 }
 
+/** Returns the handler for ZRANK (ascending) or ZREVRANK (descending). */
 export const findRank =
   (order: 'ascending' | 'descending') =>
   (keyspace: Keyspace, args: Args, reply: ReplySink): void => {

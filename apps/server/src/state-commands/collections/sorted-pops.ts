@@ -17,21 +17,21 @@ import { estimateRemoval, itemsOf, removeRange, itemsForEstimate, writeMembers }
  * - `key-and-pairs`: ZMPOP or BZMPOP.
  * - `key-and-item`: BZPOPMIN or BZPOPMAX.
  */
-type Shape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
+type ReplyShape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
 
-export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Shape): Plan {
+export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: ReplyShape): Plan {
   const entry = findFirst(keyspace, request.keys);
   const members = sortedSetOf(entry);
-  const hasKey = shape === 'key-and-pairs' || shape === 'key-and-item';
+  const replyIncludesKey = shape === 'key-and-pairs' || shape === 'key-and-item';
   if (entry === undefined || members === undefined) {
-    return replyOnly((reply) => (hasKey ? reply.nullArray() : reply.array(0)));
+    return replyOnly((reply) => (replyIncludesKey ? reply.nullArray() : reply.array(0)));
   }
   const isMin = request.end === 'left';
   const count = Math.min(request.count, members.size);
   const selection = { members, first: isMin ? 0 : members.size - count, count };
   return {
     estimate(work) {
-      if (hasKey) work.addString(entry.key);
+      if (replyIncludesKey) work.addString(entry.key);
       estimateRemoval(work, selection);
       for (const { member, score } of itemsForEstimate(work, selection)) {
         work.addString(member);
@@ -41,7 +41,7 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Sh
     execute(reply) {
       const items = isMin ? itemsOf(selection) : itemsOf(selection).reverse();
       removeRange(keyspace, entry.key, selection, isMin ? 'zpopmin' : 'zpopmax');
-      if (!hasKey) return writeMembers(reply, items, shape);
+      if (!replyIncludesKey) return writeMembers(reply, items, shape);
       reply.array(shape === 'key-and-pairs' ? 2 : 3);
       reply.bulk(entry.key);
       if (shape === 'key-and-pairs') return writeMembers(reply, items, 'pairs');

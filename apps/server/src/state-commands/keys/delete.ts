@@ -5,7 +5,7 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import { CommandError } from '../command.ts';
 
-/** Returns false if the key does not exist. */
+/** Deletes the key and emits `del`. Returns false if the key does not exist. */
 export function deleteKey(keyspace: Keyspace, key: string): boolean {
   const entry = keyspace.find(key);
   if (entry === undefined) return false;

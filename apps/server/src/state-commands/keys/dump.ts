@@ -14,10 +14,10 @@ import { CommandError } from '../command.ts';
 import { computeExpireAtMs } from '../parsing/expiry-time.ts';
 import { checkKeyLimit, requireInteger } from '../values.ts';
 import { deleteKey } from './delete.ts';
-import { ignoreRejection } from './estimates.ts';
+import { ignoreCommandErrors } from './estimates.ts';
 import {
   badData,
-  buildStepsOf,
+  estimateCreationSteps,
   createEntry,
   overheadBytesOf,
   stringCountOf,
@@ -28,6 +28,7 @@ import {
 /** The last byte is the version of the format. */
 const signature = 'RSL\x01';
 const checksumBytes = 4;
+/** The cost of encoding one string, in steps (units of work). */
 const stepsPerString = 5;
 /** The estimated overhead per string, for its length prefix or the digits of a score. */
 const extraBytesPerString = 16;
@@ -63,9 +64,9 @@ export function encodePayload(type: string, strings: readonly string[]): string 
   return bytes.toString('latin1');
 }
 
-export const estimateRestore = ignoreRejection((_, args, work) =>
+export const estimateRestore = ignoreCommandErrors((_, args, work) =>
   readPayload(args, (type, count) => {
-    work.itemSteps += buildStepsOf(type, count, args.length(2));
+    work.itemSteps += estimateCreationSteps(type, count, args.length(2));
     work.growthBytes += overheadBytesOf(type, count);
   }),
 );
@@ -114,7 +115,7 @@ function readEntry(type: string, count: number, cursor: Cursor): Entry {
   return createEntry(type, strings);
 }
 
-/** IDLETIME and FREQ are checked but have no effect, because keys are never evicted. */
+/** Parses RESTORE's options. IDLETIME and FREQ have no effect, because keys are never evicted. */
 function parseOptions(args: Args): Set<string> {
   const options = new Set<string>();
   for (let i = 3; i < args.count; i++) {

@@ -1,10 +1,12 @@
-/** Lets a command's cost estimate, which must not throw, call a parser that may throw. */
+/**
+ * Helps to write cost estimates, which must not throw even if a command's arguments are invalid.
+ */
 import { CommandError, type StateCommand } from '../command.ts';
 
 type Estimate = Exclude<StateCommand['estimate'], string>;
 
 /** Wraps `estimate` to ignore CommandError. The command reports the error when it executes. */
-export function ignoreRejection(estimate: Estimate): Estimate {
+export function ignoreCommandErrors(estimate: Estimate): Estimate {
   return (keyspace, args, work) => {
     try {
       estimate(keyspace, args, work);

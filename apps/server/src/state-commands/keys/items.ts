@@ -15,8 +15,9 @@ export const badData = 'ERR Bad data format';
 
 interface CollectionType {
   readonly stringsPerItem: 1 | 2;
-  /** The cost of adding one item, excluding its text: memory in bytes, and work in steps. */
+  /** The memory that one item takes, excluding its text. */
   readonly itemBytes: number;
+  /** The cost of adding one item, in steps (the server's units of work), excluding its text. */
   readonly itemSteps: number;
   create(): Value;
   add(entry: Entry, first: string, second: string): unknown;
@@ -89,7 +90,11 @@ export function stringsOf({ value }: ReadonlyEntry): string[] {
 }
 
 /** Estimates the cost of `createEntry`, in steps (units of work). */
-export function buildStepsOf(type: string, stringCount: number, textBytes: number): number {
+export function estimateCreationSteps(
+  type: string,
+  stringCount: number,
+  textBytes: number,
+): number {
   const { itemSteps = 3, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
   return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / hashedBytesPerStep);
 }

@@ -6,9 +6,9 @@ import { syntaxError } from '../../state/error-messages.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkKeyLimit, requireInteger } from '../values.ts';
-import { buildStepsOf, createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
+import { estimateCreationSteps, createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
 
-const sameKey = 'ERR source and destination objects are the same';
+const sameKeyError = 'ERR source and destination objects are the same';
 
 export function estimateRename(_: Keyspace, args: Args, work: Work): void {
   work.growthBytes += Math.max(0, args.length(1) - args.length(0));
@@ -34,7 +34,7 @@ export function estimateCopy(keyspace: Keyspace, args: Args, work: Work): void {
   if (source === undefined) return;
   const { estimatedBytes, itemTextBytes } = source;
   work.growthBytes += estimatedBytes;
-  work.itemSteps += buildStepsOf(typeOf(source), stringCountOf(source), itemTextBytes);
+  work.itemSteps += estimateCreationSteps(typeOf(source), stringCountOf(source), itemTextBytes);
   work.itemSteps += Math.floor(estimatedBytes / bytesPerStep);
 }
 
@@ -46,7 +46,7 @@ export function copy(keyspace: Keyspace, args: Args, reply: ReplySink): void {
     else throw new CommandError(syntaxError);
   }
   const [from, to] = [args.text(0), args.text(1)];
-  if (from === to) throw new CommandError(sameKey);
+  if (from === to) throw new CommandError(sameKeyError);
   const source = keyspace.find(from);
   const isTaken = keyspace.find(to) !== undefined;
   if (source === undefined || (isTaken && !replaces)) return reply.integer(0);
@@ -56,9 +56,10 @@ export function copy(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.integer(1);
 }
 
+/** MOVE always fails, because the server has only database 0. */
 export function move(_: Keyspace, args: Args): never {
   checkDatabase(args.text(1));
-  throw new CommandError(sameKey);
+  throw new CommandError(sameKeyError);
 }
 
 function checkDatabase(text: string): void {

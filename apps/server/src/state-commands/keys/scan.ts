@@ -10,10 +10,13 @@ import { globSteps, matchesGlob } from '../../glob.ts';
 import type { ReadonlyEntry } from '../../state/entry.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { parseScanCursor, parseScanOptions, type ScanOptions } from '../parsing/scan-options.ts';
-import { ignoreRejection } from './estimates.ts';
+import { ignoreCommandErrors } from './estimates.ts';
 import { typeOf } from './items.ts';
 
-/** The work limit for one page of SCAN. A very high COUNT gets a shorter page, not an error. */
+/**
+ * The limit on the steps (units of work) for one page of SCAN. A very high COUNT gets a shorter
+ * page, not an error.
+ */
 const pageStepsMax = 200_000;
 const stepsPerKey = 3;
 const randomDrawsMax = 100;
@@ -24,7 +27,7 @@ interface Page extends Pick<ScanOptions, 'pattern' | 'type'> {
   readonly end: number;
 }
 
-export const estimateScan = ignoreRejection((keyspace, args, work) => {
+export const estimateScan = ignoreCommandErrors((keyspace, args, work) => {
   const page = findPage(keyspace, args, Math.max(0, work.stepsLeft));
   estimatePage(keyspace, page, work);
 });
@@ -50,8 +53,9 @@ const wholeTable = ({ size }: Keyspace, args: Args): Page => ({
 });
 
 /**
- * Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. If merely visiting the
- * keys would exceed `stepsAvailable`, returns the largest possible page without examining them.
+ * Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. If the number of keys
+ * alone puts the cost above `stepsAvailable`, saves time by returning the largest possible page
+ * without measuring the keys.
  */
 function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page {
   const end = Math.min(parseScanCursor(args.text(0)) || Infinity, keyspace.size);

@@ -10,7 +10,7 @@ import { CommandError, type StateCommand } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
 import { checkKeyLimit, hashOf, requireInteger } from '../values.ts';
 import { deleteKey } from './delete.ts';
-import { ignoreRejection } from './estimates.ts';
+import { ignoreCommandErrors } from './estimates.ts';
 import { createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
 
 /** In a pattern, `*` stands for the item, `->` selects a hash field, and `#` is the item itself. */
@@ -31,7 +31,7 @@ const lookedUpBytesPerStep = 16;
 
 export function createSort(kind: 'read' | 'write'): Pick<StateCommand, 'estimate' | 'execute'> {
   return {
-    estimate: ignoreRejection((keyspace, args, work) =>
+    estimate: ignoreCommandErrors((keyspace, args, work) =>
       estimateSort(keyspace, parseRequest(keyspace, args, kind), work),
     ),
     execute: (keyspace, args, reply) => sort(keyspace, parseRequest(keyspace, args, kind), reply),

@@ -9,7 +9,7 @@ import { CommandError } from '../command.ts';
 import { listOf, requireInteger } from '../values.ts';
 import { finishChange } from './ends.ts';
 
-/** The cost of LSET in steps (units of work). It may have to copy one block of the list. */
+/** The cost of LSET in steps (units of work), which allows for copying one block of the list. */
 const lsetSteps = 8;
 
 /** `from` and `to` are inclusive, and count from the end if they are negative. */
@@ -44,7 +44,7 @@ export function lindex(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   else reply.bulk(items.at(index));
 }
 
-export function estimateIndex(keyspace: Keyspace, args: Args, work: Work): void {
+export function estimateLindex(keyspace: Keyspace, args: Args, work: Work): void {
   const items = keyspace.find(args.text(0))?.value;
   if (!(items instanceof List)) return;
   const index = resolveIndex(Number(parseInteger(args.text(1))), items.length);
@@ -63,7 +63,7 @@ export function lset(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.simple('OK');
 }
 
-export function estimateSet(_keyspace: Keyspace, _args: Args, work: Work): void {
+export function estimateLset(_keyspace: Keyspace, _args: Args, work: Work): void {
   work.itemSteps += lsetSteps;
 }
 

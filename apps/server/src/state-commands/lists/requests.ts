@@ -47,7 +47,7 @@ export function requireAtLeast(min: number, text: string, message: string): numb
   return Number(value);
 }
 
-/** Builds a cost estimate that parses the arguments first. An invalid command costs nothing. */
+/** Combines `parse` and `estimate` into a cost estimator. An invalid command costs nothing. */
 export const estimateWith =
   <Request>(
     parse: (args: Args) => Request,

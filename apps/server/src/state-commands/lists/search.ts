@@ -1,4 +1,7 @@
-/** The list commands that search for an item: LPOS, LINSERT and LREM. */
+/**
+ * The list commands that search for an item: LPOS, LINSERT and LREM. Their cost is estimated in
+ * *steps*, a unit of work that is the same on every replica.
+ */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Entry, ListEnd, ReadonlyList } from '../../state/entry.ts';
@@ -13,7 +16,7 @@ import { requireAtLeast } from './requests.ts';
 const comparedBytesPerStep = 256;
 /** The longest RESP encoding of an index. */
 const indexBytes = 11;
-const zeroRank =
+const zeroRankError =
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
   'or use negative to start from the end of the list';
 
@@ -56,15 +59,15 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     work.itemSteps += steps;
     return indexes;
   }
-  // The search ran out of budget, so assume the worst case. Local reads are scheduled using an
-  // estimate with a budget of zero, for which `steps` alone would be far too low.
+  // The search stopped at the step limit, so `steps` may be far below its real cost. Assume the
+  // worst case, a full scan.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
-  const longest = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
-  work.itemSteps += Math.max(steps, Math.min(longest, workLimits.stepsMax - work.steps));
+  const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
+  work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));
   return [];
 }
 
-export function parsePosition(args: Args): Search {
+export function parseLpos(args: Args): Search {
   let [rank, itemsMax] = [1, Infinity];
   let matchesMax: number | undefined;
   for (let i = 2; i < args.count; i += 2) {
@@ -72,7 +75,7 @@ export function parsePosition(args: Args): Search {
     const value = args.text(i + 1);
     if (args.is(i, 'RANK')) {
       rank = Number(requireInteger(value));
-      if (rank === 0) throw new CommandError(zeroRank);
+      if (rank === 0) throw new CommandError(zeroRankError);
     } else if (args.is(i, 'COUNT')) {
       matchesMax = requireAtLeast(0, value, "ERR COUNT can't be negative") || Infinity;
     } else if (args.is(i, 'MAXLEN')) {
@@ -85,7 +88,7 @@ export function parsePosition(args: Args): Search {
 }
 
 export function lpos(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const search = parsePosition(args);
+  const search = parseLpos(args);
   const items = listOf(keyspace.find(search.key));
   const indexes = items === undefined ? [] : findMatches(items, search).indexes;
   if (search.matchesMax !== undefined) reply.array(indexes.length);
@@ -93,7 +96,7 @@ export function lpos(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   for (const index of indexes) reply.integer(index);
 }
 
-export function estimatePosition(keyspace: Keyspace, search: Search, work: Work): void {
+export function estimateLpos(keyspace: Keyspace, search: Search, work: Work): void {
   const items = listOf(keyspace.find(search.key));
   if (items === undefined) return;
   const { length } = estimateSearch(items, search, work);
@@ -101,13 +104,13 @@ export function estimatePosition(keyspace: Keyspace, search: Search, work: Work)
   work.replyBytes += length * indexBytes;
 }
 
-export function parseInsert(args: Args): Search {
+export function parseLinsert(args: Args): Search {
   if (!args.is(1, 'BEFORE') && !args.is(1, 'AFTER')) throw new CommandError(syntaxError);
   return { key: args.text(0), item: args.text(2), from: 'left' };
 }
 
 export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const search = parseInsert(args);
+  const search = parseLinsert(args);
   const current = keyspace.find(search.key);
   const items = listOf(current);
   if (current === undefined || items === undefined) return reply.integer(0);
@@ -121,26 +124,26 @@ export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const popped: string[] = [];
   for (let i = Math.min(index, length - index); i > 0; i--) popped.push(entry.popItem(end));
   entry.pushItem(end, args.text(3));
-  pushBack(entry, end, popped);
+  restorePopped(entry, end, popped);
   finishChange(keyspace, entry, 'linsert');
   reply.integer(length + 1);
 }
 
-export function parseRemove(args: Args): Search {
+export function parseLrem(args: Args): Search {
   const count = Number(requireInteger(args.text(1)));
   const from = count < 0 ? 'right' : 'left';
   return { key: args.text(0), item: args.text(2), from, matchesMax: Math.abs(count) || Infinity };
 }
 
 export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
-  const search = parseRemove(args);
+  const search = parseLrem(args);
   const current = keyspace.find(search.key);
   const items = listOf(current);
   if (current === undefined || items === undefined) return reply.integer(0);
   const { length } = items;
   const { indexes } = findMatches(items, search);
   if (indexes.length === 0) return reply.integer(0);
-  const { end, count } = shortestCover(indexes, length);
+  const { end, count } = fewestPopsToReach(indexes, length);
   if (end !== search.from) indexes.reverse();
   const entry = keyspace.makeWritable(current);
   const kept: string[] = [];
@@ -149,7 +152,7 @@ export function lrem(keyspace: Keyspace, args: Args, reply: ReplySink): void {
     if (indexes[removed] === (end === 'left' ? i : length - 1 - i)) removed++;
     else kept.push(item);
   }
-  pushBack(entry, end, kept);
+  restorePopped(entry, end, kept);
   finishChange(keyspace, entry, 'lrem');
   reply.integer(indexes.length);
 }
@@ -159,19 +162,19 @@ export function estimateEdit(keyspace: Keyspace, search: Search, work: Work): vo
   const items = listOf(keyspace.find(search.key));
   if (items === undefined) return;
   const indexes = estimateSearch(items, search, work);
-  if (indexes.length > 0) work.itemSteps += shortestCover(indexes, items.length).count;
+  if (indexes.length > 0) work.itemSteps += fewestPopsToReach(indexes, items.length).count;
 }
 
 /**
  * Returns the end from which the fewest pops reach all `indexes`, and the number of pops. `indexes`
  * must be sorted, in either direction.
  */
-function shortestCover(indexes: number[], length: number): { end: ListEnd; count: number } {
+function fewestPopsToReach(indexes: number[], length: number): { end: ListEnd; count: number } {
   const outermost = [indexes[0] ?? 0, indexes.at(-1) ?? 0];
   const [left, right] = [Math.max(...outermost) + 1, length - Math.min(...outermost)];
   return left < right ? { end: 'left', count: left } : { end: 'right', count: right };
 }
 
-function pushBack(entry: Entry, end: ListEnd, popped: readonly string[]): void {
+function restorePopped(entry: Entry, end: ListEnd, popped: readonly string[]): void {
   for (let i = popped.length - 1; i >= 0; i--) entry.pushItem(end, popped[i] as string);
 }

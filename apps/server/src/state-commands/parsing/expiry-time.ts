@@ -1,4 +1,7 @@
-/** Converts the times in commands to the expiry clock, which is `Keyspace.timeMs`. */
+/**
+ * Converts the time arguments of commands to expiry times on the clock `Keyspace.timeMs`. That
+ * clock is `timeOffsetMs` ahead of Unix time.
+ */
 import { formatInvalidExpiry } from '../../state/error-messages.ts';
 import type { Integer } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
@@ -10,6 +13,7 @@ import { requireInteger } from '../values.ts';
 export const timeFormats = ['EX', 'PX', 'EXAT', 'PXAT'] as const;
 export type TimeFormat = (typeof timeFormats)[number];
 
+/** Documents how the commands that set an expiry differ from Redis. */
 export const lateExpiryDifference =
   'An expiry time after 2^53 − 1 ms (in about 285,000 years) is reduced to that time.';
 

@@ -62,9 +62,10 @@ export const parseLongDouble = (text: string): LongDouble | undefined =>
 export function addLongDoubles(a: LongDouble, b: LongDouble): string {
   const sum = a === 'infinite' || b === 'infinite' ? undefined : add(a, b);
   if (sum === undefined) throw new CommandError('ERR increment would produce NaN or Infinity');
-  const scaled = divideToEven(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
+  const scaled = divideAndRound(abs(sum.significand) * 10n ** 17n, 1n, sum.exponent);
   const text = (sum.significand < 0n && scaled > 0n ? '-' : '') + insertPoint(String(scaled), 17);
-  // Return a flat copy for storing, because V8 uses extra memory for concatenated slices.
+  // Copy the string, because it will be stored. V8 uses extra memory for a string that was built by
+  // slicing and concatenating.
   return Buffer.from(text, 'latin1').toString('latin1');
 }
 
@@ -90,13 +91,15 @@ function parseExactly(text: string, format: Format): LongDouble | undefined {
   const digits = BigInt((hex ? '0x' : '') + whole + fraction) * (text.startsWith('-') ? -1n : 1n);
   if (digits === 0n) return { significand: 0n, exponent: 0 };
   const exponent = Number(power) - fraction.length * (hex ? 4 : 1);
-  // Reject a huge exponent early. The number must be out of range, and would be slow to compute.
+  // Reject a huge exponent early, because the number would be slow to compute. It is certain to be
+  // out of range: all nonzero long doubles lie between 1e-5000 and 1e5000 in magnitude.
   if (Math.abs(exponent) > (5_000 + text.length) * (hex ? 4 : 1)) return undefined;
-  const fives = hex ? 1n : 5n ** BigInt(Math.abs(exponent));
+  // 10^n = 5^n × 2^n, and `round` applies the power of two.
+  const powerOfFive = hex ? 1n : 5n ** BigInt(Math.abs(exponent));
   const value =
     exponent < 0
-      ? round(digits, fives, exponent, format)
-      : round(digits * fives, 1n, exponent, format);
+      ? round(digits, powerOfFive, exponent, format)
+      : round(digits * powerOfFive, 1n, exponent, format);
   return value?.significand === 0n ? undefined : value;
 }
 
@@ -106,13 +109,16 @@ function round(dividend: bigint, divisor: bigint, scale: number, to: Format): Fi
   const divisorBits = bitLength(divisor);
   const quotientBits = bitLength((magnitude << BigInt(divisorBits)) / divisor) - divisorBits;
   const exponent = Math.max(to.exponentMin, scale + quotientBits - to.bits);
-  const rounded = divideToEven(magnitude, divisor, scale - exponent);
+  const rounded = divideAndRound(magnitude, divisor, scale - exponent);
   if (exponent + bitLength(rounded) > to.exponentMax) return undefined;
   return { significand: dividend < 0n ? -rounded : rounded, exponent };
 }
 
-/** Rounds `dividend` / `divisor` × 2^`scale` to an integer. The operands are not negative. */
-function divideToEven(dividend: bigint, divisor: bigint, scale: number): bigint {
+/**
+ * Rounds `dividend` / `divisor` × 2^`scale` to the nearest integer, with ties to even. `dividend`
+ * and `divisor` must not be negative.
+ */
+function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigint {
   const top = dividend << BigInt(Math.max(0, scale));
   const bottom = divisor << BigInt(Math.max(0, -scale));
   const quotient = top / bottom;
@@ -130,8 +136,9 @@ function magnitudeOf({ significand, exponent }: Finite): number {
 function roundTo17Digits(value: number): string {
   const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
   const decimals = 17 - Number(tie?.[2]);
-  // It is a true tie only if the 18 digits are exact. A value with n binary places has exactly n
-  // decimal places, so check that the value has at most `decimals` binary places.
+  // An 18th digit of 5 is a true tie only if no digits follow it, that is, if the value has at most
+  // `decimals` decimal places. A double has as many decimal places as binary places, so check the
+  // number of binary places.
   const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
   return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }

@@ -7,7 +7,7 @@ import { requireInteger } from '../values.ts';
 export interface ScanOptions {
   /** The number of items to visit. */
   count: number;
-  /** Undefined if every item matches. */
+  /** The MATCH pattern, or undefined if every item matches. */
   pattern: string | undefined;
   /** The value type to filter by, in lower case. Only SCAN has this option. */
   type: string | undefined;

@@ -1,4 +1,4 @@
-/** Compiles and runs a script, charges its work, and turns its outcome into a reply. */
+/** Compiles and runs a Lua script, deducts its work from the budget, and writes its reply. */
 import { ScriptAbort } from '../../lua/engine-codec.ts';
 import { memoryPages, pageBytes } from '../../lua/engine-layout.ts';
 import { LuaEngine } from '../../lua/lua-engine.ts';
@@ -37,7 +37,7 @@ const shebangLengthMax = 256;
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
   const calls = new ScriptCalls(keyspace, () => undefined, []);
-  const result = runCharged(keyspace, [parseSource(source).body, ''], 0, calls);
+  const result = runAndCharge(keyspace, [parseSource(source).body, ''], 0, calls);
   if (result instanceof ScriptAbort) throw abortError(result);
 }
 
@@ -53,7 +53,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   }
   const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
   const stepsBefore = scripts.stepsLeft;
-  const result = runCharged(
+  const result = runAndCharge(
     keyspace,
     [...words, body, String(random.below(2 ** 31))],
     keyCount,
@@ -62,7 +62,8 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
-  // Estimate the reply's size. The type names in `result` approximate the RESP framing.
+  // Estimate the reply's size. `result` alternates between type names and values, and each type
+  // name stands in for its value's RESP framing.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {
@@ -73,7 +74,8 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
     writeValue(reply, result[i] ?? '', result[i + 1] ?? '');
 }
 
-function runCharged(
+/** Runs Lua. `words` ends with the source and a random seed. An empty seed means compile only. */
+function runAndCharge(
   { scripts }: Keyspace,
   words: readonly string[],
   keyCount: number,
@@ -82,8 +84,9 @@ function runCharged(
   if (scripts.stepsLeft === 0) throw abortError({ reason: 'work' });
   const engine = LuaEngine.shared;
   const result = engine.run(words, keyCount, scripts.stepsLeft, calls);
-  // Charge the whole remaining budget for a fault, so that all replicas agree. The instruction
-  // count at a hardware trap may depend on how V8 compiled the engine.
+  // After a fault, charge the whole remaining budget instead of the measured work. The instruction
+  // count at a hardware trap may depend on how V8 compiled the engine, and so may differ between
+  // replicas.
   const isFault = result instanceof ScriptAbort && result.reason === 'fault';
   scripts.charge(scripts.stepsLeft - (isFault ? 0 : engine.stepsLeft));
   if (result instanceof ScriptAbort || result[0] !== 'syntaxError') return result;

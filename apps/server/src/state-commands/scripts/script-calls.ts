@@ -11,9 +11,9 @@ import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from 
 export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
- * The work, in steps, that a script is charged per call, argument and error, in addition to each
- * command's own estimate. Those estimates exclude arguments, of which a script can generate large
- * numbers at almost no cost.
+ * The work charged to a script per call, argument and error, in steps (the unit of its work limit).
+ * These costs are added to each command's own estimate. That estimate ignores the number of
+ * arguments, and a script can generate many arguments cheaply.
  */
 const costs = { call: 30, argument: 6, error: 60 } as const;
 
@@ -104,7 +104,7 @@ export class ScriptCalls implements ScriptHost {
     // A script that has begun to write may exceed `bytesMax`, so that it does not fail halfway.
     const mayOvershoot = this.#hasWritten || this.#flags.includes('allow-oom');
     const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
-    if (isFull || usedBytes + work.growthBytes > memoryLimits.overshootBytesMax)
+    if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
       throw new CommandError(outOfMemory);
   }
 }

@@ -14,13 +14,13 @@ interface Match {
   length: number;
 }
 
-const cellsPerStep = 12;
+const tableCellsPerWorkStep = 12;
 const replyBytesPerMatch = 64;
 
 export function estimateLcs(keyspace: Keyspace, args: Args, work: Work): void {
   const a = stringOrEmpty(keyspace, args.text(0));
   const b = stringOrEmpty(keyspace, args.text(1));
-  work.itemSteps += Math.ceil(((a.length + 1) * (b.length + 1)) / cellsPerStep);
+  work.itemSteps += Math.ceil(((a.length + 1) * (b.length + 1)) / tableCellsPerWorkStep);
   work.replyBytes += Math.min(a.length, b.length) * replyBytesPerMatch;
 }
 
@@ -29,7 +29,7 @@ export function lcs(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (typeof a !== 'string' || typeof b !== 'string') {
     throw new CommandError('ERR The specified keys must contain string values');
   }
-  const { flags, lengthMin } = parseOptions(args);
+  const { flags, matchLengthMin } = parseOptions(args);
   const matches = findMatches(a, b);
   const text = matches.reduce(
     (rest, { startA, length }) => a.slice(startA, startA + length) + rest,
@@ -37,7 +37,7 @@ export function lcs(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   );
   if (flags.has('LEN')) return reply.integer(text.length);
   if (!flags.has('IDX')) return reply.bulk(text);
-  const listed = matches.filter(({ length }) => length >= lengthMin);
+  const listed = matches.filter(({ length }) => length >= matchLengthMin);
   reply.map(2);
   reply.bulk('matches');
   reply.array(listed.length);
@@ -54,26 +54,26 @@ export function lcs(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.integer(text.length);
 }
 
-function parseOptions(args: Args): { flags: Set<string>; lengthMin: number } {
+function parseOptions(args: Args): { flags: Set<string>; matchLengthMin: number } {
   const flags = new Set<string>();
-  let lengthMin = 0;
+  let matchLengthMin = 0;
   for (let i = 2; i < args.count; i++) {
     const option = args.text(i).toUpperCase();
     if (['LEN', 'IDX', 'WITHMATCHLEN'].includes(option)) flags.add(option);
     else if (option !== 'MINMATCHLEN' || ++i === args.count) throw new CommandError(syntaxError);
-    else lengthMin = Number(requireInteger(args.text(i)));
+    else matchLengthMin = Number(requireInteger(args.text(i)));
   }
   if (flags.has('LEN') && flags.has('IDX')) {
     throw new CommandError('ERR If you want both the length and indexes, please just use IDX.');
   }
-  return { flags, lengthMin };
+  return { flags, matchLengthMin };
 }
 
 /** Returns the matches from last to first. Breaks ties between subsequences as Redis does. */
 function findMatches(a: string, b: string): Match[] {
   const width = b.length + 1;
-  // 16 bits are enough: no length exceeds that of the shorter string, which the work limit keeps
-  // far below 2¹⁶.
+  // 16 bits are enough. A subsequence is no longer than the shorter string, and the limit on a
+  // command's work keeps that string far below 2¹⁶ bytes.
   const lengths = new Uint16Array((a.length + 1) * width);
   const lengthOf = (i: number, j: number): number => lengths[i * width + j] as number;
   for (let i = 1; i <= a.length; i++) {

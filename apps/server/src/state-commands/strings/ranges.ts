@@ -10,6 +10,7 @@ import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkKeyLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
 
+/** The number of bytes that can be copied for one step, the unit of a command's cost. */
 const copiedBytesPerStep = 256;
 
 export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {

@@ -4,8 +4,9 @@ import { indexKeyOf, NameIndex } from './name-index.ts';
 /** A hash with at most this many fields keeps them in order, and can be scanned in one call. */
 export const smallItemsMax = 128;
 
+/** The array is split into shards of 2^`shardBits` items, which are the unit of copy-on-write. */
 const shardBits = 10;
-const shardItems = 1 << shardBits;
+const itemsPerShard = 1 << shardBits;
 /**
  * Each item occupies three array cells: its name, its value and its key in the name index. Storing
  * the key avoids hashing a long name again when the item moves.
@@ -19,9 +20,10 @@ interface Shard {
 }
 
 /**
- * New items are appended, and the last item fills the gap of a removed one. Positions thus depend
- * only on the executed commands, and loading a snapshot reproduces them. An item never moves to a
- * higher position, so a scan from the end downwards misses nothing.
+ * New items are appended. When an item is removed, the last item fills the gap, except in a small
+ * hash, where all later items shift down. Positions thus depend only on the executed commands, and
+ * loading a snapshot reproduces them. An item never moves to a higher position, so a scan from the
+ * end downwards misses nothing.
  */
 export abstract class ItemTable<Value> {
   /** As reported by TYPE. */
@@ -52,7 +54,7 @@ export abstract class ItemTable<Value> {
     return this.#cell(position, 1) as Value;
   }
 
-  /** Returns the previous value, if any. An existing item keeps its position. */
+  /** Sets an item and returns its previous value, if any. An existing item keeps its position. */
   put(name: string, value: Value): Value | undefined {
     const key = indexKeyOf(name);
     const position = this.#names().get(key);
@@ -77,14 +79,14 @@ export abstract class ItemTable<Value> {
     if (this.type === 'hash' && last < smallItemsMax) {
       for (let i = position; i < last; i++) this.#move(i + 1, i);
     } else if (position < last) this.#move(last, position);
-    // Unlike `pop`, setting the length releases unused capacity in optimized code too.
+    // Set the length instead of calling `pop`, which does not free capacity once V8 optimizes it.
     if (offsetOf(last) === 0) this.#shards.length--;
     else this.#writableCells(last).length -= cellsPerItem;
     return value;
   }
 
   /**
-   * Returns a copy-on-write copy that replaces this table. Afterwards this table can only be read
+   * Returns a copy-on-write clone that replaces this table. Afterwards this table can only be read
    * by position, which is all that a snapshot save needs.
    */
   createSuccessor(): this {
@@ -121,7 +123,7 @@ export abstract class ItemTable<Value> {
   }
 }
 
-const offsetOf = (position: number): number => (position % shardItems) * cellsPerItem;
+const offsetOf = (position: number): number => (position % itemsPerShard) * cellsPerItem;
 
 export class HashValue extends ItemTable<string> {
   readonly type = 'hash';

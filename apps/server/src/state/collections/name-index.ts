@@ -1,4 +1,4 @@
-/** Finds a key, a field or a member by name, and avoids the cases in which a Map is slow. */
+/** An index of Redis keys, hash fields or set members that avoids the slow cases of V8's Map. */
 import { createHash } from 'node:crypto';
 import { SnapshotMap } from '@rsl/core';
 
@@ -14,10 +14,14 @@ export const indexKeyOf = (name: string): string =>
     ? name
     : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
 
-/** The Map size from which tombstones are used. V8 rebuilds smaller Maps often enough. */
-const tombstonesFromSize = 1_024;
+/**
+ * The smallest Map that uses tombstones (see `NameIndex`). V8 rebuilds smaller Maps often enough.
+ */
+const tombstoneMapSizeMin = 1_024;
 const tombstoneBytes = 200;
-/** Keeps the tombstones at about 2% of the memory that `memoryModel` counts for the items. */
+/**
+ * The tombstone bytes allowed per item before a cleanup: about 2% of an item's estimated memory.
+ */
 const tombstoneBytesPerItem = 4;
 
 /**
@@ -33,8 +37,9 @@ export class NameIndex<Value = number> {
   /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
   #overflow: SnapshotMap<string, Value> | undefined;
   /**
-   * The keys deleted since the last cleanup, and their estimated size. `keys` maps each key to the
-   * equal string that the caller passed most recently, so that the cleanup can keep only that copy.
+   * The keys deleted since the last cleanup, and their estimated size. Equal strings can be
+   * separate copies in memory, so `keys` maps each key to the copy that the caller passed last. The
+   * cleanup keeps only that copy.
    */
   #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
 
@@ -46,23 +51,24 @@ export class NameIndex<Value = number> {
     return this.#primary.get(key) ?? this.#overflow?.get(key);
   }
 
-  /** The key must not be present. */
+  /** Adds a key, which must not be present. */
   add(key: string, value: Value): void {
+    // If `#primary.set` leaves the size unchanged, the key has reused its tombstone.
     const { size } = this.#primary;
     if (size >= this.#primarySizeMax) (this.#overflow ??= new SnapshotMap()).set(key, value);
     else if (this.#primary.set(key, value).size === size) this.#tombstones?.keys.set(key, key);
   }
 
-  /** The key must be present. */
+  /** Replaces the value of a key, which must be present. */
   replace(key: string, value: Value): void {
     if (this.#overflow?.has(key) === true) this.#overflow.set(key, value);
     else this.#primary.set(key, value);
   }
 
-  /** The key must be present. */
+  /** Deletes a key, which must be present. */
   delete(key: string): void {
     if (this.#overflow?.has(key) === true) this.#overflow.delete(key);
-    else if (this.#primary.size < tombstonesFromSize) this.#primary.delete(key);
+    else if (this.#primary.size < tombstoneMapSizeMin) this.#primary.delete(key);
     else this.#addTombstone(key);
     // Drop an empty overflow map, unless `#primary` is full and the next `add` would recreate it.
     const isFull = this.#primary.size >= this.#primarySizeMax;

@@ -26,7 +26,7 @@ export class SortedSet extends ItemTable<ScoredMember> {
   readonly type = 'zset';
   #tree = createTree<ScoredMember, undefined>(compareScored);
 
-  /** Stores a score of −0 as 0. */
+  /** Sets a member's score and returns its previous entry. Stores a score of −0 as 0. */
   override put(name: string, { score }: Pick<ScoredMember, 'score'>): ScoredMember | undefined {
     const previous = this.get(name);
     // Reusing the stored name avoids holding two copies of it.
@@ -54,9 +54,9 @@ export class SortedSet extends ItemTable<ScoredMember> {
   }
 
   /**
-   * Returns the number of members whose names sort before `name`, assuming that rank order is also
-   * name order. Uses a binary search over ranks, so that all replicas get the same result even if
-   * the assumption is false. The result of descending the tree would then depend on its shape.
+   * Returns the number of members whose names sort before `name`. The result is meaningful only if
+   * rank order is also name order, but it must always be the same on all replicas. This method
+   * therefore searches over ranks instead of descending the tree, whose shape varies by replica.
    */
   rankOfName(name: string): number {
     let [low, high] = [0, this.size];

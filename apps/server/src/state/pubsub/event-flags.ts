@@ -1,9 +1,9 @@
 /** Converts the setting `notify-keyspace-events` between its letters and a bit set. */
 
-/** Snapshots store the bits, so the order must not change. */
+/** The letter for each bit, lowest first. Snapshots store the bits, so never change the order. */
 const letters = 'g$lshzxetdnKEm';
 const bitOf = (letter: string): number => 1 << letters.indexOf(letter);
-/** `A` stands for all letters before `n`. */
+/** The bits that the shorthand `A` sets: those of all `letters` before `n`. */
 const allClasses = bitOf('n') - 1;
 
 export const classFlags = {

@@ -12,13 +12,16 @@ import {
 export interface PubSubListener {
   readonly hasSubscribers: boolean;
   onMessage(kind: TopicKind, channel: string, payload: string): void;
-  /** An update of some server's subscriber counts has been applied. */
+  /**
+   * Called once a server's update to its subscriber counts has been applied. `token` identifies
+   * that server's registration, and `sequence` is the number of the update.
+   */
   onRegistered(token: string, sequence: number): void;
   /** A snapshot has replaced the state, so the messages of some slots were never reported. */
   onSnapshotLoaded(): void;
 }
 
-/** The kinds of snapshot record. They are distinct from the kinds of the records for keys. */
+/** The type codes of pub/sub records in a snapshot. Records for keys use other codes. */
 const recordKinds = { eventFlags: 14, registration: 15 } as const;
 
 export class PubSubState {

@@ -1,7 +1,8 @@
 /**
  * The number of subscribers of each channel and pattern in the whole group, as replicated state.
- * The replies of PUBLISH and PUBSUB must be equal on all replicas, so they cannot use the local
- * connections. Instead, each server keeps a *registration* of its own counts in the log.
+ * PUBLISH and PUBSUB must give the same reply on all replicas, so they cannot count local
+ * connections. Instead, each server proposes its subscriber counts, which are stored here as that
+ * server's *registration*.
  */
 import { globSteps, matchesGlob } from '../../glob.ts';
 
@@ -20,8 +21,9 @@ export const subscriptionLimits = {
   weightMax: 16 * 1024 * 1024,
   registrationsMax: 256,
   /**
-   * The work budget for pattern matching in one slot. It is separate from the budget for commands,
-   * so that costly patterns cannot cause a command to be refused.
+   * The budget for pattern matching in one slot, in *steps* (deterministic units of work). It is
+   * separate from the budget for commands, so that costly patterns cannot cause a command to be
+   * refused.
    */
   matchStepsPerSlot: 200_000,
   /** A message that is matched within this many steps is not charged to the budget. */
@@ -81,8 +83,8 @@ export class SubscriptionCounts {
 
   /**
    * Counts the subscriptions that match `channel`. If the slot's remaining budget for matching is
-   * too small, assumes that all patterns match. Only write commands may call this method, because
-   * all replicas must spend the budget identically.
+   * too small, assumes that all patterns match. Only write commands may call this method: they run
+   * on every replica, and all replicas must spend the budget identically.
    */
   countReceivers(kind: TopicKind, channel: string): number {
     let receivers = this.#totals[kind].get(channel) ?? 0;
@@ -112,12 +114,12 @@ export class SubscriptionCounts {
     const totals = this.#totals[kind];
     const previous = registration.counts.get(id) ?? 0;
     registration.weight += putCount(registration.counts, id, count) * weightOf(id);
-    const added = putCount(totals, name, (totals.get(name) ?? 0) + count - previous);
-    this.nameBytes[kind] += added * name.length;
+    const topicsAdded = putCount(totals, name, (totals.get(name) ?? 0) + count - previous);
+    this.nameBytes[kind] += topicsAdded * name.length;
     if (kind !== topicKinds.pattern) return;
     this.#patternSubscriptions += count - previous;
-    this.#matchSteps.fixed += added * globSteps(name, 1, 0);
-    this.#matchSteps.per16Bytes += added * globSteps(name, 0, 16);
+    this.#matchSteps.fixed += topicsAdded * globSteps(name, 1, 0);
+    this.#matchSteps.per16Bytes += topicsAdded * globSteps(name, 0, 16);
   }
 
   /** Renews the budget for matching, and drops the registrations that have expired. */

@@ -10,9 +10,12 @@ import { workLimits, WorkMeter } from '../work.ts';
 export const scriptLimits = {
   /** The work limit of one script, or of all scripts in a transaction together. */
   stepsMax: 400_000,
-  /** Runs of at most this many steps are charged to a separate budget, `smallBurstStepsMax`. */
-  smallStepsMax: 10_000,
-  smallBurstStepsMax: 1_000_000,
+  /**
+   * A run of at most this many steps is *cheap*. Cheap runs are charged to a separate budget of
+   * `cheapBurstStepsMax` steps, until that budget is used up.
+   */
+  cheapStepsMax: 10_000,
+  cheapBurstStepsMax: 1_000_000,
   sourceBytesMax: 1024 * 1024,
   /** The limits of each of the two script caches: one for SCRIPT LOAD and one for EVAL. */
   cachedCountMax: 4_096,
@@ -20,11 +23,11 @@ export const scriptLimits = {
 } as const;
 
 /**
- * The highest meter reading at which a script may start, depending on the cost of its previous run.
- * The levels are more than `stepsMax` apart, so that scripts of one level cannot raise the meter
- * enough to block scripts of the next level.
+ * The highest meter reading at which a script may start, by the cost of its previous run (`unknown`
+ * if it has not run). The thresholds are more than `stepsMax` apart, so a script cannot raise the
+ * meter enough to block scripts that have a higher threshold.
  */
-const admissionLevels = { costly: 300_000, unknown: 750_000, small: 1_200_000 } as const;
+const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;
 
 export interface CachedScript {
@@ -60,31 +63,31 @@ export class ScriptState {
   /** Bytes of script replies that have not yet been counted toward the limit on reply bytes. */
   unchargedReplyBytes = 0;
   readonly #meter = new WorkMeter();
-  #loaded = new ScriptCache();
-  #evaluated = new ScriptCache();
+  #loadCache = new ScriptCache();
+  #evalCache = new ScriptCache();
 
   find(sha: string): CachedScript | undefined {
-    return this.#loaded.scripts.get(sha) ?? this.#evaluated.scripts.get(sha);
+    return this.#loadCache.scripts.get(sha) ?? this.#evalCache.scripts.get(sha);
   }
 
   /** Keeps the script until `flush`. Returns false if there is no room. */
   load(sha: string, source: string): boolean {
-    if (this.#loaded.scripts.has(sha)) return true;
+    if (this.#loadCache.scripts.has(sha)) return true;
     const script = this.find(sha) ?? { source, lastSteps: 0 };
-    if (!this.#loaded.hasRoomFor(script)) return false;
-    this.#evaluated.remove(sha);
-    this.#loaded.add(sha, script);
+    if (!this.#loadCache.hasRoomFor(script)) return false;
+    this.#evalCache.remove(sha);
+    this.#loadCache.add(sha, script);
     return true;
   }
 
   /** Caches a script that has run, and evicts the least recently run ones to make room. */
   recordRun(sha: string, script: CachedScript): void {
-    const loaded = this.#loaded.scripts.get(sha);
+    const loaded = this.#loadCache.scripts.get(sha);
     if (loaded !== undefined) {
       loaded.lastSteps = script.lastSteps;
       return;
     }
-    const cache = this.#evaluated;
+    const cache = this.#evalCache;
     cache.remove(sha);
     for (const oldest of cache.scripts.keys()) {
       if (cache.hasRoomFor(script)) break;
@@ -94,14 +97,14 @@ export class ScriptState {
   }
 
   flush(): void {
-    this.#loaded = new ScriptCache();
-    this.#evaluated = new ScriptCache();
+    this.#loadCache = new ScriptCache();
+    this.#evalCache = new ScriptCache();
   }
 
   canStart(sha: string): boolean {
     const lastSteps = this.find(sha)?.lastSteps ?? 0;
-    const size = lastSteps <= scriptLimits.smallStepsMax ? 'small' : 'costly';
-    return this.#meter.steps <= admissionLevels[lastSteps === 0 ? 'unknown' : size];
+    const lastCost = lastSteps <= scriptLimits.cheapStepsMax ? 'cheap' : 'costly';
+    return this.#meter.steps <= startThresholds[lastSteps === 0 ? 'unknown' : lastCost];
   }
 
   renewAllowance(): void {
@@ -109,10 +112,10 @@ export class ScriptState {
   }
 
   charge(steps: number): void {
-    const { smallBurstStepsMax, smallStepsMax } = scriptLimits;
+    const { cheapBurstStepsMax, cheapStepsMax } = scriptLimits;
     const meter = this.#meter;
     this.stepsLeft -= steps;
-    if (steps > smallStepsMax || meter.cheapSteps + steps > smallBurstStepsMax)
+    if (steps > cheapStepsMax || meter.cheapSteps + steps > cheapBurstStepsMax)
       meter.steps += steps;
     else meter.cheapSteps += steps;
   }
@@ -130,7 +133,7 @@ export class ScriptState {
     const { cheapSteps, steps } = this.#meter;
     const records: (number | string)[][] = [];
     if (steps + cheapSteps > 0) records.push([recordKinds.meter, steps, cheapSteps]);
-    for (const [index, { scripts }] of [this.#loaded, this.#evaluated].entries()) {
+    for (const [index, { scripts }] of [this.#loadCache, this.#evalCache].entries()) {
       for (const [sha, { lastSteps, source }] of scripts)
         records.push([recordKinds.script, index, sha, source, lastSteps]);
     }
@@ -143,7 +146,7 @@ export class ScriptState {
       this.#meter.steps = cursor.readVarint();
       this.#meter.cheapSteps = cursor.readVarint();
     } else if (kind === recordKinds.script) {
-      const cache = [this.#loaded, this.#evaluated][cursor.readVarint()];
+      const cache = [this.#loadCache, this.#evalCache][cursor.readVarint()];
       if (cache === undefined) throw new MalformedError('unknown kind of script in snapshot');
       cache.add(cursor.readString(), {
         source: cursor.readString(),

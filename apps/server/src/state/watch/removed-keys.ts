@@ -1,4 +1,7 @@
-/** Remembers recently removed keys, so that WATCH notices a key that is created and removed. */
+/**
+ * Remembers recently removed keys. WATCH could not otherwise notice that a missing key was created
+ * and then removed again.
+ */
 import type { Cursor } from '../../encoding.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
@@ -8,7 +11,7 @@ const hashedBytesPerEnd = 512;
 
 /** Part of the replicated state. A key's *version* is the sequence number of its last change. */
 export class RemovedKeys {
-  /** The highest version of a removed key, by the key's hash. */
+  /** Two generations of a map from a removed key's hash to its highest version. */
   #newer = new Map<number, number>();
   #older = new Map<number, number>();
   #forgottenVersionMax = 0;
@@ -17,13 +20,13 @@ export class RemovedKeys {
     const hash = hashOf(key);
     this.#newer.set(hash, Math.max(version, this.#newer.get(hash) ?? 0));
     if (this.#newer.size < removedKeysMin) return;
-    for (const forgotten of this.#older.values()) this.addUnknown(forgotten);
+    for (const forgotten of this.#older.values()) this.addUnknownKeys(forgotten);
     this.#older = this.#newer;
     this.#newer = new Map();
   }
 
-  /** Records that any key may have been removed with a version of up to `versionMax`. */
-  addUnknown(versionMax: number): void {
+  /** Records the removal of unspecified keys, whose versions were at most `versionMax`. */
+  addUnknownKeys(versionMax: number): void {
     this.#forgottenVersionMax = Math.max(this.#forgottenVersionMax, versionMax);
   }
 

@@ -14,13 +14,14 @@ export interface Principal {
   readonly role: Role;
   /** The ID stored as the owner of the client's sessions. It is the same on every replica. */
   readonly owner: string | undefined;
+  /** Aborts when the user is removed, or when its role or password changes. */
   readonly revoked?: AbortSignal;
 }
 
 const refusalMessages = {
   'auth-failed': 'refused a client that failed to authenticate',
   'auth-overloaded': 'refused a client because too many passwords are waiting to be checked',
-  'auth-timeout': 'closed a client connection that did not log in in time',
+  'auth-timeout': 'closed a client connection that took too long to log in',
   'permission-denied': 'refused a client that lacks a role',
   'foreign-session': "refused a client's use of another user's session",
   'buffers-full': 'closed a client connection to free memory',
@@ -35,6 +36,7 @@ const loggedHostsMax = 16;
 interface LogInterval {
   readonly untilMs: number;
   readonly hosts: Set<string>;
+  /** The number of refusals that were not logged since the last log line. */
   suppressed: number;
 }
 
@@ -69,7 +71,7 @@ export class AccessControl {
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
     if (!this.isRequiredFor(connection)) {
-      // Derive the owner from the unverified user name, so that the client keeps its session if the
+      // Use the unverified user name as the session owner. The client then keeps its session if the
       // group is restarted with a users file.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
     }

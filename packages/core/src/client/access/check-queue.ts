@@ -1,7 +1,7 @@
 /**
  * Orders the password checks that wait for scrypt, so that a flood of wrong passwords delays mainly
- * its sender. The best-ranked check comes from the host with the fewest waiting and failed checks.
- * Ties are broken by the same count for the combination of host and user name.
+ * its sender. The *load* of a host is its number of waiting and failed checks. A check from the
+ * host with the lowest load ranks best. Ties are broken by the load of the (host, user name) pair.
  */
 
 export interface QueuedCheck {
@@ -45,7 +45,7 @@ export class CheckQueue<Check extends QueuedCheck> {
     return this.#take('best');
   }
 
-  /** Returns false if the check was not waiting. */
+  /** Removes `check` from the queue. Returns false if it was not queued. */
   remove(check: Check): boolean {
     for (const key of this.#waiting.get(check) ?? []) increase(this.#waitingCounts, key, -1);
     return this.#waiting.delete(check);

@@ -23,7 +23,7 @@ export const passwordRule = `1 to ${passwordBytesMax} bytes without a NUL charac
 export const hashRule = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
 
 /**
- * Checks the length and rejects NULs. scrypt pads with NULs, so `a` and `a\0` have the same hash.
+ * Checks the length and rejects NULs. scrypt pads with NULs, so `a\0` would match the hash of `a`.
  */
 export const isValidPassword = (password: Uint8Array): boolean =>
   password.length > 0 && password.length <= passwordBytesMax && !password.includes(0);

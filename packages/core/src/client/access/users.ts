@@ -27,7 +27,7 @@ export interface User {
 
 /** Options for `Users.authenticate`. */
 export interface AuthenticateOptions {
-  /** The client's `host:port`. Hosts that send many wrong passwords wait behind the others. */
+  /** The client's `host:port`. Hosts that send many wrong passwords get a lower priority. */
   readonly remote?: string;
   /** Abandons the check, for example when the connection closes. */
   readonly signal?: AbortSignal;
@@ -78,10 +78,8 @@ interface Entry {
   readonly user: User;
   readonly hash: PasswordHash;
   readonly revocation: AbortController;
-  /**
-   * The HMAC of the credentials that scrypt last accepted, or random bytes before the first login.
-   */
-  accepted: Uint8Array;
+  /** The HMAC of the last credentials that passed scrypt. Random bytes before the first login. */
+  acceptedDigest: Uint8Array;
 }
 
 /** One run of scrypt, shared by all concurrent attempts with the same credentials. */
@@ -100,7 +98,7 @@ class UserTable implements Users {
   /** The waiting checks and the running one, by digest. */
   readonly #checks = new Map<string, Check>();
   #entries = new Map<string, Entry>();
-  #costs: readonly number[] = [];
+  #scryptCosts: readonly number[] = [];
   #isChecking = false;
 
   constructor(contents: string | Uint8Array) {
@@ -119,7 +117,7 @@ class UserTable implements Users {
       return entry !== undefined && isUnchanged(entry, record) ? entry : createEntry(record);
     });
     this.#entries = new Map(entries.map((entry) => [entry.user.name, entry]));
-    this.#costs = entries.map(({ hash }) => hash.cost);
+    this.#scryptCosts = entries.map(({ hash }) => hash.cost);
     for (const [name, entry] of previous)
       if (this.#entries.get(name) !== entry) entry.revocation.abort();
   }
@@ -134,13 +132,14 @@ class UserTable implements Users {
     if (!isValidUsername(username) || !isValidPassword(bytes)) throw wrongPasswordError();
     const digest = this.#digestOf(username, bytes);
     const entry = this.#entries.get(username);
-    const isAccepted = timingSafeEqual(digest, entry?.accepted ?? this.#digestKey);
+    // For an unknown user, compare with arbitrary bytes, so that the timing is the same.
+    const isAccepted = timingSafeEqual(digest, entry?.acceptedDigest ?? this.#digestKey);
     if (isAccepted && entry !== undefined) return entry.user;
-    const running = this.#checks.get(digest.toString('hex'));
+    const existing = this.#checks.get(digest.toString('hex'));
     const host = remote.replace(/:\d+$/, '');
-    const check = running ?? { host, username, password: bytes, digest, waiters: new Set() };
+    const check = existing ?? { host, username, password: bytes, digest, waiters: new Set() };
     const outcome = this.#waitFor(check, signal);
-    if (running === undefined) this.#enqueue(check);
+    if (existing === undefined) this.#enqueue(check);
     return outcome;
   }
 
@@ -193,7 +192,7 @@ class UserTable implements Users {
     // Verify again if a reload changed this user while scrypt was running.
     if (this.#entries.get(check.username) !== entry) return this.#verify(check);
     if (!isMatch || entry === undefined) throw wrongPasswordError();
-    entry.accepted = check.digest;
+    entry.acceptedDigest = check.digest;
     return entry.user;
   }
 
@@ -202,8 +201,9 @@ class UserTable implements Users {
    * has the scrypt cost of a real user, and a given name gets the same cost on every attempt.
    */
   #decoyHash(username: string): PasswordHash {
-    const index = this.#digestOf(username, new Uint8Array(0)).readUInt32LE() % this.#costs.length;
-    const cost = this.#costs[index] ?? defaultCost;
+    const index =
+      this.#digestOf(username, new Uint8Array(0)).readUInt32LE() % this.#scryptCosts.length;
+    const cost = this.#scryptCosts[index] ?? defaultCost;
     return { cost, salt: new Uint8Array(saltBytes), key: new Uint8Array(keyBytes) };
   }
 
@@ -218,7 +218,7 @@ function createEntry({ hash, name, role }: UserRecord): Entry {
   // Remove the listener limit, because each of the user's connections adds a listener.
   setMaxListeners(0, revocation.signal);
   const user = Object.freeze({ name, role, revoked: revocation.signal });
-  return { user, hash, revocation, accepted: randomBytes(digestBytes) };
+  return { user, hash, revocation, acceptedDigest: randomBytes(digestBytes) };
 }
 
 const isUnchanged = ({ hash, user }: Entry, record: UserRecord): boolean =>

@@ -9,7 +9,7 @@ import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
-/** How long each address is tried. The time doubles after each round, to allow slow handshakes. */
+/** How long to try each address. The time doubles once both fail, to allow slow handshakes. */
 const attemptMsMin = 1_000;
 const attemptMsMax = 8_000;
 
@@ -42,7 +42,10 @@ export class AddressChooser {
     return { id: peer.id, addresses: choice.listed };
   }
 
-  /** Call periodically with the other members. Returns true if an address to dial has changed. */
+  /**
+   * Switches the address of each member whose connection attempt has timed out. Returns true if any
+   * address was switched. Call periodically with all members except this replica.
+   */
   update(
     members: readonly Member[],
     isConnected: (member: Member) => boolean,
@@ -74,8 +77,8 @@ export class AddressChooser {
    * Ignores the `client` address, which replicas never dial.
    */
   #choiceFor({ addresses: stored, id }: Member): Choice | undefined {
-    const given = this.#listed.get(id) ?? {};
-    if (Object.keys(given).every((name) => name === 'client' || given[name] === stored[name]))
+    const listed = this.#listed.get(id) ?? {};
+    if (Object.keys(listed).every((name) => name === 'client' || listed[name] === stored[name]))
       return undefined;
     const storedKey = JSON.stringify(stored);
     const existing = this.#choices.get(id);
@@ -86,7 +89,7 @@ export class AddressChooser {
       switchAtMs: undefined,
       hasWarned: false,
     };
-    return { storedKey, listed: { ...stored, ...given }, ...state };
+    return { storedKey, listed: { ...stored, ...listed }, ...state };
   }
 
   #switch({ addresses: stored, id }: Member, choice: Choice, nowMs: number): void {

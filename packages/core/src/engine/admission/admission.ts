@@ -1,10 +1,12 @@
 /**
- * Access control between the transport and the rest of the engine. Tracks the classes of every
- * connected peer (see `PeerClass`), and tells the transport which peers to *admit*. Any other peer
- * is a *guest*, which is limited to small frames. The other components are told that a peer is
- * connected only while it is a *reader*, which means that it may read the log.
+ * Access control between the transport and the rest of the engine. Sorts each connected peer into
+ * classes such as `member` (see `PeerClass`), and gives the transport the list of peers to admit.
+ * - A *guest* is a peer that is not on that list. It is limited to small frames.
+ * - A *reader* may read the log. Other components are told only about the connections of readers.
+ * - A *trusted* peer (`sourceClasses`) may report what was decided.
+ * - A *seed* is a peer to contact while this replica has no group or cannot reach its group.
  *
- * A *claim* arises when an untrusted peer sends a frame from a configuration that this replica does
+ * An untrusted peer makes a *claim* by sending a frame from a configuration that this replica does
  * not know. The replica may have missed a membership change, but it cannot rely on that peer.
  */
 import type { Alarm } from '../../api.ts';
@@ -61,7 +63,7 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #tracker: MembershipTracker;
   readonly #connections = new Map<ReplicaId, Connection>();
-  readonly #addresses: AddressChooser;
+  readonly #addressChooser: AddressChooser;
   readonly #sentRefusals: SentRefusals;
   readonly #receivedRefusals: ReceivedRefusals;
   /** The connected peers that may read the log. */
@@ -71,8 +73,8 @@ export class Admission {
   /** The current claim: the peer that last made it, and when it was first and last made. */
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
   #quorum: Quorum;
-  #listedKey = '';
-  #isStale = false;
+  #peerListJson = '';
+  #needsFlush = false;
   #checkedAtMs = -Infinity;
   #outOfContactSinceMs: number | undefined;
 
@@ -81,7 +83,7 @@ export class Admission {
     this.#options = options;
     this.#tracker = options.tracker;
     this.#quorum = new Quorum(options.tracker.membership);
-    this.#addresses = new AddressChooser(options.peers, context.logger);
+    this.#addressChooser = new AddressChooser(options.peers, context.logger);
     this.#sentRefusals = new SentRefusals(context);
     this.#receivedRefusals = new ReceivedRefusals(context.self.id);
   }
@@ -100,7 +102,8 @@ export class Admission {
 
   /**
    * Returns the classes of a peer. A disconnected member is still classified as a member, so that
-   * sends to it reach the transport, which emits `drain` when the member reconnects.
+   * messages for it are passed to the transport. The transport rejects them, and then emits `drain`
+   * when the member reconnects.
    */
   classesOf(id: ReplicaId): ReadonlySet<PeerClass> {
     const connection = this.#connections.get(id);
@@ -119,13 +122,13 @@ export class Admission {
     return [...this.#connections.values()].map(({ peer }) => peer);
   }
 
-  /** Why the peer does not admit this replica, if it has said so recently. */
+  /** Returns the reason that `peer` recently gave for not admitting this replica, if any. */
   refusalBy(peer: ReplicaId): RefusalReason | undefined {
     return this.#receivedRefusals.reasonOf(peer);
   }
 
   /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
-  get isClaimed(): boolean {
+  get hasClaim(): boolean {
     return this.#claim !== undefined;
   }
 
@@ -150,6 +153,7 @@ export class Admission {
     this.flush();
   }
 
+  /** Called once all members of configuration `number` have caught up. */
   onHandedOver(number: number): void {
     this.#tracker.onHandedOver(number);
     this.#reclassify();
@@ -158,7 +162,7 @@ export class Admission {
   #reclassify(): void {
     for (const connection of this.#connections.values())
       connection.classes = this.#tracker.classify(connection.peer);
-    this.#isStale = true;
+    this.#needsFlush = true;
   }
 
   /**
@@ -166,22 +170,22 @@ export class Admission {
    * are applied together, so that a peer that moves from one class to another stays connected.
    */
   flush(): void {
-    if (!this.#isStale) return;
-    this.#isStale = false;
-    this.#listPeers();
+    if (!this.#needsFlush) return;
+    this.#needsFlush = false;
+    this.#updatePeerList();
     for (const id of this.#connections.keys()) this.#updateReader(id);
   }
 
-  #listPeers(): void {
-    const dialedPeers = this.#tracker.dialedPeers.map((peer) => this.#addresses.choose(peer));
+  #updatePeerList(): void {
+    const dialedPeers = this.#tracker.dialedPeers.map((peer) => this.#addressChooser.choose(peer));
     const inbound = [...this.#connections.values()]
       .filter(({ classes, peer }) => isListedWhileConnected(classes, peer, dialedPeers))
       .slice(0, this.#options.limits.membersMax)
       .map(({ peer }) => ({ id: peer.id, addresses: {} }));
     const peers = [...dialedPeers, ...inbound];
     const key = JSON.stringify(peers);
-    if (key === this.#listedKey) return;
-    this.#listedKey = key;
+    if (key === this.#peerListJson) return;
+    this.#peerListJson = key;
     this.#options.setPeers(peers);
   }
 
@@ -211,8 +215,8 @@ export class Admission {
     }
     this.#updateReader(id);
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
-    // Defer the update of the transport's peer list, because the transport is emitting an event.
-    this.#isStale = true;
+    // Defer `flush`, so that the peer list does not change inside the transport's own event.
+    this.#needsFlush = true;
     this.#context.clock.defer(() => this.flush());
   }
 
@@ -222,12 +226,16 @@ export class Admission {
     frame: Frame,
     { classes, isDenied }: { classes: ReadonlySet<PeerClass>; isDenied: boolean },
   ): void {
-    this.#checkEnvelope(from, classes, frame);
+    this.#detectLaterConfiguration(from, classes, frame);
     // Never answer a refusal with a refusal, or two replicas could exchange them forever.
     if (isDenied && !isRefusal(frame)) this.#refuse(from, classes, frame);
   }
 
-  #checkEnvelope(from: ReplicaId, classes: ReadonlySet<PeerClass>, envelope: Envelope): void {
+  #detectLaterConfiguration(
+    from: ReplicaId,
+    classes: ReadonlySet<PeerClass>,
+    envelope: Envelope,
+  ): void {
     const { latestNumber, membership } = this.#tracker;
     if (envelope.configuration <= latestNumber || envelope.group === noGroup) return;
     if (membership.number > 0 && envelope.group !== membership.group) return;
@@ -244,7 +252,7 @@ export class Admission {
     let reason: RefusalReason = latestNumber === 1 ? 'not-first-member' : 'not-member';
     if (classes.has('former')) reason = 'removed';
     if (membership.number === 0) {
-      if (classes.has('seed')) return; // Both are waiting for the group.
+      if (classes.has('seed')) return; // The seed is waiting for the group, like this replica.
       reason = 'not-listed';
     } else if (group !== noGroup && group !== membership.group) reason = 'other-group';
     this.#sentRefusals.refuse(from, reason);
@@ -261,7 +269,7 @@ export class Admission {
         return this.#receivedRefusals.forget(from.id);
       case 'reconfiguration-complete':
       case 'bootstrapped':
-        return this.#onReported(from.id, message);
+        return this.#onMembershipReported(from.id, message);
       default:
         return;
     }
@@ -273,7 +281,10 @@ export class Admission {
     this.#receivedRefusals.onRefused(from.id, reason, this.#context.clock.nowMs());
   }
 
-  #onReported(from: ReplicaId, { kind, membership }: EngineMessage & { membership: Membership }) {
+  #onMembershipReported(
+    from: ReplicaId,
+    { kind, membership }: EngineMessage & { membership: Membership },
+  ) {
     const { latestNumber, membership: own } = this.#tracker;
     if (own.number > 0 && membership.group !== own.group) return;
     this.#receivedRefusals.onAdmitted(from);
@@ -302,29 +313,31 @@ export class Admission {
     this.flush();
   }
 
-  /** False while this replica is cut off or refused, because only a tick can clear those states. */
+  /** Whether ticks may be suspended. They must go on while this replica is cut off or refused. */
   get isIdle(): boolean {
     return !this.#tracker.isCutOff && this.#receivedRefusals.alarms.length === 0;
   }
 
   /** Forgets all connections, and cancels any pending update of the transport's peer list. */
   close(): void {
-    this.#isStale = false;
+    this.#needsFlush = false;
     this.#connections.clear();
     this.connectedReaders.clear();
   }
 
+  /** True if this replica still lacks slots from before the current configuration. */
   #lacksEarlierSlots(): boolean {
     const through = this.#context.protocol()?.view.dispatchedThrough;
     return (through ?? this.#options.executedThrough()) < this.#tracker.membership.firstSlot - 1;
   }
 
-  // ---- finding a group that has moved on
+  // ---- finding the group after a missed membership change
 
   /**
-   * Marks this replica as cut off after an election timeout without contact with its group. A voter
-   * that knows a leader is in contact. So is any replica that is connected to a quorum, because
-   * that quorum either still runs the group or will learn and report the next configuration.
+   * Marks this replica as cut off once it has been out of contact with its group for an election
+   * timeout. The replica is in contact if it is a voter that knows a leader, or if it is connected
+   * to a quorum. That quorum either still runs the group, or will learn and report the next
+   * configuration.
    */
   #checkContact(nowMs: number): void {
     const tracker = this.#tracker;
@@ -339,8 +352,8 @@ export class Admission {
       this.#outOfContactSinceMs = undefined;
       if (view?.leader !== undefined) tracker.supersedeSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;
-    const forMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);
-    const isCutOff = forMs >= this.#options.timings.electionTimeoutMsMin;
+    const outOfContactMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);
+    const isCutOff = outOfContactMs >= this.#options.timings.electionTimeoutMsMin;
     if (isCutOff === tracker.isCutOff) return;
     tracker.isCutOff = isCutOff;
     this.#reclassify();
@@ -348,8 +361,8 @@ export class Admission {
 
   #chooseAddresses(nowMs: number): void {
     const isConnected = ({ id, store }: PeerIdentity): boolean => this.storeOf(id) === store;
-    if (this.#addresses.update(this.#tracker.dialedMembers, isConnected, nowMs))
-      this.#isStale = true;
+    if (this.#addressChooser.update(this.#tracker.dialedMembers, isConnected, nowMs))
+      this.#needsFlush = true;
   }
 
   /**
@@ -384,8 +397,8 @@ const isRefusal = ({ channel, kind }: Frame): boolean =>
   channel === refusalChannel && kind === refusalKind;
 
 /**
- * True for a peer that is neither a guest nor dialed by this replica. Such a peer must be on the
- * transport's peer list while it is connected, or the frame size limit for guests would apply.
+ * True for an inbound peer that is not a guest and is missing from `dialedPeers`. It must be added
+ * to the transport's peer list while connected, or the transport would limit it to small frames.
  */
 const isListedWhileConnected = (
   classes: ReadonlySet<PeerClass>,

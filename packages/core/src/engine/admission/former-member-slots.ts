@@ -1,4 +1,4 @@
-/** Limits catch-up with a former member to the slots from before that member was removed. */
+/** Restricts catch-up to or from a former member to the slots before the current configuration. */
 import type { Membership } from '../../paxos/membership.ts';
 import type { LearnReply } from '../../paxos/messages.ts';
 

@@ -1,8 +1,11 @@
 /**
  * Defines which classes of peers (see `PeerClass`) may send and receive each core message.
- * `readers` may read the log, and `sources` are trusted to report what was decided. Any message
- * that this table does not allow is dropped. Layers (protocol plug-ins) declare the rules for their
- * own messages in their `LayerCodec`.
+ * `readers` may read the log, and `sources` are trusted to report what was decided. A `seed` is a
+ * contact supplied by the operator, a `new-store` peer has a member's ID but a different log, and a
+ * `guest` is any unknown peer.
+ *
+ * Any message that this table does not allow is dropped. Layers (protocol plug-ins) declare the
+ * rules for their own messages in their `LayerCodec`.
  */
 import type { EngineMessageKind } from '../../codec/engine-codec.ts';
 import type { MessageKind } from '../../paxos/messages.ts';
@@ -15,7 +18,7 @@ import {
 } from '../../paxos/peer-class.ts';
 
 const members: PeerClasses = ['member'];
-/** Peers that may forward commands. Excludes joiners, as the change that adds them may fail. */
+/** Peers that may forward commands. Excludes peers still being added, as that change may fail. */
 const writers: PeerClasses = ['member', 'new-store', 'leaving'];
 const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
@@ -67,8 +70,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
 
-  // The check that a log was not replaced by an older copy. Each peer reports the version of its
-  // own log only, and replies from non-voters are ignored.
+  // The check that a log was not replaced by an older copy of itself. Each peer reports the version
+  // of its own log only, and replies from non-voters are ignored.
   'store-version': { from: known, to: known },
   'store-version-reply': { from: members, to: known },
 

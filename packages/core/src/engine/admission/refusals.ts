@@ -7,10 +7,10 @@ import type { RefusalReason } from '../../codec/engine-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { EngineContext } from '../engine-context.ts';
 
-const noticeIntervalMs = 1_000;
+const resendIntervalMs = 1_000;
 const logIntervalMs = 60_000;
 /** The most refusals to log per `logIntervalMs`. Also bounds the memory used to track them. */
-const loggedPeersMax = 32;
+const loggedRefusalsMax = 32;
 /** A refusal expires after this long. A replica that is still refused keeps receiving new ones. */
 const refusalTtlMs = 10_000;
 
@@ -28,14 +28,14 @@ const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
 export class SentRefusals {
   readonly #context: Pick<EngineContext, 'clock' | 'logger' | 'send'>;
   /** When each connected peer was last sent a refusal. */
-  readonly #notifiedAtMs = new Map<ReplicaId, number>();
+  readonly #sentAtMs = new Map<ReplicaId, number>();
   /**
    * The connected peers that have sent a frame with another group's ID. They are remembered because
    * not every frame carries a group ID.
    */
   readonly #inOtherGroup = new Set<ReplicaId>();
-  readonly #logged = new Set<string>();
-  #loggedSinceMs = -Infinity;
+  readonly #loggedRefusals = new Set<string>();
+  #logIntervalStartMs = -Infinity;
 
   constructor(context: Pick<EngineContext, 'clock' | 'logger' | 'send'>) {
     this.#context = context;
@@ -45,23 +45,23 @@ export class SentRefusals {
     const nowMs = this.#context.clock.nowMs();
     if (cause === 'other-group') this.#inOtherGroup.add(peer);
     const reason = this.#inOtherGroup.has(peer) ? 'other-group' : cause;
-    if (nowMs - (this.#notifiedAtMs.get(peer) ?? -Infinity) < noticeIntervalMs) return;
-    this.#notifiedAtMs.set(peer, nowMs);
+    if (nowMs - (this.#sentAtMs.get(peer) ?? -Infinity) < resendIntervalMs) return;
+    this.#sentAtMs.set(peer, nowMs);
     this.#context.send(peer, { kind: 'not-admitted', reason });
-    if (nowMs - this.#loggedSinceMs >= logIntervalMs) {
-      this.#loggedSinceMs = nowMs;
-      this.#logged.clear();
+    if (nowMs - this.#logIntervalStartMs >= logIntervalMs) {
+      this.#logIntervalStartMs = nowMs;
+      this.#loggedRefusals.clear();
     }
     const key = `${peer} ${reason}`;
-    if (this.#logged.has(key) || this.#logged.size >= loggedPeersMax) return;
-    this.#logged.add(key);
+    if (this.#loggedRefusals.has(key) || this.#loggedRefusals.size >= loggedRefusalsMax) return;
+    this.#loggedRefusals.add(key);
     const advice = adviceForOperator[reason];
     const fields = { event: 'peer-refused', peer, reason };
     this.#context.logger.warn(fields, `refused replica ${peer}: ${advice}`);
   }
 
   onDisconnected(peer: ReplicaId): void {
-    this.#notifiedAtMs.delete(peer);
+    this.#sentAtMs.delete(peer);
     this.#inOtherGroup.delete(peer);
   }
 }
@@ -124,7 +124,8 @@ export class ReceivedRefusals {
     // lagging member that has not yet learned that this replica was added.
     if (first === undefined || this.#admittingPeers.size > 0) return alarms;
     const [peer, { reason }] = first;
-    // `member` is the replica to fix: the peer must list this replica, or this one must be added.
+    // `member` is the replica that needs attention: a peer whose options omit this replica, or else
+    // this replica, which must be added to the group.
     const member = reason === 'not-listed' ? peer : this.#self;
     return [...alarms, { kind: 'not-admitted', member, message: this.#describe(peer, reason) }];
   }

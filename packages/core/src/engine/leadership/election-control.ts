@@ -29,7 +29,10 @@ export class ElectionControl {
   readonly #pendingChanges: (() => void)[] = [];
   #oldestAppend: { readonly number: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
-  /** Makes the application ask its `canLead` hook again. Undefined unless it has such a hook. */
+  /**
+   * Resolves `awaitHandover`, which makes the application call its `canLead` hook again. Undefined
+   * while no `awaitHandover` call is pending.
+   */
   #notifyOfHandover: (() => void) | undefined;
   #heldHandover: { readonly input: Input; readonly untilMs: number } | undefined;
 
@@ -62,8 +65,8 @@ export class ElectionControl {
   }
 
   /**
-   * Resolves when a leader next asks this replica to take over. Also passes on the previous such
-   * request, if it is still held back. See `EngineCalls.awaitHandover`.
+   * Resolves when a leader next asks this replica to take over. If an earlier request is still held
+   * back, passes it to the protocol. See `EngineCalls.awaitHandover`.
    */
   awaitHandover(): Promise<void> {
     this.#releaseHandover();

@@ -27,7 +27,7 @@ interface PendingCall {
   readonly reject: (error: Error) => void;
   /** The first leader that the call saw. */
   firstLeader: LeaderView | undefined;
-  /** The ballot of the leader that was last asked, and when. */
+  /** The ballot of the leader to which the request was last sent. */
   askedBallot: Ballot | undefined;
   askedAtMs: number;
   /** The last failure after which the call tried again. */
@@ -35,7 +35,7 @@ interface PendingCall {
 }
 
 const callsMax = 1_024;
-/** The call ID for the handover at close. It is free because the application's IDs start at 1. */
+/** The call ID for the handover at close. The IDs of all other calls start at 1. */
 const closeCallId = 0;
 /** A closing replica waits for a successor for two election timeouts, but at most this long. */
 const closeMsMax = 1_000;
@@ -148,9 +148,9 @@ export class TransferCalls {
   }
 
   /**
-   * True if `leader` is the leader that the call wants. If the target already appeared to lead when
-   * the call began, it may have died long ago. The call then waits for a new ballot, or for the
-   * target's confirmation in `onReply`.
+   * True if `leader` fulfills the call. It is not enough that the target already appeared to lead
+   * when the call began, because the target may have crashed. Such a call waits for a new ballot,
+   * or for the target's confirmation in `onReply`.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;
@@ -158,6 +158,7 @@ export class TransferCalls {
     return leader.id === to && !sameBallot(leader.ballot, firstLeader.ballot);
   }
 
+  /** True if a quorum is connected, and this replica leads, campaigns or has begun a handover. */
   #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
     if (askedAtMs === -Infinity && role !== 'phase1' && role !== 'phase2') return false;
     const connected = [this.#context.self, ...this.#context.connectedReaders()];

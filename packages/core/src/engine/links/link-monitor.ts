@@ -3,9 +3,9 @@
  * ordered streams, called lanes: `bulk` for values, and `votes` for other messages.
  *
  * This replica sends a probe, and the peer echoes it. To test the outbound direction, the probe
- * uses the bulk lane. To test the inbound direction, the echo does. Once the echo is back,
- * everything sent earlier on that lane has arrived or is lost. Probes are sent only while the
- * protocol asks about a late message.
+ * travels on the bulk lane. To test the inbound direction, the echo travels on the bulk lane. Once
+ * the echo is back, everything sent earlier on that lane has arrived or is lost. Probes are sent
+ * only in response to calls of `isInTransit`.
  */
 import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-codec.ts';
 import type { Timings } from '../../limits.ts';
@@ -25,9 +25,9 @@ class LaneProbes {
   probedAtMs = -Infinity;
   /** When the oldest probe without an echo was sent, or a little later. */
   waitingSinceMs = Infinity;
-  isDue = false;
-  /** The timestamp of the peer's latest probe. Cleared once the echo is sent. */
-  echoMs: number | undefined;
+  isProbeDue = false;
+  /** The timestamp of the peer's latest probe, until this replica has echoed it. */
+  timestampToEchoMs: number | undefined;
 
   constructor(nowMs: number) {
     this.clearedAtMs = nowMs;
@@ -37,13 +37,16 @@ class LaneProbes {
 class Link {
   readonly outbound: LaneProbes;
   readonly inbound: LaneProbes;
-  /** Set for each message, and turned into `heardAtMs` on the next tick, to save a clock read. */
-  isHeard = false;
+  /**
+   * `onTick` converts this flag into `heardAtMs`, which saves reading the clock for each message.
+   */
+  wasHeardSinceTick = false;
   heardAtMs = -Infinity;
-  /** The send time of the last probe that returned on the votes lane, and its round trip. */
-  answeredProbeMs = -Infinity;
+  /** The send time and round-trip time of the last probe that was echoed on the votes lane. */
+  echoedProbeSentAtMs = -Infinity;
   roundTripMs = 0;
-  echoMs: number | undefined;
+  /** The timestamp of the peer's latest probe that still needs an echo on the votes lane. */
+  timestampToEchoMs: number | undefined;
   /** How many bytes of an incomplete frame had arrived by the last tick. */
   partialBytes = 0;
   /** When either end last saw an incomplete frame grow. */
@@ -83,13 +86,14 @@ export class LinkMonitor implements LinkView {
   }
 
   /**
-   * Records that the peer is responsive. Called for Paxos, layer and `forward` messages. A peer
-   * sends those only if it accepts this replica's messages, so it will also echo probes.
+   * Records that the peer is responsive. Called for Paxos messages, forwarded commands, and
+   * messages of plug-ins such as snapshots. A peer sends those only if it accepts this replica's
+   * messages, so it will also echo probes.
    */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
     if (link === undefined) return;
-    link.isHeard = true;
+    link.wasHeardSinceTick = true;
     if (bytes >= link.partialBytes) link.partialBytes = 0;
   }
 
@@ -100,7 +104,7 @@ export class LinkMonitor implements LinkView {
     if (lane.clearedAtMs > sentAtMs) return false;
     const sinceProbeMs = this.#context.clock.nowMs() - lane.probedAtMs;
     if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#timings.heartbeatMs)
-      lane.isDue = this.#hasMessagesDue = true;
+      lane.isProbeDue = this.#hasMessagesDue = true;
     // Treat an outbound message as in transit, since a resend would not get through before the
     // probe. Give up on an inbound message if the peer is silent, so another peer can be asked.
     return direction === 'outbound' || !this.isSilent(peer);
@@ -111,7 +115,9 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return true;
     if (this.isCongested(peer)) return false;
     const silenceMs = this.#context.clock.nowMs() - link.heardAtMs;
-    return !link.isHeard && silenceMs >= this.#timings.electionTimeoutMsMin + link.roundTripMs;
+    return (
+      !link.wasHeardSinceTick && silenceMs >= this.#timings.electionTimeoutMsMin + link.roundTripMs
+    );
   }
 
   isCongested(peer: ReplicaId): boolean {
@@ -124,7 +130,7 @@ export class LinkMonitor implements LinkView {
     const link = this.#links.get(from);
     if (link === undefined) return;
     const nowMs = this.#context.clock.nowMs();
-    link.isHeard = true;
+    link.wasHeardSinceTick = true;
     if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
     // Ignore an echo with a future timestamp. It answers a probe sent before this replica
@@ -135,13 +141,13 @@ export class LinkMonitor implements LinkView {
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
-    if (route !== 'outbound') link.echoMs = sentAtMs;
-    if (route !== 'votes') link[route].echoMs = sentAtMs;
+    if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
+    if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }
 
   #onEcho(link: Link, { route, sentAtMs }: LinkProbe, nowMs: number): void {
     if (route === 'votes') {
-      link.answeredProbeMs = sentAtMs;
+      link.echoedProbeSentAtMs = sentAtMs;
       link.roundTripMs = nowMs - sentAtMs;
       return;
     }
@@ -153,8 +159,8 @@ export class LinkMonitor implements LinkView {
   onTick(nowMs: number): void {
     for (const [peer, link] of this.#links) {
       this.#checkPartialFrame(peer, link, nowMs);
-      if (link.isHeard) link.heardAtMs = nowMs;
-      link.isHeard = false;
+      if (link.wasHeardSinceTick) link.heardAtMs = nowMs;
+      link.wasHeardSinceTick = false;
       this.#warnIfSlow(peer, link, 'outbound', nowMs);
       this.#warnIfSlow(peer, link, 'inbound', nowMs);
     }
@@ -171,13 +177,13 @@ export class LinkMonitor implements LinkView {
     link.congestedAtMs = nowMs;
     if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
     link.reportedProgressAtMs = nowMs;
-    link.isHeard = true;
+    link.wasHeardSinceTick = true;
     this.#context.send(peer, { kind: 'link-progress' });
   }
 
   #warnIfSlow(peer: ReplicaId, link: Link, direction: LinkDirection, nowMs: number): void {
     const { probedAtMs, waitingSinceMs } = link[direction];
-    const lagMs = Math.min(link.answeredProbeMs, probedAtMs) - waitingSinceMs;
+    const lagMs = Math.min(link.echoedProbeSentAtMs, probedAtMs) - waitingSinceMs;
     if (lagMs < slowLagMs || nowMs - probedAtMs > slowLagMs) return;
     if (nowMs - this.#warnedAtMs < warningIntervalMs) return;
     this.#warnedAtMs = nowMs;
@@ -196,8 +202,9 @@ export class LinkMonitor implements LinkView {
       this.#echo(peer, link, 'votes');
       this.#echo(peer, link.outbound, 'outbound');
       this.#echo(peer, link.inbound, 'inbound');
-      // Also probe the votes lane, unless an inbound probe is due, which is echoed on both lanes.
-      if (link.outbound.isDue && !link.inbound.isDue)
+      // Probe the votes lane too, to measure how far the bulk lane lags behind it. An inbound probe
+      // makes this unnecessary, because the peer echoes it on both lanes.
+      if (link.outbound.isProbeDue && !link.inbound.isProbeDue)
         this.#context.send(peer, { kind: 'link-probe', route: 'votes', sentAtMs });
       this.#probe(peer, link.outbound, 'outbound', sentAtMs);
       this.#probe(peer, link.inbound, 'inbound', sentAtMs);
@@ -205,14 +212,14 @@ export class LinkMonitor implements LinkView {
   }
 
   #echo(peer: ReplicaId, state: Link | LaneProbes, route: ProbeRoute): void {
-    const sentAtMs = state.echoMs;
-    state.echoMs = undefined;
+    const sentAtMs = state.timestampToEchoMs;
+    state.timestampToEchoMs = undefined;
     if (sentAtMs !== undefined) this.#context.send(peer, { kind: 'link-echo', route, sentAtMs });
   }
 
   #probe(peer: ReplicaId, lane: LaneProbes, route: LinkDirection, sentAtMs: number): void {
-    if (!lane.isDue) return;
-    lane.isDue = false;
+    if (!lane.isProbeDue) return;
+    lane.isProbeDue = false;
     // Restart the wait after a pause in probing, as older unanswered probes were probably lost.
     const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#timings.heartbeatMs;
     lane.waitingSinceMs = isResumed ? sentAtMs : Math.min(lane.waitingSinceMs, sentAtMs);

@@ -26,8 +26,8 @@ export class Compatibility {
   #areMembersKnown = false;
 
   /**
-   * `applicationVersion` is the state machine's version. The version in `local` is lower if the
-   * `groupVersionMax` option caps it.
+   * `applicationVersion` is the state machine's version. `local` holds the capabilities that this
+   * replica advertises, where the `groupVersionMax` option may have lowered that version.
    */
   constructor(
     self: ReplicaId,
@@ -42,7 +42,7 @@ export class Compatibility {
     this.#lowest = local.supported;
   }
 
-  /** Must be called whenever the membership or a status has changed. */
+  /** Recomputes what the members support. Call it whenever the membership or a status changes. */
   update({ members }: Membership): void {
     const peers = members.filter(({ id }) => id !== this.#self);
     const voters = peers.filter(({ role }) => role === 'voter');
@@ -60,6 +60,7 @@ export class Compatibility {
     this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
   }
 
+  /** True if every other member is connected and has reported its status. */
   get areMembersKnown(): boolean {
     return this.#areMembersKnown;
   }
@@ -87,7 +88,8 @@ export class Compatibility {
   /** Returns why this replica cannot take part, judging by a member's reply. */
   findProblem(reply: StatusReply, membership: Membership): string | undefined {
     return (
-      versionProblemOf(reply.settings, this.#applicationVersion) ?? this.#missingLayer(membership)
+      versionProblemOf(reply.settings, this.#applicationVersion) ??
+      this.#findMissingLayerProblem(membership)
     );
   }
 
@@ -96,7 +98,7 @@ export class Compatibility {
    * that those voters form a quorum. This is checked only once per start, so that a rolling restart
    * can add a layer to a running group.
    */
-  #missingLayer(membership: Membership): string | undefined {
+  #findMissingLayerProblem(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);
     const voters = quorum.voters.filter((id) => id !== this.#self);
     const replies = voters.flatMap((id) => this.#statuses.get(id)?.reply ?? []);

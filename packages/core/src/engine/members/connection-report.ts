@@ -33,7 +33,7 @@ export function peerStatusOf(
 /** Returns one indented line for each replica. Every line starts with a line break. */
 export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): string {
   const lines = peers.map(({ id, addresses, connected, lastError }) => {
-    // Replicas do not connect to each other's client addresses.
+    // Omit the client address, which replicas never dial.
     const dialed = Object.entries(addresses).filter(([name]) => name !== 'client');
     const texts = dialed.map(([name, text]) => (dialed.length === 1 ? text : `${name} ${text}`));
     const where = texts.length === 0 ? '' : ` at ${texts.join(', ')}`;

@@ -22,16 +22,19 @@ export interface Divergence {
 /** A range of slots, `(after, slot]`, that had different effects on this replica and a member. */
 interface Difference extends Pick<Divergence, 'after' | 'of' | 'slot'> {
   /**
-   * True once a quorum has agreed with this replica in these slots. It stays true even if members
-   * of that quorum restart.
+   * True once a quorum has agreed with this replica in these slots, which shows that the other
+   * member is wrong. It stays true even if members of that quorum restart.
    */
-  isOutvoted: boolean;
+  isPeerOutvoted: boolean;
 }
 
-/** The results of comparing with one member. Kept because the histories discard older slots. */
+/**
+ * The results of comparing checksums with one member. They cannot be recomputed, because a
+ * `ChecksumHistory` discards older slots.
+ */
 interface Peer {
   history: ChecksumHistory;
-  /** Changes when the member restarts, which invalidates the results. */
+  /** Identifies the member's current run. A restart changes the ID and invalidates the results. */
   readonly runId: number;
   /** The slots after `equalAfter` and up to `equalThrough` had the same effects on both sides. */
   equalAfter: Slot;
@@ -81,7 +84,7 @@ export class DivergenceDetector {
     );
     differing.sort((a, b) => a.difference.slot - b.difference.slot || a.id - b.id);
     const others = differing.map(({ id }) => id);
-    const open = differing.filter(({ difference }) => !this.#isOutvoted(difference, quorum));
+    const open = differing.filter(({ difference }) => !this.#isPeerOutvoted(difference, quorum));
     for (const { difference, history } of open) {
       const agreeing = differing.filter((other) => agreeOn(difference, history, other.history));
       if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {
@@ -90,7 +93,7 @@ export class DivergenceDetector {
     }
     if (open[0] !== undefined) this.#unresolved = { difference: open[0].difference, others };
     const unresolved = this.#unresolved;
-    if (unresolved !== undefined && !this.#isOutvoted(unresolved.difference, quorum)) {
+    if (unresolved !== undefined && !this.#isPeerOutvoted(unresolved.difference, quorum)) {
       return divergenceOf('unknown', unresolved.difference, unresolved.others);
     }
     return differing[0] && divergenceOf('other-replica', differing[0].difference, others);
@@ -107,12 +110,12 @@ export class DivergenceDetector {
   }
 
   /** True if a quorum agrees with this replica in every slot that may have caused `difference`. */
-  #isOutvoted(difference: Difference, quorum: Quorum): boolean {
-    difference.isOutvoted ||= this.isConfirmed(difference, quorum);
-    return difference.isOutvoted;
+  #isPeerOutvoted(difference: Difference, quorum: Quorum): boolean {
+    difference.isPeerOutvoted ||= this.isConfirmed(difference, quorum);
+    return difference.isPeerOutvoted;
   }
 
-  /** True if `check` found that a quorum agrees with this replica from `after` through `slot`. */
+  /** True if `check` found that a quorum agrees with this replica in the slots `(after, slot]`. */
   isConfirmed(difference: Pick<Difference, 'after' | 'slot'>, quorum: Quorum): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
@@ -139,7 +142,7 @@ function compare(local: ChecksumHistory, peer: Peer): void {
   peer.equalAfter = extendsRange ? Math.min(peer.equalAfter, after) : after;
   peer.equalThrough = Math.max(peer.equalThrough, equalThrough);
   if (difference === undefined) return;
-  peer.difference = { ...difference, after: peer.equalThrough, isOutvoted: false };
+  peer.difference = { ...difference, after: peer.equalThrough, isPeerOutvoted: false };
 }
 
 /** True if two members have the same checksums in the slot in which a difference was found. */

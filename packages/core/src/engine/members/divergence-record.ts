@@ -8,8 +8,11 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 
 /**
- * What reported a difference. `verdict` means that a quorum disagrees with this replica, which then
- * stops. A number is the channel (ID) of a layer, which is a protocol plug-in.
+ * What reported a difference:
+ * - `earlier-run`: the log, at startup.
+ * - `checksums`: a comparison of checksums with other members.
+ * - `verdict`: a quorum disagrees with this replica, so the replica stops.
+ * - A number: the protocol plug-in (layer) with that channel ID.
  */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
@@ -34,8 +37,8 @@ export class DivergenceRecord {
   }
 
   /**
-   * Notes that a snapshot has replaced the restored state. Ignores a snapshot that is not newer
-   * than that state, because a state machine that persists its own state does not load it.
+   * Notes that a snapshot has replaced the restored state, but only if the snapshot is newer. A
+   * state machine that persists its own state does not load a snapshot otherwise.
    */
   onSnapshotInstalled(slot: Slot): void {
     if (slot > this.#restoredThrough) this.#restoredThrough = 0;
@@ -50,8 +53,8 @@ export class DivergenceRecord {
     const { after, of, slot } = this.inherited;
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // If the state was rebuilt, accept agreement that starts at any slot (`Infinity`), because the
-    // peers may no longer have the checksums of the original range.
+    // If the suspect slots were executed again or replaced by a snapshot, accept agreement that
+    // starts at any slot (`Infinity`). The peers may no longer have the checksums for those slots.
     if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
   }
 

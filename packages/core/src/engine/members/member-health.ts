@@ -22,7 +22,7 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // A member that does not vote, such as an observer, is sent proposals but acknowledges none.
+  // `payload` is set by a 2b. A member that does not vote, such as an observer, sends no 2b.
   const isVoting = follower?.payload !== undefined;
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');
   return {

@@ -4,7 +4,8 @@
  * leader's batcher reads its timestamps and limits from here. See docs/decisions/0042.
  *
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
- * *undecided* until a quorum agrees with one side, which gives the *verdict*.
+ * *undecided* until a quorum agrees with one side. The *verdict* then says which side diverged. A
+ * *layer* is an optional protocol feature, such as snapshots.
  */
 import type { Alarm, PeerReport } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
@@ -67,7 +68,7 @@ export interface MemberMonitorOptions {
 interface Poll {
   readonly connectedAtMs: number;
   requestedAtMs: number;
-  /** When the oldest request that has no reply yet was sent. */
+  /** When the oldest unanswered request was sent. */
   unansweredSinceMs: number | undefined;
   /** Whether the peer has requested a status since it connected. */
   hasPeerAsked: boolean;
@@ -102,7 +103,7 @@ export class MemberMonitor implements GroupView {
   /** When the current undecided difference was found, if there is one. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
-  /** True once a quorum disagrees with this replica. It stops when the verdict is in the log. */
+  /** True once a quorum disagrees with this replica, which records the verdict and stops. */
   #isStopping = false;
   #skewed: readonly ReplicaId[] = [];
   /**
@@ -110,12 +111,12 @@ export class MemberMonitor implements GroupView {
    * it stops, so that the leader can still read its status.
    */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
-  #checkedAtMs = -Infinity;
+  #divergenceCheckedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #admissionAlarms: readonly Alarm[] = [];
   #spaceAlarm: Alarm | undefined;
   /** The connected members whose last status reported a full log. */
-  readonly #fullMembers = new Set<ReplicaId>();
+  readonly #membersWithFullLog = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
   /** How far the last timestamp was ahead of the local wall clock and monotonic clock. */
   #wallOffsetMs = 0;
@@ -150,6 +151,7 @@ export class MemberMonitor implements GroupView {
 
   // ---- what the batcher and the layers need
 
+  /** Returns the timestamp for a new batch, or undefined if clock readings are missing. */
   timestampMs(): number | undefined {
     const { clock } = this.#context;
     const nowMs = clock.nowMs();
@@ -259,12 +261,12 @@ export class MemberMonitor implements GroupView {
 
   /** True if member `id` has reported a full log. Without `id`, true if any other member has. */
   hasReportedFullLog(id?: ReplicaId): boolean {
-    return id === undefined ? this.#fullMembers.size > 0 : this.#fullMembers.has(id);
+    return id === undefined ? this.#membersWithFullLog.size > 0 : this.#membersWithFullLog.has(id);
   }
 
   /** True if some voter's log is full, and the other reachable voters do not form a quorum. */
   isQuorumOutOfSpace(isOwnLogFull: boolean): boolean {
-    if (!isOwnLogFull && this.#fullMembers.size === 0) return false;
+    if (!isOwnLogFull && this.#membersWithFullLog.size === 0) return false;
     const self = this.#context.self.id;
     const isFull = (id: ReplicaId): boolean =>
       id === self ? isOwnLogFull : this.hasReportedFullLog(id);
@@ -275,7 +277,7 @@ export class MemberMonitor implements GroupView {
     return votersWithSpace.length < size && voters.some(isFull);
   }
 
-  /** False while polling must continue to decide a difference before calls are refused. */
+  /** False while a difference is undecided and this replica has not begun to refuse calls. */
   get isIdle(): boolean {
     return this.#undecidedSinceMs === undefined || this.#refusesCalls;
   }
@@ -293,7 +295,7 @@ export class MemberMonitor implements GroupView {
     const status = this.#statuses.get(id);
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
-    this.#fullMembers.delete(id);
+    this.#membersWithFullLog.delete(id);
     if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
       const connectedAtMs = wholeMs(this.#context.clock.nowMs());
@@ -317,15 +319,15 @@ export class MemberMonitor implements GroupView {
     }
     const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
-      const isKnown = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
+      const isUpToDate = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
       const intervalMs =
-        isKnown && !this.hasReportedFullLog(id)
+        isUpToDate && !this.hasReportedFullLog(id)
           ? statusIntervalMs
           : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
     const hadSkewed = this.#skewed.length > 0;
-    // After an idle period, the old alarms remain until new readings have arrived.
+    // Wait for missing clock readings, as after an idle period, before updating the clock alarms.
     const areClocksDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
     if (areClocksDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
       this.#clocksCheckedAtMs = nowMs;
@@ -337,8 +339,8 @@ export class MemberMonitor implements GroupView {
     const skewed = this.#skewed;
     if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
     this.readGate.release();
-    if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
-    this.#checkedAtMs = nowMs;
+    if (nowMs - this.#divergenceCheckedAtMs < statusIntervalMs) return;
+    this.#divergenceCheckedAtMs = nowMs;
     this.#checkDivergence(nowMs);
     this.#updateAlarms();
   }
@@ -361,9 +363,9 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // A joining peer ignores requests until it has a configuration. Its first request shows that it
-    // now has one, so ask for its status again at once. If the peer's version is too old, it will
-    // stop as soon as it starts to catch up, and the leader needs the status to know why.
+    // A joining peer ignores our requests until it has a configuration. Its first request shows
+    // that it has one, so repeat our request at once. A peer whose version is too old stops as soon
+    // as it starts to catch up, and the leader needs the peer's status to know why.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -390,16 +392,17 @@ export class MemberMonitor implements GroupView {
   onReply(from: ReplicaId, reply: StatusReply): void {
     const poll = this.#polls.get(from);
     if (poll === undefined || reply.requestId.runId !== this.#options.runId) return;
-    // Ignore replies from before this connection: the peer may have restarted with new
-    // capabilities.
+    // Ignore replies to requests from an earlier connection, because the peer may since have
+    // restarted with different capabilities.
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
     this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#context.clock.nowMs() });
     if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
-    // Ignore the rest of a non-member's reply, even if the peer has a member's ID but another log.
+    // Ignore the rest of a non-member's reply. A peer that has a member's ID but not that member's
+    // log is also a non-member.
     if (!this.#context.isMember(from)) return this.readGate.release();
-    if (reply.isLogFull) this.#fullMembers.add(from);
-    else this.#fullMembers.delete(from);
+    if (reply.isLogFull) this.#membersWithFullLog.add(from);
+    else this.#membersWithFullLog.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findProblem(reply, this.#membership);
     if (problem !== undefined) {
@@ -412,6 +415,7 @@ export class MemberMonitor implements GroupView {
     this.readGate.release();
   }
 
+  /** True if a peer connected within the last status interval and has not replied yet. */
   #awaitsStatus(): boolean {
     const sinceMs = this.#context.clock.nowMs() - this.#options.timings.statusIntervalMs;
     return [...this.#polls].some(
@@ -419,14 +423,20 @@ export class MemberMonitor implements GroupView {
     );
   }
 
-  /** Called if a peer has truncated `slot` and no layer can fetch a snapshot instead. */
+  /**
+   * Throws if every member that has replied has truncated `slot`. Called when a peer has truncated
+   * the slot and this replica has no layer that can fetch a snapshot.
+   */
   onSnapshotNeeded(slot: Slot): void {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have compacted`;
     throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
   }
 
-  /** Called for a frame from a later configuration, which requires the config-change layer. */
+  /**
+   * Handles a frame from a later configuration. Throws if the sender is a member with the
+   * config-change layer and this replica lacks that layer.
+   */
   onLaterConfiguration(from: ReplicaId, configuration: number): void {
     const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
     if (hasLayer(this.#context.self.id) || !this.#hasMemberId(from) || !hasLayer(from)) return;
@@ -501,7 +511,7 @@ export class MemberMonitor implements GroupView {
     if (record.inherited === undefined) application.setDivergence(undefined);
   }
 
-  /** See `Engine.onLayerDivergence`. */
+  /** Records or clears a divergence that a layer found. See `Engine.onLayerDivergence`. */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
     if (this.#isStopping) return;
     const difference = finding && { ...finding, after: Math.max(0, finding.slot - 1) };

@@ -25,15 +25,15 @@ interface Reading extends Offset {
 export interface QuorumClockOptions {
   readonly self: ReplicaId;
   readonly clock: Clock;
-  /** Two clocks agree if they may be within this distance of each other. */
+  /** Two clocks agree if the gap between their intervals is at most this large. */
   readonly skewMsMax: number;
-  /** Older readings are not used. */
+  /** The age after which a reading is ignored. */
   readonly readingAgeMsMax: number;
 }
 
 /** Which clocks disagree, among those with a recent reading. */
 export interface ClockReport {
-  /** Members whose clocks disagree with a quorum, and by how much each is ahead of it. */
+  /** For each member whose clock disagrees with a quorum, how many ms its clock is ahead. */
   readonly skewed: ReadonlyMap<ReplicaId, number>;
   /** The gap between the earliest and latest voter clocks. Set only if no quorum agrees. */
   readonly spreadMs: number | undefined;
@@ -90,7 +90,9 @@ export class QuorumClock {
     return quorum.voters.some((id) => this.#isConfirmed(id, quorum, nowMs, wallMs));
   }
 
-  /** Returns the highest time that a quorum of clocks has reached, if enough of them are known. */
+  /**
+   * Returns the latest time that a quorum of clocks has reached. Undefined with too few readings.
+   */
   quorumTimeMs(quorum: Quorum, nowMs: number, wallMs: number): number | undefined {
     const offsetMs = quorum.highestReached(
       (id) => this.#offsetOf(id, nowMs, wallMs)?.offsetMsMin ?? -Infinity,
@@ -120,6 +122,7 @@ export class QuorumClock {
     return { skewed: new Map(), spreadMs };
   }
 
+  /** True if a quorum of clocks agrees with the clock of member `id`. */
   #isConfirmed(id: ReplicaId, quorum: Quorum, nowMs: number, wallMs: number): boolean {
     const { skewMsMax } = this.#options;
     const offset = this.#offsetOf(id, nowMs, wallMs);

@@ -14,14 +14,17 @@ export interface ReadGateOptions {
   readonly application: Pick<Application, 'onReadReady' | 'progress'>;
   /** True if a connected peer has not sent its status yet, and the wait has not timed out. */
   readonly awaitsStatus: () => boolean;
-  /** Compares the checksums now. */
+  /** Compares the local checksums with the peers' immediately. */
   readonly compare: () => void;
   readonly hasUndecidedDifference: () => boolean;
 }
 
 export class ReadGate {
   readonly #options: ReadGateOptions;
-  /** The delayed reads. Bounded, as new reads are rejected if a difference stays undecided. */
+  /**
+   * The delayed reads. The list cannot grow without bound, because the replica rejects new reads if
+   * a difference stays undecided.
+   */
   readonly #held: ReadId[] = [];
   /** The last slot that had executed when the first read became ready. */
   #firstReadSlot: Slot | undefined;

@@ -21,9 +21,9 @@ export class AppendQueue {
   /** The appends that have not completed, oldest first. */
   readonly #appends: Append[] = [];
   /** The number of appends that were passed to the log and have not called back yet. */
-  #submittedCount = 0;
-  /** True from a rejection until the next attempt. No append may overtake the rejected one. */
-  #isHeld = false;
+  #inFlightCount = 0;
+  /** True from a rejection until the retry, so that no append overtakes the rejected one. */
+  #isAwaitingRetry = false;
   #retriedAtMs = -Infinity;
   /** Why the oldest append is waiting for space, if it is. */
   rejection: RslError | undefined;
@@ -40,32 +40,32 @@ export class AppendQueue {
   /** Like `LogStore.append`, but `done` never receives RSL_STORAGE_FULL. */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     this.#appends.push({ records, done });
-    if (!this.#isHeld) this.#submit(records);
+    if (!this.#isAwaitingRetry) this.#submit(records);
   }
 
   /** Retries all incomplete appends after a rejection, once none is still in flight. */
   retryIfDue(nowMs: number): void {
-    if (!this.#isHeld || this.#submittedCount > 0) return;
+    if (!this.#isAwaitingRetry || this.#inFlightCount > 0) return;
     if (nowMs - this.#retriedAtMs < retryIntervalMs) return;
     this.#retriedAtMs = nowMs;
-    this.#isHeld = false;
+    this.#isAwaitingRetry = false;
     for (const { records } of this.#appends) this.#submit(records);
   }
 
   #submit(records: readonly LogRecord[]): void {
-    this.#submittedCount += 1;
+    this.#inFlightCount += 1;
     this.#log.append(records, this.#onDone);
   }
 
   readonly #onDone = (error?: RslError): void => {
-    this.#submittedCount -= 1;
+    this.#inFlightCount -= 1;
     if (error?.code === 'RSL_STORAGE_FULL') {
-      this.#isHeld = true;
+      this.#isAwaitingRetry = true;
       this.rejection = error;
       return this.#onRejected();
     }
     // Ignore the success of an append that followed a rejected one. Both will be retried in order.
-    if (this.#isHeld && error === undefined) return;
+    if (this.#isAwaitingRetry && error === undefined) return;
     this.rejection = undefined;
     this.#appends.shift()?.done(error);
   };

@@ -1,14 +1,14 @@
 /**
  * Compares the log's free space with the reserve that elections need for their writes. A leader
  * stops accepting commands before followers stop voting, so slots in flight can still be decided.
- * The log is measured only on ticks, so values that arrive in between are deducted as they come.
+ * Free space is measured only on ticks. Between ticks, the size of each new value is deducted.
  */
 import { ensures } from '@rsl/contracts';
 
 export class DiskSpaceMonitor {
   readonly #reserveBytes: number;
   #bytesFree = Infinity;
-  /** The size of the values that were accepted but not appended yet, which `bytesFree` omits. */
+  /** The size of the values accepted but not yet appended, which measurements do not reflect. */
   #unappendedBytes = 0;
   /** Free space is below the reserve: a leader accepts no commands. */
   isLow = false;

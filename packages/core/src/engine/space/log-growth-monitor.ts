@@ -17,11 +17,15 @@ export class LogGrowthMonitor {
     this.#logger = logger;
   }
 
-  /** Warns at 256 MiB or half of the available space, and then at each doubling. */
+  /**
+   * Warns once `bytesUsed` reaches 256 MiB or `bytesFree`, whichever is lower. Warns again each
+   * time that `bytesUsed` doubles.
+   */
   check({ bytesFree, bytesUsed, lastSlot }: LogSize): void {
     const warnedAt = this.#warnedAtBytes;
-    const dueBytes = warnedAt === undefined ? Math.min(firstWarningBytes, bytesFree) : 2 * warnedAt;
-    if (bytesUsed < Math.max(1, dueBytes) || lastSlot < slotsMin) return;
+    const thresholdBytes =
+      warnedAt === undefined ? Math.min(firstWarningBytes, bytesFree) : 2 * warnedAt;
+    if (bytesUsed < Math.max(1, thresholdBytes) || lastSlot < slotsMin) return;
     this.#warnedAtBytes = bytesUsed;
     this.#logger.warn(
       { bytesUsed, bytesFree },

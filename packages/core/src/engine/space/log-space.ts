@@ -14,7 +14,7 @@ import { AppendQueue } from './append-queue.ts';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 
-/** How long the alarm stays raised after space is freed. This limits how often it is logged. */
+/** How long the alarm stays raised after space is freed, so that it is not logged too often. */
 const alarmHoldMs = 2_000;
 
 type Context = Pick<EngineContext, 'log' | 'logger' | 'protocol' | 'pushInput' | 'self' | 'wake'>;
@@ -38,8 +38,8 @@ export class LogSpace {
     this.#members = members;
     this.#reserveBytes = options.limits.logReserveBytes;
     this.#disk = new DiskSpaceMonitor(this.#reserveBytes);
-    const isTruncated = options.support.truncatesLog === true;
-    this.#growth = isTruncated ? undefined : new LogGrowthMonitor(context.logger);
+    const hasTruncation = options.support.truncatesLog === true;
+    this.#growth = hasTruncation ? undefined : new LogGrowthMonitor(context.logger);
     this.usage = options.recovered.info;
     this.appends = new AppendQueue(context.log, () => context.wake());
   }
@@ -67,16 +67,19 @@ export class LogSpace {
     return view?.leader !== undefined && this.#members.hasReportedFullLog(view.leader.id);
   }
 
-  /** Reserves space for a message's values, or returns false. `bytes` is its frame size. */
+  /**
+   * Reserves log space for the values in a message of size `bytes`. Returns false if the values
+   * must be refused.
+   */
   tryReserveForValues({ kind }: Message, bytes: number): boolean {
     if (this.#disk.isExhausted) {
-      // While a quorum has space, the group does not need this replica. Otherwise the group accepts
-      // no commands, and this replica uses its remaining reserved space to help elect a leader and
-      // decide the slots that were already proposed.
+      // Less than half of the reserve is left. If a quorum has space, refuse the values, because
+      // the group does not need this replica. Otherwise use the remaining reserve to help elect a
+      // leader and decide the slots already proposed. The group accepts no new commands meanwhile.
       if (!this.#members.isQuorumOutOfSpace(true)) return false;
       if (kind !== '1b' && !this.#disk.fitsInReserve(bytes)) return false;
     }
-    if (kind !== '1b' && this.#disk.consume(bytes)) this.#report();
+    if (kind !== '1b' && this.#disk.consume(bytes)) this.#notifyProtocol();
     return true;
   }
 
@@ -95,7 +98,7 @@ export class LogSpace {
     this.usage = info;
     this.#growth?.check(info);
     if (this.#disk.update(this.appends.rejection === undefined ? info.bytesFree : 0))
-      this.#report();
+      this.#notifyProtocol();
     if (this.isLow) {
       if (this.#lowAtMs === undefined) this.#members.setSpaceAlarm(this.#createAlarm());
       this.#lowAtMs = nowMs;
@@ -105,7 +108,7 @@ export class LogSpace {
     }
   }
 
-  #report(): void {
+  #notifyProtocol(): void {
     this.#context.pushInput({ kind: 'storage', isDiskFull: this.isLow });
   }
 

@@ -1,8 +1,8 @@
 /**
- * Collects the results of a *bundle*: one command that holds many calls. All callers are on the
- * replica that proposed the bundle, so errors are passed to them in memory. The encoded result only
- * marks which calls failed. It holds no error messages, which could differ between replicas, so
- * replicas can compare the whole result.
+ * Collects the results of a *bundle*: one command that holds many calls. The encoded result marks
+ * which calls failed, but omits their errors, because replicas compare results and error messages
+ * could differ between replicas. The errors are passed in memory instead, which works because all
+ * callers are on the replica that proposed the bundle.
  */
 import type { RslError } from '../../errors/errors.ts';
 import type { BatchResults } from '../../ports/state-machine.ts';
@@ -13,15 +13,15 @@ import { TokenListWriter } from './token-lists.ts';
 /** Maps the offset of each failed call in the current slot to its error, which may be encoded. */
 export type CallFailures = Map<number, RslError | Uint8Array>;
 
-const failedCall = [resultKinds.exception];
+const failedCallTokens = [resultKinds.exception];
 const emptyBytes = new Uint8Array(0);
 
 export class BundleResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
-  /** The offset of the first call, followed by the results. Undefined if no results are needed. */
-  readonly #lists: TokenListWriter | undefined;
+  /** Collects the first call's offset and then the results. Undefined if no results are needed. */
+  readonly #tokenWriter: TokenListWriter | undefined;
   #offset: number;
 
   /**
@@ -37,18 +37,18 @@ export class BundleResults implements BatchResults {
     this.#results = results;
     this.#codec = codec;
     this.#failures = failures;
-    this.#lists = results.isWanted(i) ? new TokenListWriter(offset) : undefined;
+    this.#tokenWriter = results.isWanted(i) ? new TokenListWriter(offset) : undefined;
     this.#offset = offset;
   }
 
   isWanted(): boolean {
-    return this.#lists !== undefined;
+    return this.#tokenWriter !== undefined;
   }
 
   /** Adds the result of a call that succeeded. */
   pushValue(value: unknown): void {
     try {
-      this.#lists?.add(this.#codec.resultTokens(value));
+      this.#tokenWriter?.add(this.#codec.resultTokens(value));
       this.#offset += 1;
     } catch {
       // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
@@ -58,8 +58,8 @@ export class BundleResults implements BatchResults {
 
   /** Adds the result of a call that failed. */
   push(result: Uint8Array, error?: RslError): void {
-    if (this.#lists !== undefined) {
-      this.#lists.add(failedCall);
+    if (this.#tokenWriter !== undefined) {
+      this.#tokenWriter.add(failedCallTokens);
       this.#failures.set(this.#offset, error ?? new Uint8Array(result));
     }
     this.#offset += 1;
@@ -71,6 +71,8 @@ export class BundleResults implements BatchResults {
 
   /** Pushes the result of the whole bundle. */
   end(): void {
-    this.#results.push(this.#lists === undefined ? emptyBytes : packTokens(this.#lists.tokens));
+    this.#results.push(
+      this.#tokenWriter === undefined ? emptyBytes : packTokens(this.#tokenWriter.tokens),
+    );
   }
 }

@@ -16,17 +16,20 @@ import { bundleHeader, failedResult, type MachineCodec } from '../machine-codec.
 import type { CallFailures } from './bundle-results.ts';
 import { TokenListWriter } from './token-lists.ts';
 
-/** This many calls per tick are proposed individually, so bundles form only under heavy load. */
+/**
+ * The first calls of each tick, up to this number, are proposed individually, so that bundles form
+ * only under heavy load.
+ */
 export const singleCallsPerTick = 16;
 /**
- * The maximum size of a bundle. Every replica handles this size, so a queued bundle stays valid
- * even if the group's size limit is lowered.
+ * The maximum size of a bundle. Every replica can handle a command of this size, so a queued bundle
+ * stays valid even if the group's size limit is lowered.
  */
 const bundleBytesMax = alwaysFitsBytes;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
-/** What a running replica provides for bundles. It is not part of the public `Replica`. */
+/** The replica methods that the bundler needs. The two below are not in the public `Replica`. */
 export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
   /** Returns how many more commands the replica would accept now, and how large one may be. */
   proposalRoom(): { readonly commands: number; readonly bytes: number };
@@ -38,7 +41,7 @@ type Settle = (outcome: unknown) => void;
 
 interface Bundle {
   readonly target: BundleTarget;
-  readonly lists: TokenListWriter;
+  readonly tokenWriter: TokenListWriter;
   readonly resolves: Settle[];
   readonly rejects: Settle[];
   bytes: number;
@@ -49,14 +52,14 @@ export class CallBundler {
   /** The errors of the current slot's calls. They are delivered before the next slot executes. */
   readonly failures: CallFailures = new Map();
   readonly #commands: HandlerTable;
-  #open: Bundle | undefined;
+  #openBundle: Bundle | undefined;
   #callsInTick = 0;
   /** The number of bundled calls that await their results. */
-  #pendingCount = 0;
+  #pendingCalls = 0;
   /** The number of proposed bundles that await their results. */
-  #bundleCount = 0;
-  /** The limit on `#pendingCount`, computed each time that a bundle is opened. */
-  #pendingMax = 0;
+  #pendingBundles = 0;
+  /** The limit on `#pendingCalls`, computed each time that a bundle is opened. */
+  #pendingCallsMax = 0;
 
   constructor(codec: MachineCodec, commands: HandlerTable) {
     this.codec = codec;
@@ -75,40 +78,48 @@ export class CallBundler {
     // Do not bundle a call that needs a later version. The group may have to reject that call, and
     // it cannot reject only part of a bundle.
     if (this.#commands.get(call.name).version > version) return undefined;
-    if (this.#open?.target !== target && !this.#measureRoom(target)) return undefined;
-    if (this.#pendingCount >= this.#pendingMax)
+    if (this.#openBundle?.target !== target && !this.#measureRoom(target)) return undefined;
+    if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);
     const tokens = this.codec.commandTokens(call);
     const bytes = bytesMaxOf(tokens);
     if (bytes > bundleBytesMax / 2) return undefined;
     const bundle = this.#bundleFor(target, bytes);
     if (bundle === undefined) return undefined;
-    bundle.lists.add(tokens);
+    bundle.tokenWriter.add(tokens);
     bundle.bytes += bytes;
-    this.#pendingCount += 1;
+    this.#pendingCalls += 1;
     return new Promise(this.#awaitResult);
   }
 
   readonly #awaitResult = (resolve: Settle, reject: Settle): void => {
-    this.#open?.resolves.push(resolve);
-    this.#open?.rejects.push(reject);
+    this.#openBundle?.resolves.push(resolve);
+    this.#openBundle?.rejects.push(reject);
   };
 
-  /** Updates `#pendingMax`, and returns whether `target` would accept a bundle of maximum size. */
+  /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full-size bundle. */
   #measureRoom(target: BundleTarget): boolean {
     const { bytes, commands } = target.proposalRoom();
-    this.#pendingMax = commands + this.#bundleCount;
+    // The replica counts each pending bundle as one command. Add those back, because
+    // `#pendingCalls` already counts their calls.
+    this.#pendingCallsMax = commands + this.#pendingBundles;
     return bytes >= bundleBytesMax;
   }
 
   #bundleFor(target: BundleTarget, bytes: number): Bundle | undefined {
-    const open = this.#open;
+    const open = this.#openBundle;
     if (open?.target === target && open.bytes + bytes <= bundleBytesMax) return open;
     this.#flush();
     target.beforeNextProposal(this.#flush);
     if (!this.#measureRoom(target)) return undefined;
-    const lists = new TokenListWriter(bundleHeader);
-    return (this.#open = { target, lists, resolves: [], rejects: [], bytes: tokenBytesMax });
+    const tokenWriter = new TokenListWriter(bundleHeader);
+    return (this.#openBundle = {
+      target,
+      tokenWriter,
+      resolves: [],
+      rejects: [],
+      bytes: tokenBytesMax,
+    });
   }
 
   readonly #endTick = (): void => {
@@ -118,17 +129,17 @@ export class CallBundler {
 
   /** Proposes the open bundle, so that its calls execute before any command proposed later. */
   readonly #flush = (): void => {
-    const bundle = this.#open;
+    const bundle = this.#openBundle;
     if (bundle === undefined) return;
-    this.#open = undefined;
-    this.#bundleCount += 1;
+    this.#openBundle = undefined;
+    this.#pendingBundles += 1;
     const fail = (error: unknown): void => {
-      this.#bundleCount -= 1;
-      this.#pendingCount -= bundle.rejects.length;
+      this.#pendingBundles -= 1;
+      this.#pendingCalls -= bundle.rejects.length;
       for (const reject of bundle.rejects) reject(error);
     };
     try {
-      bundle.target.proposeMany([packTokens(bundle.lists.tokens)], {
+      bundle.target.proposeMany([packTokens(bundle.tokenWriter.tokens)], {
         result: (_, bytes) => {
           try {
             this.#settle(bundle, bytes);
@@ -147,12 +158,12 @@ export class CallBundler {
 
   #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
     const { firstOffset, values } = this.codec.decodeBundleResult(bytes);
-    this.#bundleCount -= 1;
-    this.#pendingCount -= resolves.length;
+    this.#pendingBundles -= 1;
+    this.#pendingCalls -= resolves.length;
     for (let i = 0; i < resolves.length; i += 1) {
       const value = values[i];
       try {
-        resolves[i]?.(value === failedResult ? this.#resultAt(firstOffset + i) : value);
+        resolves[i]?.(value === failedResult ? this.#throwFailureAt(firstOffset + i) : value);
       } catch (error) {
         rejects[i]?.(error);
       }
@@ -160,7 +171,7 @@ export class CallBundler {
   }
 
   /** Throws the error of the call at `offset`. */
-  #resultAt(offset: number): unknown {
+  #throwFailureAt(offset: number): unknown {
     const failure = this.failures.get(offset);
     if (failure instanceof Uint8Array) return this.codec.decodeResult(failure);
     throw failure ?? new ResultGoneError('the command failed, but its error is no longer known');

@@ -1,7 +1,7 @@
 /**
- * Packs many lists of tokens (the primitive values of an encoded call or result) into one array,
- * without repeating the tokens that consecutive lists share. Calls of the same command differ in
- * few tokens, so their names and keys are packed and decoded only once.
+ * Packs many lists of tokens into one array, without repeating the tokens that consecutive lists
+ * share. A token is one primitive value of an encoded call or result. Calls of the same command
+ * differ in few tokens, so the command name and object keys are packed and decoded only once.
  *
  * Each list starts with an integer:
  * - A negative integer -n is followed by all n tokens of the list.
@@ -9,7 +9,7 @@
  *   tokens at those positions follow.
  */
 
-/** The longest list that can be stored with a mask. V8 keeps 30 bits in an unboxed integer. */
+/** The longest list that can be stored with a mask. A 30-bit mask fits in a V8 small integer. */
 const maskedTokensMax = 30;
 
 export class TokenListWriter {
@@ -50,15 +50,15 @@ export function readTokenLists<T>(tokens: readonly unknown[], read: (list: unkno
   const values: T[] = [];
   let list: unknown[] = [];
   for (let position = 1; position < tokens.length; ) {
-    const start = tokens[position];
+    const prefix = tokens[position];
     position += 1;
-    if (typeof start !== 'number' || (start | 0) !== start) throw malformed();
-    if (start < 0) {
-      list = tokens.slice(position, position - start);
-      position -= start;
+    if (typeof prefix !== 'number' || (prefix | 0) !== prefix) throw malformed();
+    if (prefix < 0) {
+      list = tokens.slice(position, position - prefix);
+      position -= prefix;
     } else {
-      if (list.length > maskedTokensMax || start >>> list.length !== 0) throw malformed();
-      for (let i = 0, mask = start; mask !== 0; i += 1, mask >>>= 1) {
+      if (list.length > maskedTokensMax || prefix >>> list.length !== 0) throw malformed();
+      for (let i = 0, mask = prefix; mask !== 0; i += 1, mask >>>= 1) {
         if ((mask & 1) === 0) continue;
         list[i] = tokens[position];
         position += 1;

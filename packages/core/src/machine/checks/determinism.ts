@@ -1,4 +1,4 @@
-/** Makes the global clocks and random sources throw while a function of a machine runs. */
+/** Makes the global clocks and random sources throw while a state machine's code runs. */
 import nodeCrypto from 'node:crypto';
 import { type Patch, withPatches } from './patch.ts';
 
@@ -6,19 +6,19 @@ import { type Patch, withPatches } from './patch.ts';
  * The name of the machine function that is running. While it is undefined, the patched globals
  * behave normally, in case some code has kept a reference to one.
  */
-let running: string | undefined;
+let runningName: string | undefined;
 
 const clockAdvice = 'use `now` or `timeMs` from the context of a command or hook';
 const randomAdvice = 'use `random()` from the context of a command or hook, or pass the value in';
 
 /** Calls `run` with clocks and random sources disabled. `name` identifies `run` in errors. */
 export function runDeterministically<T>(name: string, run: () => T): T {
-  const outer = running;
-  running = name;
+  const outer = runningName;
+  runningName = name;
   try {
     return outer === undefined ? withPatches(currentPatches(), run) : run();
   } finally {
-    running = outer;
+    runningName = outer;
   }
 }
 
@@ -27,14 +27,17 @@ export function runDeterministically<T>(name: string, run: () => T): T {
  */
 export class NondeterminismError extends Error {}
 
-function refuse(call: string, advice: string): void {
-  if (running === undefined) return;
+function throwIfInMachine(call: string, advice: string): void {
+  if (runningName === undefined) return;
   throw new NondeterminismError(
-    `${running} called ${call}, which differs between replicas; ${advice}`,
+    `${runningName} called ${call}, which differs between replicas; ${advice}`,
   );
 }
 
-/** Returns the patches to apply. They are rebuilt each time, as fake timers replace the globals. */
+/**
+ * Returns the patches to apply. The list is not cached, because a test's fake timers can replace
+ * the globals at any time.
+ */
 function currentPatches(): Patch[] {
   const date = replacementOf(Date, guardDate);
   // Replace the global `Date`, but leave `now` on the original class alone. A test runner may have
@@ -74,7 +77,7 @@ function replacementOf<T extends object>(original: T, create: (original: T) => o
 const guard = (original: object, call: string, advice: string): object =>
   new Proxy(original as () => unknown, {
     apply(target, self, args): unknown {
-      refuse(call, advice);
+      throwIfInMachine(call, advice);
       return Reflect.apply(target, self, args);
     },
   });
@@ -86,11 +89,11 @@ const guard = (original: object, call: string, advice: string): object =>
 function guardDate(original: DateConstructor): object {
   const proxy: DateConstructor = new Proxy(original, {
     apply(target) {
-      refuse('Date()', clockAdvice);
+      throwIfInMachine('Date()', clockAdvice);
       return target();
     },
     construct(target, args, newTarget) {
-      if (args.length === 0) refuse('new Date()', clockAdvice);
+      if (args.length === 0) throwIfInMachine('new Date()', clockAdvice);
       return Reflect.construct(target, args, newTarget === proxy ? target : newTarget) as object;
     },
     get(target, key): unknown {

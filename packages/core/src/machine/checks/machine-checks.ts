@@ -12,21 +12,22 @@ import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
 
 /**
- * To detect changes, the state's entries are copied before each call. Each call adds this many
- * entries to the copying budget. This many are copied even if the budget is used up.
+ * To detect changes, the state's entries are copied before each call to the machine. Each call adds
+ * `entriesPerCall` to the copying budget, and may copy that many entries even if the budget is used
+ * up.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
-const earnedEntriesMax = 500_000;
-/** Each slot, and each command in it, adds to the budget for encoding the state. */
+const entryBudgetMax = 500_000;
+/** What each slot and each command adds to the budget for the scan, a trial save of the state. */
 const scanBytesPerSlot = 2_048;
 const scanBytesPerCommand = 256;
-const earnedScanBytesMax = 1024 * 1024;
+const scanBudgetBytesMax = 1024 * 1024;
 
 /** The warnings printed so far, by definition, so that replicas in a process do not repeat them. */
 const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
 
-/** Maps each object in a state to the `#ownerToken` of the replica on which it was first seen. */
+/** Maps each object in a state to the `#ownerToken` of the first replica seen to hold it. */
 const owners = new WeakMap<object, object>();
 
 export class MachineChecks {
@@ -35,13 +36,15 @@ export class MachineChecks {
    */
   readonly #ownerToken = {};
   readonly #classes: ClassTable;
-  /** False if the machine saves its own state, which may then hold caches and handles. */
-  readonly #isPlain: boolean;
+  /**
+   * False if the machine defines its own `save`, since its state may then hold caches and handles.
+   */
+  readonly #isPlainData: boolean;
   readonly #onWarning: (warning: MachineWarning) => void;
   readonly #warned: Set<string>;
   readonly #calledNames = new Set<string>();
-  #earnedEntries = earnedEntriesMax;
-  #earnedScanBytes = earnedScanBytesMax;
+  #entryBudget = entryBudgetMax;
+  #scanBudgetBytes = scanBudgetBytesMax;
   /** A save whose output is discarded. It advances between slots, to find unsupported values. */
   #scan: Generator<Uint8Array, void, void> | undefined;
   #isWakeChecked = false;
@@ -52,7 +55,7 @@ export class MachineChecks {
     onWarning: ((warning: MachineWarning) => void) | undefined,
   ) {
     this.#classes = classes;
-    this.#isPlain = definition.save === undefined;
+    this.#isPlainData = definition.save === undefined;
     this.#onWarning = onWarning ?? (({ code, message }) => process.emitWarning(message, { code }));
     const printed = printedWarnings.get(definition) ?? new Set();
     printedWarnings.set(definition, printed);
@@ -62,7 +65,7 @@ export class MachineChecks {
   runCommand(handler: Handler, state: object, args: unknown, context: CommandContext): unknown {
     const name = `the command ${handler.name}`;
     const run = (): unknown => runDeterministically(name, () => handler.run(state, args, context));
-    if (!this.#isPlain || this.#warned.has(name)) return run();
+    if (!this.#isPlainData || this.#warned.has(name)) return run();
     const watch = this.#watch(name, state);
     try {
       return watch.run(run);
@@ -79,7 +82,7 @@ export class MachineChecks {
 
   /** Runs `read`. If it changes the state, a StateChangedError replaces its result or exception. */
   runReader<T>(name: string, state: object, read: () => T): T {
-    if (!this.#isPlain) return read();
+    if (!this.#isPlainData) return read();
     const watch = this.#watch(name, state);
     let result: T;
     try {
@@ -102,11 +105,11 @@ export class MachineChecks {
   }
 
   #watch(name: string, state: object): StateWatch {
-    const isThorough = this.#earnedEntries > 0 || !this.#calledNames.has(name);
+    const isThorough = this.#entryBudget > 0 || !this.#calledNames.has(name);
     this.#calledNames.add(name);
     const watch = new StateWatch(state, isThorough ? entriesPerCallMax : entriesPerCall);
-    const earned = this.#earnedEntries + entriesPerCall - (isThorough ? watch.cost : 0);
-    this.#earnedEntries = Math.min(earned, earnedEntriesMax);
+    const earned = this.#entryBudget + entriesPerCall - (isThorough ? watch.cost : 0);
+    this.#entryBudget = Math.min(earned, entryBudgetMax);
     if (!this.#warned.has('shared')) this.#checkOwners(watch.places);
     return watch;
   }
@@ -130,15 +133,15 @@ export class MachineChecks {
 
   onSlotEnded(state: object, commandCount: number): void {
     this.#isWakeChecked = false;
-    if (!this.#isPlain || this.#warned.has('scan')) return;
-    const earned = this.#earnedScanBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
-    this.#earnedScanBytes = Math.min(earned, earnedScanBytesMax);
+    if (!this.#isPlainData || this.#warned.has('scan')) return;
+    const earned = this.#scanBudgetBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
+    this.#scanBudgetBytes = Math.min(earned, scanBudgetBytesMax);
     try {
-      while (this.#earnedScanBytes > 0) {
+      while (this.#scanBudgetBytes > 0) {
         this.#scan ??= saveState({ state, version: 1 }, this.#classes);
         const part = this.#scan.next().value;
         if (part === undefined) return this.#endScan();
-        this.#earnedScanBytes -= part.length;
+        this.#scanBudgetBytes -= part.length;
       }
     } catch (error) {
       this.#endScan();

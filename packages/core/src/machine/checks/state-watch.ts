@@ -35,7 +35,7 @@ type Method = (this: object, key: unknown, value?: unknown) => unknown;
 
 const usedEntriesMax = 64;
 const entriesPerUsedValue = 256;
-const bytesPerEntry = 64;
+const bytesPerEntry = 64; // This many bytes of binary data count as one entry.
 
 /** The last known property count of each large object. Counting on every call would be too slow. */
 const propertyCounts = new WeakMap<object, number>();

@@ -15,21 +15,24 @@ import {
 import { runDeterministically } from './determinism.ts';
 
 /**
- * Like `saveState`. Before the first yield, when no command can run, this saves, restores and
- * compares the whole state. It then saves the state again in parts, between which commands may run.
- * Both saves must produce the same bytes.
+ * Yields the same parts as `saveState`, but saves the state twice to verify them:
+ *
+ * 1. Before the first yield, so that no command can interfere, it saves and restores the whole
+ *    state, and compares the copy with the original.
+ * 2. It saves the state again, yielding each part. Commands may run between the parts, but the
+ *    bytes must equal those of the first save.
  */
 export function* saveVerified(
   saved: VersionedState,
   classes: ClassTable,
 ): Generator<Uint8Array, void, void> {
-  const expected = verifyRoundTrip(saved, classes);
+  const expectedDigest = verifyRoundTrip(saved, classes);
   const hash = createHash('sha256');
   for (const part of saveState(saved, classes)) {
     hash.update(part);
     yield part;
   }
-  if (hash.digest('hex') === expected) return;
+  if (hash.digest('hex') === expectedDigest) return;
   throw new UnsupportedValueError(
     'the snapshot includes changes that were made after the save began. Do not keep references ' +
       'to parts of the state outside the state',
@@ -48,7 +51,7 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
   }
   const [live, restored] = [saved.state as object, loader.end().state as object];
   const { path, pairs } = compareStates(live, restored);
-  const difference = path ?? runDeterministically('a getter', () => compareGetters(pairs));
+  const difference = path ?? runDeterministically('a getter', () => findDifferingGetter(pairs));
   if (difference === undefined) return hash.digest('hex');
   throw new UnsupportedValueError(
     `${difference} is different after a restore from a snapshot. Keep all data in ordinary ` +
@@ -57,16 +60,16 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
 }
 
 /**
- * Returns the path of a getter whose value differs between the live and the restored state. Such a
- * getter reveals data that is kept outside the object's fields.
+ * Returns the path of a getter whose value differs between the live state (`pair.object`) and the
+ * restored state (`pair.other`). Such a getter reads data from outside the object's fields.
  */
-function compareGetters(pairs: readonly Pair[]): string | undefined {
+function findDifferingGetter(pairs: readonly Pair[]): string | undefined {
   const namesByPrototype = new Map<object | null, string[]>();
   const readings = pairs.flatMap((pair) => {
     const prototype = Reflect.getPrototypeOf(pair.other);
     const names = namesByPrototype.get(prototype) ?? getterNamesOf(pair.other);
     namesByPrototype.set(prototype, names);
-    return names.map((name) => ({ pair, name, restored: read(pair.other, name) }));
+    return names.map((name) => ({ pair, name, restored: callGetter(pair.other, name) }));
   });
   const [root] = pairs;
   if (root === undefined || readings.length === 0) return undefined;
@@ -74,7 +77,7 @@ function compareGetters(pairs: readonly Pair[]): string | undefined {
   // copy, do not run them on the live state.
   if (compareStates(root.object, root.other).path !== undefined) return undefined;
   const found = readings.find(({ pair, name, restored }) => {
-    return !Object.is(read(pair.object, name), restored);
+    return !Object.is(callGetter(pair.object, name), restored);
   });
   return found && entryPathOf(found.pair, found.name);
 }
@@ -100,7 +103,7 @@ const returnedReference = Symbol('returned a reference');
  * Calls a getter and returns a value to compare. Objects, functions and symbols may be new on every
  * call, so they are all replaced by the same marker.
  */
-function read(object: object, name: string): unknown {
+function callGetter(object: object, name: string): unknown {
   try {
     const value: unknown = Reflect.get(object, name);
     const isReference = isObject(value) || typeof value === 'function' || typeof value === 'symbol';

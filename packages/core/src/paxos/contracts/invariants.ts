@@ -1,8 +1,11 @@
 /**
  * The invariants of a replica's state and of each step (see docs/internals/invariants.md). With
  * assertions enabled, `MultiPaxos.step` checks all of them and prints the name of any that fails.
- * *Dispatched* means passed to the state machine. A *stop* is a value that ends a configuration. A
- * leader proposes from slot `base` on; `barrier` is the last slot that it re-proposes from phase 1.
+ *
+ * - A slot is *dispatched* once it is passed to the state machine.
+ * - A *stop* is a value that ends a configuration.
+ * - A leader's `base` is the first slot in which it proposes.
+ * - A leader's `barrier` is the last slot that earlier leaders may have decided.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';

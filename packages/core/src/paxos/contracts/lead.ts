@@ -5,12 +5,12 @@ import type { Slot } from '../slot.ts';
 
 /** The state of a proposer that has just become leader. */
 export interface NewLeaderState {
-  /** The adopted values, which phase 1 obliges the leader to propose, from slot `base` on. */
+  /** The values that phase 1 obliges the leader to propose, starting at slot `adoption.base`. */
   readonly adoption: Adoption;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
   readonly nextSlot: Slot;
-  /** The last adopted slot. Reads wait for it, as earlier leaders may have decided up to there. */
+  /** The last slot that an earlier leader may have decided. Reads wait until it is executed. */
   readonly barrier: Slot;
   readonly inFlight: number;
   /** Whether one of the adopted values was a stop, the value that ends a configuration. */

@@ -26,12 +26,16 @@ const isAtOrAbovePromise = (step: Step1a): boolean => !isBelowPromise(step);
 const reportsIn = (step: Step1a): readonly SlotReport[] =>
   promisesIn(step.effects).flatMap(({ reports }) => reports);
 
-/** The slots that a promise must report: those not yet dispatched (passed to the state machine). */
+/**
+ * Returns the slots that a promise must report: those from `fromSlot` on that have a vote or a
+ * decision, but are not yet dispatched (passed to the state machine).
+ */
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
   const singles = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
-  // A range of slots whose values are only in the log has one report, at its first slot.
+  // The backlog holds decided slots whose values are only in the log. Each of its ranges gets one
+  // report, at the range's first slot.
   const ranges = before.backlog?.ranges.filter(({ through }) => through >= first) ?? [];
   return [...singles, ...ranges.map(({ from }) => Math.max(from, first))].sort((a, b) => a - b);
 }

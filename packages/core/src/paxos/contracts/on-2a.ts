@@ -63,8 +63,11 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** Whether a 2b may acknowledge all the slots from `base` up to `through`, the 2b's "watermark". */
-function coversSlots(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
+/**
+ * True if each slot from `base` to `through` is decided or has a vote in `ballot`. A 2b
+ * acknowledges such a range, and `through` is called its watermark.
+ */
+function canAcknowledge(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
@@ -164,7 +167,7 @@ export const on2aClauses = {
     when: ({ effects }) => acknowledgementsIn(effects).length > 0,
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) =>
-        coversSlots(after, ballot, message.base, through),
+        canAcknowledge(after, ballot, message.base, through),
       ),
   },
   '2a-20 a 2b’s watermark is as high as possible (P6)': {
@@ -172,7 +175,7 @@ export const on2aClauses = {
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) => {
         const next = Math.max(message.base, through + 1);
-        return through >= message.base - 1 && !coversSlots(after, ballot, next, next);
+        return through >= message.base - 1 && !canAcknowledge(after, ballot, next, next);
       }),
   },
   // A "lost" vote is one whose value is corrupt in the log, so that only its ballot is known.

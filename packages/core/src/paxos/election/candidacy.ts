@@ -16,12 +16,9 @@ export interface CandidacyOptions {
   readonly others: readonly ReplicaId[];
   /** Application-defined text to include in every 1a. */
   readonly cookie?: string | undefined;
-  /**
-   * The ballot of a leader that gave up its lease. Acceptors need not wait for that lease to
-   * expire.
-   */
+  /** The ballot of a leader that released its lease, so acceptors need not await its expiry. */
   readonly releasedLeaseBallot: Ballot;
-  /** The most bytes of values to request in one 1b. */
+  /** The maximum total size of the values in one 1b. */
   readonly bytesMax: number;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
@@ -45,6 +42,7 @@ export class Candidacy {
     return !this.#isPromiseDurable;
   }
 
+  /** The peers that were sent a 1a and have not completed their promise. */
   get awaitedPromisers(): readonly ReplicaId[] {
     if (!this.#isPromiseDurable) return [];
     return this.#options.others.filter((id) => this.#phase1.nextSlotOf(id) !== undefined);
@@ -79,6 +77,7 @@ export class Candidacy {
 
   #requestNextPart(to: ReplicaId, out: Outbox): void {
     const nextSlot = this.#phase1.nextSlotOf(to);
+    // A 1a can be sent only through `persist`, even if there are no records to write.
     if (nextSlot !== undefined) out.persist([], [{ to, message: this.#create1a(nextSlot) }]);
   }
 

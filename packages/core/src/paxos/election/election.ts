@@ -12,7 +12,9 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
+/**
+ * The wait for promises doubles with each consecutive campaign, but stops growing at this count.
+ */
 const campaignsMax = 6;
 
 export class Election {
@@ -58,7 +60,8 @@ export class Election {
   }
 
   /**
-   * Blocks campaigns and pre-vote grants for `forMs`, while a slow link delays a heartbeat or 1b.
+   * Blocks campaigns and pre-vote grants for `forMs`. Used while a slow connection is delaying a
+   * heartbeat or a 1b.
    */
   hold(forMs: number, nowMs: number): void {
     this.#heldUntilMs = nowMs + forMs;
@@ -83,7 +86,8 @@ export class Election {
   }
 
   /**
-   * Starts the wait for promises. It grows exponentially, since a slow disk can delay a promise.
+   * Starts the wait for promises. The wait doubles with each consecutive campaign, in case slow
+   * disks are delaying the promises.
    */
   onCampaignStarted(nowMs: number): void {
     this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);

@@ -1,8 +1,10 @@
 /**
  * Decides when a leader transfers its leadership, and runs one `TransferAttempt` at a time. A
- * transfer begins at a member's request, or after a value that must be the last of the ballot. It
- * also begins when the leader's log is stalled or full, when its clock is skewed, or when it cannot
- * learn the decided slots below `base`, the first slot that it proposes in.
+ * transfer begins if:
+ * - a member requests it;
+ * - the leader has proposed a value that must be the last of its ballot;
+ * - the leader's log is stalled or full, or its clock is skewed;
+ * - the leader cannot learn the decided slots below `base`, the first slot of its own proposals.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { FollowerProgress } from '../follower-progress.ts';
@@ -140,8 +142,8 @@ export class LeadershipTransfer {
     // for a specific target. Otherwise retries for a lagging target could delay the shutdown.
     const mayReplace = to === undefined && running?.to !== undefined && !this.pausesProposals;
     if (running === undefined || mayReplace) {
-      // An attempt can pause proposals for an election timeout. After a failure, let proposals run
-      // for as long before trying again.
+      // An attempt can pause proposals for an election timeout. After a failed attempt, let
+      // proposals run for an election timeout before trying again.
       if (nowMs - this.#resumedAtMs < this.#settings.timings.electionTimeoutMsMin) return;
       this.#begin(to, candidates, nowMs, out);
     }
@@ -185,7 +187,7 @@ export class LeadershipTransfer {
     return this.#membership.members.some(({ id }) => id === to) ? 'not-a-voter' : 'not-a-member';
   }
 
-  /** Called after the leader has proposed a value that must be the last one of its ballot. */
+  /** Stops proposals and begins a transfer. Called after the ballot's last value is proposed. */
   endBallot(nowMs: number, out: Outbox): void {
     this.#isBallotEnded = true;
     if (this.#otherVoters.length > 0) this.#begin(undefined, this.#otherVoters, nowMs, out);
@@ -243,7 +245,7 @@ export class LeadershipTransfer {
     const { attempt, requesters, to } = running;
     this.#running = undefined;
     if (attempt.pausesProposals) this.#resumedAtMs = nowMs;
-    if (attempt.hasRelinquishedLease && this.#canRegainLease(nowMs)) this.#isBallotEnded = true;
+    if (attempt.hasRelinquishedLease && this.#shouldRegainLease(nowMs)) this.#isBallotEnded = true;
     for (const requester of requesters) this.#reply(requester, to, failure, out);
     ensures(
       () => !this.pausesProposals || this.#isBallotEnded,
@@ -255,7 +257,7 @@ export class LeadershipTransfer {
    * True if the leader should start a new ballot, which is the only way to regain a lease that it
    * gave up. That is worthwhile only if the campaign is likely to succeed at once.
    */
-  #canRegainLease(nowMs: number): boolean {
+  #shouldRegainLease(nowMs: number): boolean {
     const { lease, timings } = this.#settings;
     if (lease === undefined || this.#isDiskFull || !this.#isAllDecided) return false;
     if (!this.#willingness.canLead || this.#willingness.isClosing) return false;

@@ -10,16 +10,14 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/**
- * The parts of one acceptor's promise received so far. A large promise spans several 1b messages.
- */
+/** The part of an acceptor's promise received so far. A promise may span several 1b messages. */
 interface PartialPromise {
   readonly reports: SlotReport[];
   /** The first slot of the next part, or undefined if the promise is complete. */
   nextSlot: Slot | undefined;
 }
 
-type SingleReport = Exclude<SlotReport, { readonly state: 'logged' }>;
+type SingleSlotReport = Exclude<SlotReport, { readonly state: 'logged' }>;
 
 export class Phase1 {
   readonly ballot: Ballot;
@@ -85,9 +83,9 @@ export class Phase1 {
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
-    // A `logged` report lists decided slots without their values, so the leader must not propose in
-    // them. If `#base` is in such a range, start after the range. Then adopt only the slots before
-    // the next such range.
+    // A `logged` report gives a range of decided slots without their values, so the leader must not
+    // propose in that range. If `#base` is inside a logged range, move it past the range. Adopt
+    // values only up to the start of the next logged range.
     const logged = new SlotRanges();
     let reportedThrough = 0;
     for (const report of this.#allReports()) {
@@ -96,7 +94,7 @@ export class Phase1 {
     }
     this.#base = (logged.endOfRangeAt(this.#base) ?? this.#base - 1) + 1;
     const end = logged.ranges.find(({ from }) => from > this.#base)?.from ?? Infinity;
-    const best = new Map<Slot, SingleReport>();
+    const best = new Map<Slot, SingleSlotReport>();
     for (const report of this.#relevantReports(end))
       if (outranks(report, best)) best.set(report.slot, report);
     for (const promisers of this.#promisersPerLostSlot(best)) {
@@ -119,7 +117,7 @@ export class Phase1 {
     return this.#promises.get(from)?.reports ?? [];
   }
 
-  #adopt(best: ReadonlyMap<Slot, SingleReport>, lastSlotMin: Slot): Adoption {
+  #adopt(best: ReadonlyMap<Slot, SingleSlotReport>, lastSlotMin: Slot): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();
     let lastSlot = lastSlotMin;
@@ -133,29 +131,33 @@ export class Phase1 {
     return { base: this.#base, values, decided };
   }
 
-  /** The reports of complete promises. */
+  /** Yields the slot reports of all complete promises. */
   *#allReports(): Iterable<SlotReport> {
     for (const from of this.#promisers) yield* this.#reportsFrom(from);
   }
 
   /** The reports for the slots from `#base` up to but excluding `end`. */
-  *#relevantReports(end: Slot): Iterable<SingleReport> {
+  *#relevantReports(end: Slot): Iterable<SingleSlotReport> {
     for (const report of this.#allReports()) {
       if (report.state !== 'logged' && report.slot >= this.#base && report.slot < end) yield report;
     }
   }
 
   /**
-   * For each slot affected by a lost vote, returns the acceptors that count toward its quorum. A
-   * vote is `lost` if its value is corrupt on disk. Its acceptor counts only if the slot's best
-   * report is a decision, or a vote in the same or a higher ballot.
+   * For each slot affected by a lost vote, returns the acceptors that count toward the slot's
+   * quorum. A vote is `lost` if its value is corrupt on disk. The acceptor that lost it counts only
+   * if another acceptor reported a decision, or a vote in the same or a higher ballot.
    */
   #promisersPerLostSlot(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
     const promisers = new Map<Slot, Set<ReplicaId>>();
     for (const from of this.#promisers) {
       for (const report of this.#reportsFrom(from)) {
         const winner = best.get(report.slot);
-        if (report.state !== 'lost' || winner === undefined || covers(winner, report.ballot))
+        if (
+          report.state !== 'lost' ||
+          winner === undefined ||
+          supersedesLostVote(winner, report.ballot)
+        )
           continue;
         const remaining = promisers.get(report.slot) ?? new Set(this.#promisers);
         remaining.delete(from);
@@ -170,7 +172,7 @@ export class Phase1 {
  * True if `candidate` should replace the best report for its slot. A decision outranks any vote,
  * and votes rank by ballot. A lost vote ranks lowest.
  */
-function outranks(candidate: SingleReport, best: ReadonlyMap<Slot, SingleReport>): boolean {
+function outranks(candidate: SingleSlotReport, best: ReadonlyMap<Slot, SingleSlotReport>): boolean {
   const current = best.get(candidate.slot);
   if (current === undefined || current.state === 'lost') return true;
   if (current.state === 'decided' || candidate.state === 'lost') return false;
@@ -179,7 +181,7 @@ function outranks(candidate: SingleReport, best: ReadonlyMap<Slot, SingleReport>
 }
 
 /** True if `best` is a decision, or a vote in the lost vote's ballot or a higher one. */
-function covers(best: SlotReport, lostBallot: Ballot): boolean {
+function supersedesLostVote(best: SlotReport, lostBallot: Ballot): boolean {
   if (best.state === 'decided') return true;
   return best.state === 'voted' && compareBallots(best.ballot, lostBallot) >= 0;
 }

@@ -12,7 +12,7 @@ export interface ElectionPolicy {
   readonly canLead: boolean;
   /**
    * The members that get no pre-vote, promise, vote, heartbeat reply or lease from this replica.
-   * `all` stands for every other member.
+   * `all` means every member except this replica.
    */
   readonly withholdsVotesFrom: readonly ReplicaId[] | 'all';
   /** Overrides `timings.electionTimeoutMsMin`. */
@@ -36,14 +36,14 @@ export function withholdsVotes(policy: Refusals, self: ReplicaId, from: ReplicaI
   return withholdsVotesFrom === 'all' ? from !== self : withholdsVotesFrom.includes(from);
 }
 
-/** True if `policy` lets the replica lead and vote for itself, which every candidate must do. */
+/** True if `policy` lets the replica lead and vote for itself. A candidate needs its own vote. */
 export const canLead = (policy: Refusals, self: ReplicaId): boolean =>
   policy.canLead && !withholdsVotes(policy, self, self);
 
 /** The election settings that are in effect on one replica. */
 export interface ElectionStatus {
   readonly priority: number;
-  /** False while the replica is barred from leading (vetoed), or withholds its vote from itself. */
+  /** False if the policy's `canLead` is false, or the replica withholds its vote from itself. */
   readonly canLead: boolean;
   readonly withholdsVotesFrom: readonly ReplicaId[];
   readonly electionTimeoutMsMin: number;

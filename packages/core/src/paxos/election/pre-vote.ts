@@ -20,7 +20,8 @@ export class PreVote {
   }
 
   /**
-   * Requests pre-votes for a ballot above `ballot`. Returns true if this replica alone is a quorum.
+   * Asks the peers for pre-votes. `ballot` has the highest round seen so far, and the campaign
+   * would use a higher one. Returns true if this replica alone is a quorum.
    */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
     this.#isActive = true;

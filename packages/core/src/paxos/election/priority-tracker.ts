@@ -1,8 +1,9 @@
 /**
  * Decides when a leader hands over to a voter with a higher priority. Elections ignore priorities,
- * so priorities do not slow down failover. The voter must first stay healthy and caught up for a
- * probation period. The period doubles with each *term*: each time the voter becomes leader or is
- * offered the leadership.
+ * to keep failover fast.
+ *
+ * Before a handover, the voter must stay healthy and caught up for a probation period. The period
+ * doubles with each *promotion*: each time the voter becomes leader or is offered the leadership.
  */
 import type { FollowerProgress } from '../follower-progress.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -10,19 +11,16 @@ import type { Proposer } from '../proposer.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-/** The first probation period, and the longest, in election timeouts. */
+/** The shortest and longest probation periods, in election timeouts. */
 const probationTimeoutsMin = 3;
 const probationTimeoutsMax = 200;
-/**
- * A member's probation period returns to the minimum after this many election timeouts without a
- * term.
- */
+/** After this many election timeouts without a promotion, probation returns to the minimum. */
 const resetAfterTimeouts = 1_000;
 
-/** What this replica remembers about a peer, across terms. */
+/** What this replica remembers about a peer across changes of leader. */
 interface History {
   probationTimeouts: number;
-  lastTermAtMs: number;
+  lastPromotedAtMs: number;
   priority: number | undefined;
 }
 
@@ -32,23 +30,23 @@ export class PriorityTracker {
   readonly #histories: ReadonlyMap<ReplicaId, History>;
   readonly #healthySinceMs = new Map<ReplicaId, number>();
   /**
-   * The peers that must not take over, because an operator chose this leader. Each maps to its
-   * priority, once known, so that a change can be detected.
+   * The peers that must not take over, because an operator chose this leader. The value is the
+   * peer's priority, if known. A peer is removed when its priority changes.
    */
-  readonly #passedOver = new Map<ReplicaId, number | undefined>();
+  readonly #excludedPeers = new Map<ReplicaId, number | undefined>();
   /**
-   * The leader's progress, sampled once per election timeout. A follower is caught up if it has
-   * executed the slot `older`.
+   * The last two samples of the leader's `dispatchedThrough`, taken one election timeout apart. A
+   * follower is caught up if it has executed up to the older sample.
    */
   #samples = { older: 0 as Slot, newer: 0 as Slot, atMs: -Infinity };
   #lastLeader: ReplicaId | undefined;
-  /** True if a handover may become due without further input, so the timers must keep running. */
+  /** True while a voter with a higher priority is waiting to take over. Ticks must continue. */
   isWaiting = false;
 
   constructor(settings: PaxosSettings, proposer: Proposer, peers: readonly ReplicaId[]) {
     this.#settings = settings;
     this.#proposer = proposer;
-    const history = { probationTimeouts: 0, lastTermAtMs: -Infinity, priority: undefined };
+    const history = { probationTimeouts: 0, lastPromotedAtMs: -Infinity, priority: undefined };
     this.#histories = new Map(peers.map((id) => [id, { ...history }]));
   }
 
@@ -64,37 +62,35 @@ export class PriorityTracker {
    * also becomes eligible if its priority or this replica's priority changes.
    */
   onChosenByOperator(): void {
-    for (const id of this.#histories.keys()) this.#passedOver.set(id, undefined);
+    for (const id of this.#histories.keys()) this.#excludedPeers.set(id, undefined);
   }
 
   forgetOperatorChoice(): void {
-    this.#passedOver.clear();
+    this.#excludedPeers.clear();
   }
 
   onDisconnected(id: ReplicaId): void {
-    this.#passedOver.delete(id);
+    this.#excludedPeers.delete(id);
     this.#healthySinceMs.delete(id);
   }
 
   /** Called on a follower for each heartbeat of its leader. */
   onHeartbeat(leader: ReplicaId, nowMs: number): void {
-    if (this.#passedOver.size > 0) this.forgetOperatorChoice();
-    if (leader !== this.#lastLeader) this.#onTerm(leader, nowMs);
+    if (this.#excludedPeers.size > 0) this.forgetOperatorChoice();
+    if (leader !== this.#lastLeader) this.#recordPromotion(leader, nowMs);
     this.#lastLeader = leader;
   }
 
-  /**
-   * Doubles the probation period of peer `id`, which became leader or was offered the leadership.
-   */
-  #onTerm(id: ReplicaId, nowMs: number): void {
+  /** Records a promotion of peer `id`, which doubles the peer's probation period. */
+  #recordPromotion(id: ReplicaId, nowMs: number): void {
     const history = this.#histories.get(id);
     if (history === undefined) return;
-    const sinceTimeouts = (nowMs - history.lastTermAtMs) / this.#timeoutMs;
+    const elapsedTimeouts = (nowMs - history.lastPromotedAtMs) / this.#timeoutMs;
     // Do not double the period twice for an offer and the election that follows it.
-    if (sinceTimeouts < probationTimeoutsMin) return;
+    if (elapsedTimeouts < probationTimeoutsMin) return;
     const timeouts = 2 * this.#probationTimeouts(history, nowMs);
     history.probationTimeouts = Math.min(probationTimeoutsMax, timeouts);
-    history.lastTermAtMs = nowMs;
+    history.lastPromotedAtMs = nowMs;
   }
 
   /**
@@ -108,9 +104,10 @@ export class PriorityTracker {
   ): ReplicaId | undefined {
     if (nowMs - this.#samples.atMs >= this.#timeoutMs)
       this.#samples = { older: this.#samples.newer, newer: leader.dispatchedThrough, atMs: nowMs };
-    this.#notePriorities(nowMs);
+    this.#updatePeerPriorities(nowMs);
     const preferred = healthy.filter(
-      ({ id, eligibility }) => eligibility.priority > leader.priority && !this.#passedOver.has(id),
+      ({ id, eligibility }) =>
+        eligibility.priority > leader.priority && !this.#excludedPeers.has(id),
     );
     this.isWaiting = preferred.length > 0;
     const ready = preferred.filter(({ executedThrough }) => executedThrough >= this.#samples.older);
@@ -121,24 +118,26 @@ export class PriorityTracker {
     const chosen = ready.find(({ id }) => this.#hasPassedProbation(id, nowMs))?.id;
     if (chosen === undefined) return undefined;
     this.#healthySinceMs.delete(chosen);
-    this.#onTerm(chosen, nowMs);
+    this.#recordPromotion(chosen, nowMs);
     return chosen;
   }
 
-  #notePriorities(nowMs: number): void {
+  #updatePeerPriorities(nowMs: number): void {
     for (const [id, history] of this.#histories) {
       const progress = this.#proposer.progressOf(id);
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
       if (silentMs >= this.#timeoutMs || progress?.eligibility.canLead === false)
-        this.#passedOver.delete(id);
+        this.#excludedPeers.delete(id);
+      // A peer's priority is unknown until the peer has replied to a heartbeat (round 1 or later).
       if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
       const { priority } = progress.eligibility;
       // Reset the probation period when the priority changes, so that the change takes effect soon.
       if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;
       history.priority = priority;
-      if (!this.#passedOver.has(id)) continue;
-      if (priority === (this.#passedOver.get(id) ?? priority)) this.#passedOver.set(id, priority);
-      else this.#passedOver.delete(id);
+      if (!this.#excludedPeers.has(id)) continue;
+      if (priority === (this.#excludedPeers.get(id) ?? priority))
+        this.#excludedPeers.set(id, priority);
+      else this.#excludedPeers.delete(id);
     }
   }
 
@@ -149,8 +148,8 @@ export class PriorityTracker {
     return healthyMs >= this.#probationTimeouts(history, nowMs) * this.#timeoutMs;
   }
 
-  #probationTimeouts({ lastTermAtMs, probationTimeouts }: History, nowMs: number): number {
-    const isRecent = nowMs - lastTermAtMs < resetAfterTimeouts * this.#timeoutMs;
+  #probationTimeouts({ lastPromotedAtMs, probationTimeouts }: History, nowMs: number): number {
+    const isRecent = nowMs - lastPromotedAtMs < resetAfterTimeouts * this.#timeoutMs;
     return Math.max(probationTimeoutsMin, isRecent ? probationTimeouts : 0);
   }
 

@@ -9,13 +9,13 @@ import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 
-/** The slowest link speed allowed for, about 0.5 Mbit/s. A 1 MiB value adds 16 s to the timeout. */
+/** The slowest link that the timeout allows for, about 0.5 Mbit/s. A 1 MiB value adds 16 s. */
 const linkBytesPerMs = 64;
 /** The timeout doubles with each stall, up to this factor, in case the group is merely slow. */
 const backoffFactorMax = 64;
-/** The backoff factor returns to 1 after this many timeouts without a stall. */
+/** The backoff factor returns to 1 after this many timeout periods without a stall. */
 const resetAfterTimeouts = 100;
-/** After a stall, the replica prefers other leaders for this many timeouts. */
+/** After a stall, the replica prefers other leaders for this many timeout periods. */
 const demotionTimeouts = 8;
 
 export class StallDetector {
@@ -39,7 +39,10 @@ export class StallDetector {
   isStalled(canWrite: boolean, nowMs: number): boolean {
     if (nowMs >= this.#resetAtMs) this.#backoffFactor = 1;
     const { ballot, oldestUndecided } = this.#proposer;
-    if (oldestUndecided === undefined || !this.#couldDecide(oldestUndecided[0], canWrite, nowMs)) {
+    if (
+      oldestUndecided === undefined ||
+      !this.#canQuorumVote(oldestUndecided[0], canWrite, nowMs)
+    ) {
       this.#waiting = undefined;
       return false;
     }
@@ -66,11 +69,11 @@ export class StallDetector {
     return this.#backoffFactor * 4 * Math.max(leaderStallMs, electionTimeoutMsMin);
   }
 
-  #couldDecide(slot: Slot, canWrite: boolean, nowMs: number): boolean {
-    const able = this.#proposer
+  #canQuorumVote(slot: Slot, canWrite: boolean, nowMs: number): boolean {
+    const ableVoters = this.#proposer
       .responsiveVoters(nowMs)
       .filter(({ isDiskFull, eligibility }) => !isDiskFull && !eligibility.isLogStalled)
       .filter(({ executedThrough }) => executedThrough >= slot - 1);
-    return able.length + (canWrite ? 1 : 0) >= this.#quorum.size;
+    return ableVoters.length + (canWrite ? 1 : 0) >= this.#quorum.size;
   }
 }

@@ -36,6 +36,7 @@ export class Succession {
     this.#stallDetector = new StallDetector(settings, roles.proposer, new Quorum(membership));
   }
 
+  /** False while the leader is waiting to hand over to a voter with a higher priority. */
   get isIdle(): boolean {
     return !this.#roles.proposer.isLeading || !this.priorities.isWaiting;
   }
@@ -45,7 +46,7 @@ export class Succession {
     this.priorities.onElected();
   }
 
-  /** Called on each tick of the leader. Returns true if the leader must step down in this step. */
+  /** Called on each tick of the leader. Returns true if the leader must step down immediately. */
   onTick(isDiskFull: boolean, nowMs: number, out: Outbox): boolean {
     const { learner, willingness } = this.#roles;
     if (this.#isStalled(isDiskFull, nowMs)) {
@@ -70,7 +71,7 @@ export class Succession {
   /**
    * Tells a successor to campaign at once, so that this stalled leader does not win the next
    * election. A regular transfer would wait for votes, which this leader is not receiving. The
-   * caller steps down in the same protocol step, which also ends the lease.
+   * caller must step down immediately, which also ends the lease.
    */
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;

@@ -41,14 +41,14 @@ export class TransferAttempt {
   readonly #context: TransferAttemptContext;
   readonly #candidates: readonly FollowerProgress[];
   readonly #startedAtMs: number;
-  /** The round of the attempt's first heartbeat. Replies to earlier rounds may be outdated. */
-  readonly #round: number;
+  /** The number of the attempt's first heartbeat. Replies to earlier heartbeats may be outdated. */
+  readonly #firstHeartbeatRound: number;
   /** A candidate must have accepted and executed this slot before it can become the target. */
   readonly #requiredThrough: Slot;
   #target: FollowerProgress | undefined;
   #pausedAtMs: number | undefined;
   /** When the current target was last sent `timeout-now`. */
-  #sentAtMs: number | undefined;
+  #timeoutNowSentAtMs: number | undefined;
   #hasRelinquishedLease = false;
   /** True if an operator requested this transfer. Election priorities must then not reverse it. */
   isOperatorChoice = false;
@@ -65,7 +65,7 @@ export class TransferAttempt {
     this.#startedAtMs = nowMs;
     this.#requiredThrough = Math.max(learner.dispatchedThrough, proposer.base - 1);
     proposer.sendHeartbeat(nowMs, out);
-    this.#round = proposer.reads?.round ?? 0;
+    this.#firstHeartbeatRound = proposer.reads?.round ?? 0;
   }
 
   /** True from the second stage on. */
@@ -79,11 +79,11 @@ export class TransferAttempt {
   }
 
   /**
-   * Sends a heartbeat on each tick until the handover, as only the replies show followers'
-   * progress.
+   * Sends a heartbeat on each tick until the handover, because the leader learns the followers'
+   * progress only from their replies.
    */
   onTick(nowMs: number, out: Outbox): void {
-    if (this.#sentAtMs === undefined) this.#context.proposer.sendHeartbeat(nowMs, out);
+    if (this.#timeoutNowSentAtMs === undefined) this.#context.proposer.sendHeartbeat(nowMs, out);
   }
 
   /**
@@ -93,19 +93,22 @@ export class TransferAttempt {
   advance(nowMs: number, out: Outbox): TransferFailure | undefined {
     const { electionTimeoutMsMin, heartbeatMs } = this.#context.timings;
     if (this.#target === undefined || this.#obstacleOf(this.#target) !== undefined) {
-      this.#sentAtMs = undefined;
+      this.#timeoutNowSentAtMs = undefined;
       this.#target = this.#chooseTarget(nowMs);
     }
     if (this.#target === undefined) return this.#probeFailure(nowMs);
     this.#pausedAtMs ??= nowMs;
     const pausedMs = nowMs - this.#pausedAtMs;
     if (pausedMs >= electionTimeoutMsMin) return 'timeout';
-    const isDue = nowMs - (this.#sentAtMs ?? -Infinity) >= heartbeatMs;
+    const isDue = nowMs - (this.#timeoutNowSentAtMs ?? -Infinity) >= heartbeatMs;
     if (isDue && this.#isDrained(this.#target, pausedMs)) this.#handOver(this.#target, nowMs, out);
     return undefined;
   }
 
-  /** Waits up to one heartbeat interval for the best candidate, then takes any that is ready. */
+  /**
+   * Returns the best candidate that is ready, if any. During the first heartbeat interval, only the
+   * top-ranked candidate is considered.
+   */
   #chooseTarget(nowMs: number): FollowerProgress | undefined {
     const { rank, timings } = this.#context;
     const viable = this.#candidates.filter((follower) => this.#obstacleOf(follower) === undefined);
@@ -116,8 +119,8 @@ export class TransferAttempt {
 
   #probeFailure(nowMs: number): TransferFailure | undefined {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
-    // Wait two heartbeat intervals before giving up on a candidate that may not lead. A member
-    // polls its `canLead` hook only once per interval, so its report may be out of date.
+    // If a candidate reports that it cannot lead, wait two heartbeat intervals before giving up.
+    // The report may be outdated, because a member polls its `canLead` hook only once per interval.
     const mayVetoBeStale = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
     if (mayVetoBeStale && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
       return undefined;
@@ -137,7 +140,7 @@ export class TransferAttempt {
   }
 
   #hasAnswered({ id }: FollowerProgress): boolean {
-    return this.#context.proposer.reads?.hasReplied(id, this.#round) === true;
+    return this.#context.proposer.reads?.hasReplied(id, this.#firstHeartbeatRound) === true;
   }
 
   #isReady(follower: FollowerProgress, nowMs: number): boolean {
@@ -166,7 +169,7 @@ export class TransferAttempt {
     proposer.reads?.lease.relinquish();
     const choice = this.isOperatorChoice && { isOperatorChoice: true as const };
     out.send(id, { kind: 'timeout-now', ballot: proposer.ballot, ...choice });
-    this.#sentAtMs = nowMs;
+    this.#timeoutNowSentAtMs = nowMs;
     this.#hasRelinquishedLease = true;
     ensures(
       () => proposer.reads?.lease.requestedMs === 0,

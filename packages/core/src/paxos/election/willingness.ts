@@ -21,12 +21,12 @@ export class Willingness {
   #policy: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
   /** Until this time, the replica prefers any other leader to itself. */
   #demotedUntilMs = -Infinity;
-  /** The last executed slot, and the tick at which it was first seen. */
+  /** The last executed slot, and the time of the tick that first saw it executed. */
   #progress = { executedThrough: 0, atMs: -Infinity };
   isLogStalled = false;
   /**
-   * True during shutdown. The replica is then never chosen as a successor, but it finishes any
-   * campaign that it has begun.
+   * True during shutdown. The replica is then never the target of a leadership transfer, but it
+   * finishes any campaign that it has begun.
    */
   isClosing = false;
 

@@ -26,7 +26,7 @@ export class CatchUpScheduler {
     this.#replyTimer = new TransferTimer(links, 'inbound');
   }
 
-  /** Returns the time that replies have spent in transit on slow links since the last call. */
+  /** Returns and resets the total time that replies have spent in transit on slow links. */
   takeTransitMs(): number {
     const { pausedMs } = this.#replyTimer;
     this.#replyTimer.pausedMs = 0;
@@ -68,9 +68,7 @@ export class CatchUpScheduler {
     return next;
   }
 
-  /**
-   * Picks a source to ask. Sources that seem to be down come last, as each may cost a full timeout.
-   */
+  /** Picks a source. Avoids sources that seem to be down, as each may cost a full timeout. */
   #choose(sources: readonly ReplicaId[]): ReplicaId {
     if (sources.every((id) => this.#asked.has(id))) this.#asked.clear();
     const unasked = sources.filter((id) => !this.#asked.has(id));
@@ -78,7 +76,7 @@ export class CatchUpScheduler {
     return active.find((id) => id === this.#preferred) ?? active[0] ?? (unasked[0] as ReplicaId);
   }
 
-  /** True if `reply` answers the pending request with values. The next request can then be sent. */
+  /** Records a reply. Returns true if it answers the pending request and contains values. */
   onReply(from: ReplicaId, reply: LearnReply): boolean {
     if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
     this.#pending = undefined;

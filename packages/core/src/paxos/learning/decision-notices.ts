@@ -1,8 +1,9 @@
 /**
- * Decides when the leader sends a `decided` message. Under load, the next 2a announces a decision
- * at no extra cost, so only subscribed followers get a separate message at once. A follower
- * subscribes while one of its callers is waiting. All other followers are told by the next tick.
- * None of this affects safety, and a lost message only causes a delay. See docs/decisions/0066.
+ * Determines when the leader sends a `decided` message (a *notice*). Under load, the next 2a
+ * announces a decision at no extra cost, so only subscribed followers get a notice immediately. A
+ * follower subscribes while one of its callers is waiting. The other followers are told at the next
+ * tick at the latest. None of this affects safety, and a lost message only causes a delay. See
+ * docs/decisions/0066.
  */
 import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
 import type { FollowerProgress } from '../follower-progress.ts';
@@ -13,8 +14,11 @@ import type { Slot } from '../slot.ts';
 export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
-/** After a pause, this many decisions are announced at once, as there might be no further 2a. */
-const promptNoticesMax = 8;
+/**
+ * After a tick-long pause in decisions, this many are announced to all followers immediately. Under
+ * light load, there may be no further 2a to carry them.
+ */
+const immediateNoticesMax = 8;
 
 /** Tells the leader which followers need a `decided` message now. */
 export class NoticeSchedule {
@@ -33,7 +37,7 @@ export class NoticeSchedule {
     if (through === this.#decidedThrough) return;
     if (nowMs - this.#decidedAtMs >= this.#tickMs) this.#countSincePause = 0;
     this.#countSincePause += 1;
-    if (this.#countSincePause <= promptNoticesMax) this.#dueThrough = through;
+    if (this.#countSincePause <= immediateNoticesMax) this.#dueThrough = through;
     this.#decidedThrough = through;
     this.#decidedAtMs = nowMs;
   }

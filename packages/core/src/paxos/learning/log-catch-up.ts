@@ -29,14 +29,14 @@ const extraSourcesMax = 8;
 export class LogCatchUp {
   readonly #settings: PaxosSettings;
   readonly #context: LogCatchUpContext;
-  readonly #catchUp: CatchUpScheduler;
+  readonly #scheduler: CatchUpScheduler;
   /** The replicas to ask: current and previous members, then those added by `onDecidedHint`. */
   readonly #sources: Set<ReplicaId>;
   /** How many entries at the start of `#sources` are current or previous members. */
   readonly #memberCount: number;
-  /** The last read of the backlog. If it failed, peers are asked for the slot. */
+  /** The last attempt to read the backlog. If it failed, peers are asked for `fromSlot`. */
   #backlogRead = { fromSlot: 0, atMs: -Infinity, hasFailed: false };
-  /** Only a voter can expect a missing slot to arrive in a 2a. */
+  /** Whether this replica is a voter. Only a voter can expect a missing slot to arrive in a 2a. */
   readonly #isVoter: boolean;
   /** The lowest slot of any 2a that has arrived since the last request. */
   #lowest2aSlot = Infinity;
@@ -44,7 +44,7 @@ export class LogCatchUp {
   constructor(settings: PaxosSettings, context: LogCatchUpContext) {
     this.#settings = settings;
     this.#context = context;
-    this.#catchUp = new CatchUpScheduler(settings.timings.learnRetryMs, settings.links);
+    this.#scheduler = new CatchUpScheduler(settings.timings.learnRetryMs, settings.links);
     this.#isVoter = isVoter(context.membership, settings);
     const { members, previous } = context.membership;
     this.#sources = new Set(peerIdsOf([...members, ...previous], settings.self));
@@ -69,7 +69,7 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
-    this.#context.proposer.onLearningDelayed(this.#catchUp.takeTransitMs(), nowMs);
+    this.#context.proposer.onLearningDelayed(this.#scheduler.takeTransitMs(), nowMs);
   }
 
   on2a(slot: Slot): void {
@@ -148,29 +148,28 @@ export class LogCatchUp {
     const { acceptor, learner } = this.#context;
     requires(() => !this.contradictsProposals(reply), 'learn-3 a deposed leader steps down (P8)');
     const neededSlot = learner.dispatchedThrough + 1;
-    const isOwn = from === this.#settings.self;
-    if (isOwn && reply.values.length === 0) {
+    const isFromSelf = from === this.#settings.self;
+    if (isFromSelf && reply.values.length === 0) {
       if (reply.fromSlot === this.#backlogRead.fromSlot) this.#backlogRead.hasFailed = true;
       return;
     }
-    const madeProgress = isOwn || this.#catchUp.onReply(from, reply);
+    const madeProgress = isFromSelf || this.#scheduler.onReply(from, reply);
     learner.noteDecidedThrough(reply.decidedThrough);
     if (reply.values.length === 0 && reply.firstSlot > neededSlot) {
       out.add({ kind: 'snapshot-needed', neededSlot, peer: from });
     }
     for (const [i, value] of reply.values.entries())
-      this.#learn(reply.fromSlot + i, value, isOwn, nowMs, out);
+      this.#learn(reply.fromSlot + i, value, isFromSelf, nowMs, out);
     if (!madeProgress) return;
     learner.dispatchDecided(acceptor.votes, out);
     acceptor.forgetDispatched();
-    // Stop requesting once catch-up has reached the leader's 2a messages, which bring the next
-    // slots.
+    // Stop requesting if the leader's 2a messages already deliver the slots from `nextSlot` on.
     const nextSlot = learner.dispatchedThrough + 1;
     if (this.#lowest2aSlot <= nextSlot && !learner.backlog.has(nextSlot)) return;
     if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
   }
 
-  #learn(slot: Slot, value: Value, isOwn: boolean, nowMs: number, out: Outbox): void {
+  #learn(slot: Slot, value: Value, isFromSelf: boolean, nowMs: number, out: Outbox): void {
     const { acceptor, learner, proposer } = this.#context;
     const knownValue = learner.decidedValue(slot);
     if (knownValue !== undefined && !sameValue(knownValue, value)) {
@@ -179,7 +178,7 @@ export class LogCatchUp {
     }
     if (slot <= learner.dispatchedThrough || knownValue !== undefined) return;
     if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) return;
-    if (isOwn && learner.backlog.has(slot)) {
+    if (isFromSelf && learner.backlog.has(slot)) {
       learner.decide(slot, value);
       return proposer.onLearned(nowMs);
     }
@@ -207,13 +206,12 @@ export class LogCatchUp {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // A leader does not request its own proposals (from `base` on). It learns them by counting
-    // votes.
+    // A leader learns the slots that it proposed (from `base` on) by counting votes instead.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     if (executor.isPaused || this.#readBacklog(fromSlot, nowMs, out)) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
     const senderOf2a = this.#isVoter ? leader : undefined;
-    const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs, senderOf2a);
+    const source = this.#scheduler.nextSource(fromSlot, sources, graceMs, nowMs, senderOf2a);
     if (source === undefined) return;
     this.#lowest2aSlot = Infinity;
     const bytesMax = this.#settings.limits.replyValueBytesMax;

@@ -4,8 +4,8 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
 /**
- * The cache holds at most one value per this many bytes of its limit, because each entry has a
- * memory overhead. It always allows `valuesMaxFloor` values.
+ * Each entry has a memory overhead, so the number of values is limited too. The limit is
+ * `bytesMax / bytesPerValueMin`, or `valuesMaxFloor` if that is higher.
  */
 const bytesPerValueMin = 256;
 const valuesMaxFloor = 1_024;

@@ -9,9 +9,7 @@ import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
 import { instantLinks, type LinkDirection, type LinkView } from './link-view.ts';
 
-/**
- * On a congested link, missing heartbeats are tolerated for at most this many election timeouts.
- */
+/** The maximum number of election timeouts to wait for a heartbeat on a congested link. */
 const congestionTimeoutsMax = 32;
 
 export class ElectionHold {
@@ -38,7 +36,7 @@ export class ElectionHold {
     this.#quorum = quorum;
   }
 
-  /** Called when this replica answers a 1a of `candidate`, or requests a 1b as the candidate. */
+  /** Called when this replica answers a 1a from `candidate`, or sends a 1a as the candidate. */
   onPhase1Message(candidate: ReplicaId, nowMs: number): void {
     this.#candidate = candidate;
     this.#phase1AtMs = nowMs;
@@ -49,7 +47,7 @@ export class ElectionHold {
     this.#leaderContactMs = nowMs;
   }
 
-  /** When `onTick` starts to check the link to a silent leader. No election is due before then. */
+  /** The earliest time at which `onTick` checks for a slow link. No election is due before then. */
   get startsAtMs(): number {
     return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
   }
@@ -59,16 +57,17 @@ export class ElectionHold {
    */
   onTick(leader: ReplicaId | undefined, nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
-    const halfMs = electionTimeoutMsMin / 2;
-    if (nowMs - Math.max(this.#leaderContactMs, this.#phase1AtMs) < halfMs) return;
+    const halfTimeoutMs = electionTimeoutMsMin / 2;
+    if (nowMs - Math.max(this.#leaderContactMs, this.#phase1AtMs) < halfTimeoutMs) return;
     const isLeaderDelayed =
       leader !== undefined &&
       nowMs - this.#leaderContactMs < congestionTimeoutsMax * electionTimeoutMsMin &&
       this.#links.isCongested(leader);
-    if (isLeaderDelayed || this.#isPromiseInTransit(nowMs)) this.#election.hold(halfMs, nowMs);
+    if (isLeaderDelayed || this.#isPromiseInTransit(nowMs))
+      this.#election.hold(halfTimeoutMs, nowMs);
   }
 
-  /** True if the leader would have contact with a quorum, were it not for congested links. */
+  /** True if the leader is in contact with a quorum, counting voters whose links are congested. */
   isQuorumDelayed(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
@@ -86,16 +85,17 @@ export class ElectionHold {
     const candidate = this.#candidate;
     if (candidate === undefined) return false;
     const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
-    // After `waitMsMax`, keep waiting only if data is still moving (`isCongested`). `isInTransit`
-    // relies on probes, so it stays true on a connection that drops everything.
+    // After `waitMsMax`, keep waiting only if data is still moving (`isCongested`), because
+    // `links.isInTransit` stays true forever on a connection that drops everything.
     const waitMsMax = congestionTimeoutsMax * this.#settings.timings.electionTimeoutMsMin;
     const isInTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
       links.isInTransit(peer, direction, sentAtMs) &&
       (nowMs - sentAtMs < waitMsMax || links.isCongested(peer));
     if (candidate !== this.#settings.self)
       return isInTransit(candidate, 'outbound') && !links.isSilent(candidate);
-    // Use `filter`, not `some`: `isInTransit` also triggers probes, so it must run for every peer.
-    const late = this.#proposer.awaitedPromisers;
-    return late.filter((id) => isInTransit(id, 'inbound')).length > 0;
+    // Use `filter`, not `some`: `isInTransit` also starts probing the link, so call it for every
+    // peer.
+    const awaited = this.#proposer.awaitedPromisers;
+    return awaited.filter((id) => isInTransit(id, 'inbound')).length > 0;
   }
 }

@@ -13,11 +13,11 @@ export type LinkDirection = 'outbound' | 'inbound';
  */
 export interface LinkView {
   /**
-   * True if a message may still be in transit. With `outbound`, the query is about the message that
-   * this replica sent at `sentAtMs`. With `inbound`, it is about the peer's immediate reply.
+   * True if a message may still be in transit. `outbound` asks about the message that this replica
+   * sent at `sentAtMs`. `inbound` asks about the peer's immediate reply to that message.
    *
-   * Call this only for a message that is late: the engine sends probes to the peer for as long as
-   * the calls continue.
+   * Call this only for a message that is late, because the replica sends probes to the peer for as
+   * long as the calls continue.
    */
   isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean;
   /** True if the peer has shown no sign of life for about an election timeout. */
@@ -26,7 +26,7 @@ export interface LinkView {
   isCongested(peer: ReplicaId): boolean;
 }
 
-/** For a protocol that runs without an engine: every late message counts as lost. */
+/** A `LinkView` without information about connections: every late message counts as lost. */
 export const instantLinks: LinkView = {
   isInTransit: () => false,
   isSilent: () => false,

@@ -6,8 +6,8 @@ import { ensures } from '@rsl/contracts';
 
 const windowBytesMin = 64 * 1024;
 const initialWindowBytes = 1024 * 1024;
-/** How long messages may queue. It is long enough to hide a pause of the disk or the event loop. */
-const queueMs = 200;
+/** The target queuing delay. It keeps the link busy during a pause of the disk or event loop. */
+const queueDelayMs = 200;
 /** This many messages may be in flight whatever the rate, so that the link never runs idle. */
 const messagesMin = 2;
 /** An upper bound on the header bytes that each message adds to a send queue. */
@@ -26,9 +26,9 @@ export class SendWindow {
   #timedAtMs = 0;
   /** The bytes in flight when the timed message was sent, including that message. */
   #timedBytes = 0;
-  #isTimedMessageUnqueued = false;
+  #wasTimedUnderLowLoad = false;
   #resentAtMs = -Infinity;
-  /** The round trip of a message that does not queue. */
+  /** The round-trip time without any queuing delay. */
   #baseRoundTripMs = Infinity;
   #lastRoundTripMs = 0;
   /** The lower of the last two round-trip times, because a lost message may inflate one of them. */
@@ -55,7 +55,7 @@ export class SendWindow {
     this.#timedPosition = count;
     this.#timedAtMs = nowMs;
     this.#timedBytes = this.#bytes;
-    this.#isTimedMessageUnqueued = count <= messagesMin || this.#bytes <= windowBytesMin;
+    this.#wasTimedUnderLowLoad = count <= messagesMin || this.#bytes <= windowBytesMin;
   }
 
   /** Removes the oldest `count` messages, or all if there are fewer. */
@@ -88,10 +88,10 @@ export class SendWindow {
     const sinceLastSendMs = Math.min(ms, nowMs - this.#resentAtMs);
     this.#roundTripMs = Math.min(sinceLastSendMs, this.#lastRoundTripMs);
     this.#lastRoundTripMs = sinceLastSendMs;
-    // A message that did not queue may also raise the base round-trip time. Otherwise a slower
-    // route would be mistaken for queuing.
-    if (this.#isTimedMessageUnqueued || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
-    const targetMs = this.#baseRoundTripMs + queueMs;
+    // The base round-trip time is normally the lowest seen. A message sent with little else in
+    // flight replaces it even if slower, so that a route change is not mistaken for queuing.
+    if (this.#wasTimedUnderLowLoad || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
+    const targetMs = this.#baseRoundTripMs + queueDelayMs;
     const allowedBytes = (this.#timedBytes / ms) * targetMs;
     // Shrink the window only after a slow round trip. After a fast one, a low `allowedBytes` only
     // means that little was being sent.

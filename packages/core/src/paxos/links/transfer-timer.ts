@@ -1,6 +1,6 @@
 /**
- * The timeout for a message that may take long to cross a link. Halfway through, the timer pauses
- * for as long as the message is in transit. The second half is left for the peer's answer.
+ * The timeout for a reply over a possibly slow connection. Halfway through, the timer pauses for as
+ * long as the message is still in transit. The second half is left for the peer's answer.
  */
 import type { ReplicaId } from '../membership.ts';
 import type { LinkDirection, LinkView } from './link-view.ts';
@@ -12,7 +12,7 @@ export class TransferTimer {
   #startMs = 0;
   #sentAtMs = 0;
   #wasInTransit = false;
-  /** How long the timer has been paused. Its owner may reset this sum. */
+  /** The total time for which the timer has been paused. The caller may reset it. */
   pausedMs = 0;
 
   constructor(links: LinkView, direction: LinkDirection) {
@@ -38,8 +38,8 @@ export class TransferTimer {
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // Do not pause the first time that `isInTransit` returns true. That result only means that no
-    // probe has returned yet, and must not delay a resend.
+    // `isInTransit` probes the connection, and returns true until the probe is answered. Its first
+    // result is thus no evidence of a slow transfer, so pause only from the second result on.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

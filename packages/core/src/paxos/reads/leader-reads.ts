@@ -1,6 +1,7 @@
 /**
- * The leader's side of linearizable reads in one ballot. Each heartbeat has a round number. Replies
- * from a quorum confirm leadership, so the leader may answer reads that arrived before that round.
+ * The leader's side of linearizable reads in one ballot. Each heartbeat has a round number. Once a
+ * quorum has replied to a round, the leader may answer the reads that arrived before it sent that
+ * round's heartbeat.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { Lease, type LeaseTerms } from './lease.ts';
@@ -8,7 +9,7 @@ import type { ReplicaId } from '../membership.ts';
 import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 
-/** A replica's request for a read index. `number` matches the reply to the request. */
+/** A replica's request for a read index. The reply echoes `number`. */
 export interface ReadIndexRequest {
   readonly from: ReplicaId;
   readonly number: number;
@@ -31,7 +32,7 @@ export class LeaderReads {
   readonly #quorum: Quorum;
   readonly #lastRepliedRound = new Map<ReplicaId, number>();
   /** When each member was last in contact: the send time of the newest heartbeat it replied to. */
-  readonly #contactMs = new Map<ReplicaId, number>();
+  readonly #lastContactMs = new Map<ReplicaId, number>();
   readonly #sentAtMsByRound = new Map<number, number>();
   #round = 0;
   #waitingReads: ReadIndexRequest[] = [];
@@ -41,7 +42,7 @@ export class LeaderReads {
     this.#self = self;
     this.#quorum = quorum;
     this.lease = new Lease(self, quorum, terms);
-    for (const voter of quorum.voters) this.#contactMs.set(voter, nowMs);
+    for (const voter of quorum.voters) this.#lastContactMs.set(voter, nowMs);
   }
 
   /** The round number of the last heartbeat sent. */
@@ -68,7 +69,7 @@ export class LeaderReads {
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
     // This does not extend the lease, which is measured from the heartbeats that requested it.
-    for (const voter of this.#quorum.voters) this.#contactMs.set(voter, nowMs);
+    for (const voter of this.#quorum.voters) this.#lastContactMs.set(voter, nowMs);
     ensures(() => this.quorumContactMs() >= nowMs, 'woken-1 the quorum timer restarts (L2)');
     ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2 waking renews no lease (Q2)');
   }
@@ -102,7 +103,7 @@ export class LeaderReads {
     requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
     const before = old(() => this.#lastRepliedRound.get(from) ?? 0);
     const sentAtMs = this.#sentAtMsByRound.get(round) ?? -Infinity;
-    this.#contactMs.set(from, Math.max(this.#contactMs.get(from) ?? -Infinity, sentAtMs));
+    this.#lastContactMs.set(from, Math.max(this.#lastContactMs.get(from) ?? -Infinity, sentAtMs));
     this.#lastRepliedRound.set(from, Math.max(this.#lastRepliedRound.get(from) ?? 0, round));
     ensures(
       () => (this.#lastRepliedRound.get(from) ?? -1) >= before,
@@ -143,7 +144,7 @@ export class LeaderReads {
   }
 
   lastContactMs(id: ReplicaId): number {
-    return this.#contactMs.get(id) ?? -Infinity;
+    return this.#lastContactMs.get(id) ?? -Infinity;
   }
 
   /** When this leader last had contact with a quorum, or Infinity if it is the only voter. */

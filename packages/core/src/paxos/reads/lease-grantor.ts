@@ -1,7 +1,7 @@
 /**
  * Grants leases to the leader. While a grant lasts, this replica does not campaign or send promises
- * to other proposers. It still votes in a higher ballot. That is safe because the leader of that
- * ballot must already have promises from a quorum of replicas that were not bound by a grant.
+ * to other proposers. It does still accept a 2a with a higher ballot. That is safe because the
+ * sender must already have promises from a quorum of replicas that were not bound by a grant.
  */
 import type { Timings } from '../../limits.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../ballot.ts';
@@ -21,7 +21,10 @@ export interface LeaseGrantorOptions {
 
 export class LeaseGrantor {
   readonly #options: LeaseGrantorOptions;
-  /** A lease granted before the restart, to an unknown holder, may last until this time. */
+  /**
+   * The latest time at which a lease granted before the restart can expire. The holder of that
+   * lease is unknown, so no proposer gets a promise until then.
+   */
   readonly #restartWaitUntilMs: number;
   /** The highest ballot to which a lease was granted. */
   #ballot: Ballot = zeroBallot;
@@ -49,12 +52,13 @@ export class LeaseGrantor {
   }
 
   /**
-   * Grants the lease that a heartbeat requests. The caller rejects ballots below the promise.
-   * The lease's duration is made durable first, so that a restarted replica knows how long to wait.
+   * Grants the lease that a heartbeat requests. The caller must have rejected ballots below the
+   * promise. The lease's duration is made durable before the grant is sent, so that a restarted
+   * replica knows how long to wait.
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
     if (leaseMs === 0 || leaseMs >= this.#options.timings.electionTimeoutMsMin) return;
-    // A deposed leader must not take over the grant held by a higher ballot.
+    // Ignore a deposed leader, which would otherwise take over its successor's grant.
     if (compareBallots(ballot, this.#ballot) < 0) return;
     this.#ballot = ballot;
     this.#untilMs = Math.max(this.#untilMs, nowMs + leaseMs);

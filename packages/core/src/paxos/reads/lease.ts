@@ -12,7 +12,10 @@ export interface LeaseTerms {
   readonly drift: number;
 }
 
-/** Allows for a system suspend that is too short to be detected by checking the wall clock. */
+/**
+ * The leader stops using its lease this much earlier, in case the system was suspended too briefly
+ * for a check of the wall clock to detect.
+ */
 export const suspendMarginMs = 10;
 
 export const leaseMsMax = 4_000;
@@ -31,10 +34,10 @@ export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
   (durationMs * (1 - drift)) / (1 + drift) - suspendMarginMs;
 
 /**
- * Tracks the followers' grants. While the lease is held, no quorum can have promised another
- * leader, so nothing is decided without this leader. Each heartbeat requests the lease. The
- * leader's timer starts when it sends the heartbeat, before any follower's timer starts. It is also
- * shorter than their timers, in case a follower's clock runs fast.
+ * Tracks the followers' grants. While the lease is held, no quorum can have made a promise to
+ * another leader, so nothing is decided without this leader. Each heartbeat requests the lease. The
+ * leader's timer starts when it sends the heartbeat, before any follower's timer starts. The
+ * leader's timer is also shorter, in case a follower's clock runs fast.
  */
 export class Lease {
   readonly #self: ReplicaId;

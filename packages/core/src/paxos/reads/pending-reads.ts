@@ -8,7 +8,7 @@ import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../ballot.
 import type { Outbox } from '../outbox.ts';
 import type { Slot } from '../slot.ts';
 
-/** The delay before resending a rejected request, so that a deposed leader causes no busy loop. */
+/** The delay before retrying a rejected request. It prevents a busy loop with a deposed leader. */
 const rejectionDelayMs = 10;
 
 export class PendingReads {
@@ -19,7 +19,7 @@ export class PendingReads {
   #ballot: Ballot = zeroBallot;
   /** The earliest time to retry after the current leader rejected a request. */
   #retryAtMs = -Infinity;
-  /** Reads that the leader has answered. They wait for `target` to be executed locally. */
+  /** Reads that the leader has answered. They wait until this replica executes slot `target`. */
   #answered: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
   #lastRequestNumber: number;
 

@@ -25,6 +25,7 @@ export class ReadIndex {
     this.#self = self;
     this.#proposer = proposer;
     this.#executor = executor;
+    // Request numbers start at a random value, so that replies from before a restart are ignored.
     this.#localReads = new PendingReads(timings.electionTimeoutMsMin, random.nextInt(2 ** 47));
   }
 
@@ -61,7 +62,8 @@ export class ReadIndex {
 
   /** Runs after every input. Sends and answers read requests, and emits reads that are ready. */
   advance(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
-    // Only one local request is in flight at a time, so loop to send the next after each answer.
+    // A leader answers its own requests, and has only one in flight at a time. Loop so that the
+    // next request is sent as soon as the previous one is answered.
     do this.#sendRequest(leader, nowMs, out);
     while (this.#serveRequests(nowMs, out));
     this.#localReads.emitReady(this.#executor.executedThrough, out);
@@ -75,9 +77,9 @@ export class ReadIndex {
   }
 
   /**
-   * Answers read requests, and returns true if it answered any. With a lease, it answers them all.
-   * Otherwise each request waits until a later heartbeat round has confirmed the leadership. Starts
-   * that round if needed.
+   * On the leader, answers read requests, and returns true if it answered any. With a lease, all
+   * requests are answered at once. Otherwise a request waits for a new round of heartbeats to
+   * confirm that this replica still leads, and this method starts that round.
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
     // Earlier leaders may have decided slots up to `barrier`, the last slot adopted in phase 1.

@@ -9,7 +9,7 @@ export class BacktrackingList<T> {
   readonly #previous: Int32Array;
   /** One bit per item, set while the item is taken (removed from the list). */
   readonly #takenBits: Uint32Array;
-  /** A stack with one entry per `take`: the highest index that was taken as of that call. */
+  /** A stack with one entry per taken item: the highest taken index just after its `take`. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {

@@ -14,9 +14,7 @@ export interface ResourceUsage {
   readonly longestQueueBytes: number;
 }
 
-/**
- * Limits on the total bytes of appended values. Above them, a real log fails and its replica stops.
- */
+/** Limits on the size of appended values. Exceeding one makes a real log fail. */
 export interface LogBounds {
   readonly appendBytesMax: number;
   /** The limit for the sum of all appends that are not durable yet. */

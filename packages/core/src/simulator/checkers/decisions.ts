@@ -40,7 +40,7 @@ export class DecisionChecker {
   readonly #memberships = new Map<number, Membership>();
   readonly #quorums = new Map<number, Quorum>();
   readonly #attempts = new Map<Slot, readonly Attempt[]>();
-  readonly #decided = new Map<Slot, Decision>();
+  readonly #decisions = new Map<Slot, Decision>();
   readonly #promised = new Map<number, Ballot>();
   /** The slot of the stop that ended each configuration. */
   readonly #stopSlots = new Map<number, Slot>();
@@ -59,7 +59,10 @@ export class DecisionChecker {
     return this.#quorums.get(number) ?? new Quorum(emptyMembership);
   }
 
-  /** The member list of each stop that has a vote, and so could be adopted by a later leader. */
+  /**
+   * The member list of each stop that could still take effect: the stop has a vote, and no other
+   * value has been decided in its slot.
+   */
   get possibleNextMembers(): readonly (readonly Member[])[] {
     return this.#votedStops
       .filter(
@@ -80,12 +83,12 @@ export class DecisionChecker {
   }
 
   decidedChecksumOf(slot: Slot): number | undefined {
-    return this.#decided.get(slot)?.checksum;
+    return this.#decisions.get(slot)?.checksum;
   }
 
   onProposed(ballot: Ballot, slot: Slot, checksum: number): void {
     this.#recordAttempt(ballot, slot, checksum);
-    const decided = this.#decided.get(slot);
+    const decided = this.#decisions.get(slot);
     if (decided === undefined || compareBallots(ballot, decided.ballot) < 0) return;
     check(decided.checksum === checksum, () => {
       const decision = `slot ${slot} was decided in ballot ${formatBallot(decided.ballot)}`;
@@ -105,7 +108,7 @@ export class DecisionChecker {
       case 'configuration':
         return this.#onConfiguration(member, record.membership);
       case 'decided-through':
-        check(this.#decided.has(record.slot) || record.slot === 0, () => {
+        check(this.#decisions.has(record.slot) || record.slot === 0, () => {
           return `replica ${member} marked undecided slot ${record.slot} as decided (P11)`;
         });
         return;
@@ -126,7 +129,7 @@ export class DecisionChecker {
     check(isSame, () => `replica ${member} has a different configuration ${number} (R2)`);
     if (existing !== undefined) return;
     check(this.#memberships.size === number - 1, () => `configuration ${number} is out of order`);
-    check(number === 1 || this.#decided.has(firstSlot - 1), () => {
+    check(number === 1 || this.#decisions.has(firstSlot - 1), () => {
       return `configuration ${number} starts after slot ${firstSlot - 1}, which is not decided`;
     });
     this.#memberships.set(number, membership);
@@ -143,8 +146,8 @@ export class DecisionChecker {
   }
 
   /**
-   * Checks that a replica that promised or voted is a voter, by replica ID and `store` (its log
-   * ID).
+   * Checks that a replica that promised or voted is a voter in the ballot's configuration. Both its
+   * replica ID and `store`, the ID of its log, must match the member's entry.
    */
   checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
@@ -171,12 +174,12 @@ export class DecisionChecker {
     if (isLatest && valueKindOf(value) === 'stop') this.#votedStops.push({ slot, value });
     if (this.#quorums.get(ballot.configuration)?.isMetBy(attempt.voters) !== true) return;
     if (slot > (this.#stopSlots.get(ballot.configuration) ?? Infinity)) return;
-    const decided = this.#decided.get(slot);
+    const decided = this.#decisions.get(slot);
     check(decided === undefined || decided.checksum === checksum, () => {
       return `a second value was decided for slot ${slot}, in ballot ${formatBallot(ballot)}`;
     });
     if (decided !== undefined) return;
-    this.#decided.set(slot, { ballot, checksum });
+    this.#decisions.set(slot, { ballot, checksum });
     if (valueKindOf(value) === 'stop') this.#onStop(slot, ballot.configuration);
     for (const other of this.#attempts.get(slot) ?? []) {
       if (compareBallots(other.ballot, ballot) > 0)
@@ -184,12 +187,15 @@ export class DecisionChecker {
     }
   }
 
-  /** A configuration's votes in slots after its stop have no effect, so forget those decisions. */
+  /**
+   * Records a decided stop, and forgets its configuration's decisions in later slots, which have no
+   * effect.
+   */
   #onStop(slot: Slot, configuration: number): void {
     this.#stopSlots.set(configuration, slot);
-    for (const [laterSlot, { ballot }] of this.#decided) {
+    for (const [laterSlot, { ballot }] of this.#decisions) {
       if (laterSlot > slot && ballot.configuration === configuration)
-        this.#decided.delete(laterSlot);
+        this.#decisions.delete(laterSlot);
     }
   }
 
@@ -205,7 +211,7 @@ export class DecisionChecker {
   }
 
   #checkDecided(slot: Slot, checksum: number, action: string): void {
-    const decided = this.#decided.get(slot);
+    const decided = this.#decisions.get(slot);
     check(decided !== undefined, () => `${action} slot ${slot} without a quorum of votes (P5)`);
     check(decided?.checksum === checksum, () => `${action} the wrong value in slot ${slot}`);
   }

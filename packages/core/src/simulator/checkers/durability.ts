@@ -99,7 +99,7 @@ export class DurabilityChecker {
     return this.#cachedKey.key;
   }
 
-  /** The lease duration must be durable, so that the sender honors its grant after a restart. */
+  /** Checks that the lease duration is durable, so that the grant is honored after a restart. */
   #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
     const leaseMs = this.#leaseDurationsMs.get(this.#ballotKey(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
@@ -115,7 +115,7 @@ export class DurabilityChecker {
     });
   }
 
-  /** Every vote in a 1b must be on disk, unless a later vote or a decided value has replaced it. */
+  /** Checks that each vote in a 1b is on disk, or was replaced by a later vote or decided value. */
   #checkReports(from: number, disk: MemoryDisk, { reports }: Phase1b): void {
     for (const report of reports) {
       if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
@@ -139,7 +139,9 @@ export class DurabilityChecker {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
-  /** Each slot that a 2b covers needs a vote in that ballot, a decided value or a snapshot. */
+  /**
+   * Checks that each acknowledged slot has a vote in that ballot, a decided value or a snapshot.
+   */
   #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
     const { disk, snapshotDisk } = disks;
     const bases = this.#bases.get(this.#ballotKey(ballot));
@@ -176,6 +178,6 @@ const hasVoteRecord = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
     (r) => r.kind === 'vote' && r.slot === slot && sameBallot(r.vote.ballot, ballot),
   );
 
-/** `stored` is undefined for a decided value, which has no ballot and supersedes any vote. */
+/** Compares two ballots. `stored` is undefined for a decided value, which supersedes any vote. */
 const isSameOrNewer = (stored: Ballot | undefined, ballot: Ballot): boolean =>
   stored === undefined || compareBallots(stored, ballot) >= 0;

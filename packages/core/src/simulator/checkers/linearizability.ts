@@ -149,7 +149,7 @@ interface Move<State> {
   readonly list: 'known' | 'unknown';
   readonly index: number;
   readonly state: State;
-  /** True for a valid read. If such a move exists, no other move from its node needs trying. */
+  /** True if the operation is a read. The search then tries no other move from the same node. */
   readonly isRead?: boolean;
 }
 
@@ -220,21 +220,20 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Yields the valid moves. An overwrite is not tried directly after an operation of unknown
-   * outcome. Omitting the unknown operation gives the same state, and keeps that operation
-   * available for a later move.
+   * Yields the valid moves. Skips an overwrite directly after an operation of unknown outcome,
+   * because the overwrite alone reaches the same state without using up that operation.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
-    const possible: Move<State>[] = [];
+    const knownMoves: Move<State>[] = [];
     for (const [index, operation] of this.#nextKnown()) {
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
       if (!ok) continue;
       // A read that is valid now can safely go next, because it does not change the state.
       if (this.#isRead(operation)) return yield { list: 'known', index, state, isRead: true };
-      possible.push({ list: 'known', index, state: after });
+      knownMoves.push({ list: 'known', index, state: after });
     }
-    yield* possible;
+    yield* knownMoves;
     yield* this.#unknownMovesFrom(state, isAfterUnknown);
   }
 

@@ -17,7 +17,7 @@ const batchBallotOffset = 16;
 export class PlacementChecker {
   readonly #exclusiveIds = new Set<number>();
   /** The slot of each ballot's `last` command, if the ballot has one. */
-  readonly #lastSlots = new Map<string, Slot>();
+  readonly #lastCommandSlots = new Map<string, Slot>();
   /** The number of `exclusive` and `last` commands that executed. */
   executedCount = 0;
 
@@ -36,17 +36,17 @@ export class PlacementChecker {
   onVote(slot: Slot, vote: Vote): void {
     if (this.#exclusiveIds.size === 0) return;
     const ballot = formatBallot(vote.ballot);
-    const lastSlot = this.#lastSlots.get(ballot) ?? Infinity;
+    const lastSlot = this.#lastCommandSlots.get(ballot) ?? Infinity;
     check(slot <= lastSlot, () => {
       return `ballot ${ballot} proposed slot ${slot} after its last command, in slot ${lastSlot}`;
     });
-    if (isNewLastCommand(vote)) this.#lastSlots.set(ballot, slot);
+    if (isNewLastCommand(vote)) this.#lastCommandSlots.set(ballot, slot);
   }
 }
 
 /**
- * Returns true if the vote is for a `last` command whose batch was created in the vote's ballot. A
- * later leader that adopts the batch in phase 1 may keep proposing.
+ * Returns true if the vote is for a `last` command whose batch was created in the vote's ballot.
+ * Other ballots are exempt, because a later leader that re-proposes the batch may keep proposing.
  */
 function isNewLastCommand({ ballot, value }: Vote): boolean {
   const { bytes } = value;

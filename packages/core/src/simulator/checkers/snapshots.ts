@@ -41,7 +41,7 @@ export class SnapshotChecker {
   /** The checksum of every saved state, keyed by its slot and a hash of its execution history. */
   readonly #savedChecksums = new Map<string, number>();
   /** The checksums of the states that replicas saved after a fault had made them diverge. */
-  readonly #unverifiedChecksums = new Set<number>();
+  readonly #divergedChecksums = new Set<number>();
   readonly #checkMeta: CheckMeta;
 
   constructor(checkMeta: CheckMeta = () => {}) {
@@ -74,10 +74,10 @@ export class SnapshotChecker {
         if (deviationOf(process.stateMachine) !== undefined) {
           // An injected fault has made this replica diverge, possibly after the state was captured.
           // Exempt the state from the checks, both now and when a replica loads it.
-          return void this.#unverifiedChecksums.add(summary.stateChecksum);
+          return void this.#divergedChecksums.add(summary.stateChecksum);
         }
         if (event === 'saved') return this.#onSaved(process.id, summary);
-        if (this.#unverifiedChecksums.has(summary.stateChecksum)) return;
+        if (this.#divergedChecksums.has(summary.stateChecksum)) return;
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;
         check(this.#savedChecksums.get(keyOf(summary)) === summary.stateChecksum, () => {
@@ -86,7 +86,7 @@ export class SnapshotChecker {
       });
   }
 
-  /** Replicas that have executed the same history must save the same bytes. */
+  /** Checks that replicas that have executed the same history save the same bytes. */
   #onSaved(id: number, summary: StateSummary): void {
     const expected = this.#savedChecksums.get(keyOf(summary)) ?? summary.stateChecksum;
     check(expected === summary.stateChecksum, () => {
@@ -105,7 +105,7 @@ export class SnapshotChecker {
     check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
   }
 
-  /** A durable snapshot must cover every truncated slot. */
+  /** Checks that a durable snapshot covers every truncated slot. */
   #onTruncate(process: SimProcess, before: Slot): void {
     const { disk, id, snapshotDisk } = process;
     if (before > disk.firstSlot) this.counts.truncations += 1;
@@ -132,9 +132,9 @@ export class SnapshotChecker {
 }
 
 /**
- * Undoes the injected corruption of the latest snapshot if no intact snapshot covers the truncated
- * slots. Does nothing if the loss is intended, as with the `snapshotLoss` fault, which first checks
- * that the group can recover.
+ * Keeps injected faults from destroying a replica's state by accident: if no intact snapshot covers
+ * the truncated slots, undoes the corruption of the latest snapshot. Does nothing if the loss is
+ * intended, as with the `snapshotLoss` fault.
  */
 function ensureIntactSnapshot(
   { snapshotDisk }: SimProcess,
@@ -146,8 +146,8 @@ function ensureIntactSnapshot(
 }
 
 /**
- * The allowed excess of snapshots. A save and a fetch may both commit before older snapshots are
- * discarded.
+ * How many snapshots a replica may hold above its limit. A save and a fetch may both commit before
+ * older snapshots are discarded.
  */
 const extraSnapshotsMax = 2;
 

@@ -1,7 +1,6 @@
 /**
  * Checks replicated time, the clock that state machines see. It must not exceed the highest time
- * that a quorum of wall clocks has reached. It may decrease only in a slot in which an operator's
- * `resetTime` takes effect.
+ * that a quorum of wall clocks has reached. Only an operator's `resetTime` may decrease it.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';
@@ -14,9 +13,7 @@ export class TimeChecker {
   /** Replicated time in the last slot that any replica has executed. */
   timeMs = 0;
   isResetRequested = false;
-  /**
-   * Returns the upper bound on replicated time according to one replica's clock. Default: no bound.
-   */
+  /** Returns the highest time that a replica's wall clock has shown, plus a tolerance. */
   timeMsMaxOf: (id: ReplicaId) => number = () => Infinity;
 
   /** Called once per slot, in order, with the quorum of that slot's configuration. */

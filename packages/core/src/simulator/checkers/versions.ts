@@ -1,6 +1,6 @@
 /**
- * Checks the group's application version: it never falls, it rises only to a version that every
- * voter has supported, and no replica executes a slot of a version that it does not support.
+ * Checks that the group's application version never falls, and rises only to a version that every
+ * voter has supported. Also checks that no replica executes a slot at an unsupported version.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';
@@ -37,7 +37,7 @@ export class VersionChecker {
   onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
     check(version === this.version || version <= this.versionMaxOf(quorum), () => {
-      return `the group's version rose to ${version} in slot ${slot}, which a voter never had`;
+      return `the group's version rose to ${version} in slot ${slot}, but a voter lacks it`;
     });
     this.version = version;
   }

@@ -1,8 +1,7 @@
 /**
- * Checks that replicas do not resend values needlessly. While no frames are lost, the total size of
- * the values sent on a link (from one replica to another) must stay close to their size without
- * duplicates. This applies to 2a messages, forwarded commands, catch-up replies and snapshot
- * chunks.
+ * Checks that replicas do not resend values needlessly. On a link (from one replica to another)
+ * that loses no frames, duplicates may add only a limited share to the bytes sent. The check
+ * applies to 2a messages, forwarded commands, catch-up replies and snapshot chunks.
  */
 import { u32At } from '../../codec/bytes.ts';
 import { readFrame } from '../../codec/frame.ts';
@@ -18,10 +17,8 @@ interface LinkUsage {
 }
 
 const sentToDistinctRatioMax = 1.5;
-/**
- * The number of extra resends allowed, because a sender needs time to notice that a link is slow.
- */
-const spareFrames = 2;
+/** Resends allowed on top of the ratio, as a sender needs time to notice that a link is slow. */
+const extraResendsMax = 2;
 const headChecksumOffset = 4;
 const headLengthOffset = 24;
 
@@ -30,10 +27,8 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals over all links for the whole run. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
-  /**
-   * For each link, the receiver's count of dropped frames when excess resends were last excused.
-   */
-  readonly #excusedDrops = new Map<string, number>();
+  /** For each link, the receiver's count of dropped frames when the limit was last exceeded. */
+  readonly #lastDropCounts = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
   /**
@@ -42,7 +37,7 @@ export class WastedBytesChecker {
    */
   start(droppedFramesOf: (id: ReplicaId) => number): void {
     this.#droppedFramesOf = droppedFramesOf;
-    this.#excusedDrops.clear();
+    this.#lastDropCounts.clear();
     this.#links = new Map();
   }
 
@@ -85,16 +80,17 @@ export class WastedBytesChecker {
     }
     link.largestFrameBytes = Math.max(link.largestFrameBytes, valueBytes);
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
-    if (sentBytes <= sentToDistinctRatioMax * distinctBytes + spareFrames * largestFrameBytes)
+    if (sentBytes <= sentToDistinctRatioMax * distinctBytes + extraResendsMax * largestFrameBytes)
       return;
-    // Excuse the resends if the receiver has dropped more frames, since those had to be resent.
+    // Reset the link's counts instead of failing if the receiver has dropped more frames, because
+    // dropped frames must be resent.
     const dropped = this.#droppedFramesOf(to);
-    if (dropped > (this.#excusedDrops.get(name) ?? 0)) {
-      this.#excusedDrops.set(name, dropped);
+    if (dropped > (this.#lastDropCounts.get(name) ?? 0)) {
+      this.#lastDropCounts.set(name, dropped);
       return void this.#links.delete(name);
     }
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
-    const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
+    const last = `the last frame has channel ${bytes[2]} and kind ${bytes[3]}`;
     throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);
   }
 

@@ -22,7 +22,7 @@ export class BandwidthFaults {
   #bytesPerSecond = Infinity;
 
   /** `commandBytesMax` is the size of the workload's largest commands. */
-  constructor(context: FaultContext, isFinite: boolean, commandBytesMax: number) {
+  constructor(context: FaultContext, isLimited: boolean, commandBytesMax: number) {
     const { network, world } = context;
     const random = context.random.fork('bandwidth');
     this.#context = context;
@@ -30,7 +30,7 @@ export class BandwidthFaults {
     this.#isShared = random.chance(70);
     const lowest = Math.max(bytesPerSecondMin, 16 * commandBytesMax);
     this.#normalBytesPerSecond = lowest * random.pick([1, 1, 4, 16]);
-    if (!isFinite) return;
+    if (!isLimited) return;
     this.#links = new SimulatedLinks({
       nowMs: () => world.nowMs,
       schedule: (delayMs, run) => world.schedule(delayMs, run),
@@ -56,7 +56,7 @@ export class BandwidthFaults {
       else links.setSenderRate(id, bytesPerSecond);
     }
     context.world.schedule(500 + random.nextInt(5_000), () => {
-      for (const sender of affected) this.#restore(sender);
+      for (const sender of affected) this.#restoreBandwidth(sender);
     });
   }
 
@@ -92,10 +92,10 @@ export class BandwidthFaults {
 
   #setBandwidth(bytesPerSecond: number): void {
     this.#bytesPerSecond = bytesPerSecond;
-    for (const sender of this.#context.allProcesses) this.#restore(sender);
+    for (const sender of this.#context.allProcesses) this.#restoreBandwidth(sender);
   }
 
-  #restore({ id }: SimProcess): void {
+  #restoreBandwidth({ id }: SimProcess): void {
     this.#links?.setSenderRate(id, this.#isShared ? this.#bytesPerSecond : Infinity);
     for (const peer of this.#context.allProcesses)
       this.#links?.setLinkRate(id, peer.id, this.#isShared ? Infinity : this.#bytesPerSecond);

@@ -62,10 +62,10 @@ export class ClockFaults {
    */
   async recover(runUntil: RunUntil): Promise<void> {
     const checker = this.#checker;
-    const wallsMs = this.#context.processes.map(({ machineClock }) => machineClock.wallMs());
-    const targetMs = Math.min(...wallsMs) - this.#toleranceMs;
+    const wallTimesMs = this.#context.processes.map(({ machineClock }) => machineClock.wallMs());
+    const targetMs = Math.min(...wallTimesMs) - this.#toleranceMs;
     await runUntil('replicated time to advance', () => checker.timeMs >= targetMs);
-    if (checker.timeMs > Math.max(...wallsMs) + dayMs) await this.#resetTime(runUntil);
+    if (checker.timeMs > Math.max(...wallTimesMs) + dayMs) await this.#resetTime(runUntil);
   }
 
   async #resetTime(runUntil: RunUntil): Promise<void> {

@@ -106,9 +106,9 @@ export class DiskFaults {
   }
 
   /**
-   * Shrinks the disks of one replica or all replicas. A log disk then barely fits its contents plus
-   * the space reserved for elections. To keep going, the replicas must save snapshots, truncate
-   * their logs and delete old snapshots.
+   * Shrinks the disks of one replica or all replicas, so that each log disk has little or no free
+   * space beyond the reserve for elections. To keep going, the replicas must save snapshots,
+   * truncate their logs and delete old snapshots.
    */
   #limitCapacity(victim: SimProcess, durationMs: number): void {
     const { processes, world } = this.#context;
@@ -202,7 +202,7 @@ export class DiskFaults {
     for (const [id, backup] of this.#backups) {
       this.#backups.delete(id);
       const victim = processes.find((process) => process.id === id);
-      // Rolling back a non-voter is harmless, so it would test nothing.
+      // Skip non-voters. Rolling one back is harmless, so it would test nothing.
       if (victim === undefined || !lossBudget.canLose(id) || !lossBudget.isVoter(id)) continue;
       const { disk, snapshotDisk } = backup;
       if (disk.store !== victim.disk.store || disk.position === victim.disk.position) continue;

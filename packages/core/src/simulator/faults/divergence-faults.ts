@@ -20,7 +20,7 @@ import type { FaultContext, RunUntil } from './fault-context.ts';
 export interface DivergenceFaultsOptions {
   readonly faultContext: FaultContext;
   readonly checkers: CheckerSet;
-  /** Lets any number of replicas deviate, instead of a minority. */
+  /** Lets any number of replicas deviate, not just a minority, and skips the check for progress. */
   readonly safetyOnly: boolean;
   readonly statusIntervalMs: number;
   readonly isMember: (process: SimProcess) => boolean;
@@ -61,7 +61,7 @@ export class DivergenceFaults {
   readonly #random: SeededRandom;
   /** For each deviation, the replicas that have had it at some time. */
   readonly #replicasByDeviation = new Map<string, Set<ReplicaId>>();
-  readonly #firstKinds = new Map<ReplicaId, Deviation['kind']>();
+  readonly #firstDeviationKinds = new Map<ReplicaId, Deviation['kind']>();
   /** The replicas that stopped with RSL_DIVERGED after the faults. They are not restarted. */
   readonly stopped = new Set<SimProcess>();
   /** True once the divergence round has started. */
@@ -74,7 +74,7 @@ export class DivergenceFaults {
 
   get counts(): DivergenceCounts {
     const count = (kind: Deviation['kind']): number =>
-      [...this.#firstKinds.values()].filter((other) => other === kind).length;
+      [...this.#firstDeviationKinds.values()].filter((other) => other === kind).length;
     return {
       results: count('other-result'),
       errors: count('other-error'),
@@ -91,7 +91,7 @@ export class DivergenceFaults {
   onDeviation(id: ReplicaId, { kind }: Deviation): void {
     const { faultContext } = this.#options;
     faultContext.recordFault('divergence', id);
-    if (!this.#firstKinds.has(id)) this.#firstKinds.set(id, kind);
+    if (!this.#firstDeviationKinds.has(id)) this.#firstDeviationKinds.set(id, kind);
     for (const process of faultContext.allProcesses) process.expectedErrorCodes.add('RSL_DIVERGED');
   }
 
@@ -108,12 +108,12 @@ export class DivergenceFaults {
   handleStop(process: SimProcess): boolean {
     const { checkers, faultContext } = this.#options;
     for (const other of faultContext.processes) this.observe(other);
-    const isOutvoted = [...this.#replicasByDeviation.values()].some((ids) =>
+    const hasQuorumDeviated = [...this.#replicasByDeviation.values()].some((ids) =>
       checkers.decisions.configurations.some((membership) => new Quorum(membership).isMetBy(ids)),
     );
-    if (deviationOf(process.stateMachine) === undefined && !isOutvoted) return false;
-    // A diverged replica stops using its snapshots even if its log is truncated. Tell the snapshot
-    // checker to allow the resulting gap.
+    if (deviationOf(process.stateMachine) === undefined && !hasQuorumDeviated) return false;
+    // A diverged replica stops using its snapshots, even if they are its only record of truncated
+    // slots. Tell the snapshot checker to allow that loss.
     process.snapshotDisk.isLossExpected = true;
     if (!faultContext.isFaultPhase) this.stopped.add(process);
     return true;
@@ -134,12 +134,12 @@ export class DivergenceFaults {
       await advance(this.#random.nextInt(1_000));
     }
     endFaults();
-    // Replicas first have to restart and to execute the slots that they have missed.
+    // Give the replicas time to restart and to execute the slots that they have missed.
     await advance((detectionIntervalsMax / 2) * statusIntervalMs);
     const findPair = (): string | undefined => this.#findDivergentPair();
     await runUntil('a verdict', () => !findPair(), (detectionIntervalsMax / 2) * statusIntervalMs);
     check(findPair() === undefined, () => `replicas ${findPair()} keep serving different states`);
-    await this.#checkRefusals();
+    await this.#checkReadsAreRefused();
     await this.#checkProgress();
   }
 
@@ -175,7 +175,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, 20);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Keep `copy` to one digit, so that the command's length does not change.
+      // Vary `copy` by victim. Keep it to one digit, so that the command's length does not change.
       const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));
@@ -204,7 +204,7 @@ export class DivergenceFaults {
   }
 
   /** Checks that a replica with a `diverged` alarm about itself refuses even local reads. */
-  async #checkRefusals(): Promise<void> {
+  async #checkReadsAreRefused(): Promise<void> {
     for (const { id, replica } of this.#members.filter(refusesReads)) {
       const slot = await replica?.barrier('local').catch(() => undefined);
       check(slot === undefined, () => `replica ${id} served a read despite its divergence alarm`);

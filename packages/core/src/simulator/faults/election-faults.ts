@@ -39,12 +39,10 @@ export class ElectionFaults {
   readonly #onFailure: (error: unknown) => void;
   readonly #vetoes = new Map<SimProcess, Refusal>();
   readonly #evictions = new Map<SimProcess, Refusal>();
-  /**
-   * The processes whose `canLead` hook returns false, each with its `startCount` when that began.
-   */
+  /** Maps each process vetoed by its `canLead` hook to its `startCount` when the veto began. */
   readonly #hookVetoes = new Map<SimProcess, number>();
   readonly #changedTimeouts = new Set<SimProcess>();
-  #stuck: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
+  #messageLoss: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
 
   constructor(
     context: FaultContext,
@@ -75,19 +73,19 @@ export class ElectionFaults {
    * Ends all faults except for changed priorities, because a group must work with any priorities.
    */
   heal(): void {
-    this.#stuck = undefined;
+    this.#messageLoss = undefined;
     for (const process of this.#context.allProcesses) {
       this.#liftVeto(process);
       this.#liftEviction(process);
       if (!this.#changedTimeouts.delete(process)) continue;
-      this.#call(process, (r) => r.setElectionTimeout(this.#timings.electionTimeoutMsMin));
+      this.#callReplica(process, (r) => r.setElectionTimeout(this.#timings.electionTimeoutMsMin));
     }
   }
 
   isLost(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
-    const stuck = this.#stuck;
-    if (stuck === undefined || this.#context.world.nowMs >= stuck.untilMs) return false;
-    return (stuck.lost === '2a' ? from : to) === stuck.id && hasKind(frame, stuck.lost);
+    const loss = this.#messageLoss;
+    if (loss === undefined || this.#context.world.nowMs >= loss.untilMs) return false;
+    return (loss.lost === '2a' ? from : to) === loss.id && hasKind(frame, loss.lost);
   }
 
   /**
@@ -120,14 +118,14 @@ export class ElectionFaults {
       if (this.#vetoes.has(process) || this.#hookVetoes.has(process)) continue;
       this.#context.recordFault('veto', process.id);
       if (random.chance(50)) this.#hookVetoes.set(process, process.startCount);
-      else this.#refuse(this.#vetoes, process, process.id, (r) => r.setCanLead(false));
+      else this.#applyRefusal(this.#vetoes, process, process.id, (r) => r.setCanLead(false));
       this.#context.world.schedule(random.nextInt(4_000), () => this.#liftVeto(process));
     }
   }
 
   #liftVeto(process: SimProcess): void {
     this.#hookVetoes.delete(process);
-    if (this.#vetoes.delete(process)) this.#call(process, (r) => r.setCanLead(true));
+    if (this.#vetoes.delete(process)) this.#callReplica(process, (r) => r.setCanLead(true));
   }
 
   /**
@@ -142,16 +140,16 @@ export class ElectionFaults {
     for (const process of this.#context.processes) {
       if (!random.chance(percent) || this.#evictions.has(process)) continue;
       const from = process.id !== id && random.chance(20) ? 'all' : [id];
-      this.#refuse(this.#evictions, process, id, (r) => r.withholdVotes(from));
+      this.#applyRefusal(this.#evictions, process, id, (r) => r.withholdVotes(from));
       this.#context.world.schedule(500 + random.nextInt(3_000), () => this.#liftEviction(process));
     }
   }
 
   #liftEviction(process: SimProcess): void {
-    if (this.#evictions.delete(process)) this.#call(process, (r) => r.withholdVotes([]));
+    if (this.#evictions.delete(process)) this.#callReplica(process, (r) => r.withholdVotes([]));
   }
 
-  #refuse(
+  #applyRefusal(
     refusals: Map<SimProcess, Refusal>,
     process: SimProcess,
     target: ReplicaId,
@@ -159,7 +157,7 @@ export class ElectionFaults {
   ): void {
     const refusal = { startCount: process.startCount, target, isInEffect: false };
     refusals.set(process, refusal);
-    this.#call(process, async (replica) => {
+    this.#callReplica(process, async (replica) => {
       await apply(replica);
       refusal.isInEffect = true;
     });
@@ -170,7 +168,7 @@ export class ElectionFaults {
     const priority = this.#random.nextInt(5) - 2;
     this.#context.recordFault('priorityChange', process.id);
     process.electionOptions = { ...process.electionOptions, priority };
-    this.#call(process, (r) => r.setPriority(priority));
+    this.#callReplica(process, (r) => r.setPriority(priority));
   }
 
   #changeTimeout(): void {
@@ -181,25 +179,29 @@ export class ElectionFaults {
     const process = this.#pickVictim();
     this.#context.recordFault('electionTimeoutChange', process.id);
     this.#changedTimeouts.add(process);
-    this.#call(process, (r) => r.setElectionTimeout(timeoutMs));
+    this.#callReplica(process, (r) => r.setElectionTimeout(timeoutMs));
   }
 
   #loseVotes(): void {
     const { nowMs } = this.#context.world;
     const [leader] = this.#context.leaders();
-    if (leader === undefined || nowMs < (this.#stuck?.untilMs ?? 0)) return;
+    if (leader === undefined || nowMs < (this.#messageLoss?.untilMs ?? 0)) return;
     this.#context.recordFault('stuckSlot', leader.id);
     const lost = this.#random.pick(['2a', '2b'] as const);
-    this.#stuck = { id: leader.id, lost, untilMs: nowMs + 1_000 + this.#random.nextInt(9_000) };
+    this.#messageLoss = {
+      id: leader.id,
+      lost,
+      untilMs: nowMs + 1_000 + this.#random.nextInt(9_000),
+    };
   }
 
   #pickVictim(): SimProcess {
     const leaders = this.#context.leaders();
-    const isLeader = leaders.length > 0 && this.#random.chance(60);
-    return this.#random.pick(isLeader ? leaders : this.#context.processes);
+    const picksLeader = leaders.length > 0 && this.#random.chance(60);
+    return this.#random.pick(picksLeader ? leaders : this.#context.processes);
   }
 
-  #call({ replica }: SimProcess, change: (replica: Replica) => Promise<void>): void {
+  #callReplica({ replica }: SimProcess, change: (replica: Replica) => Promise<void>): void {
     if (replica === undefined) return;
     change(replica).catch((error: unknown) => {
       if ((error as { code?: string }).code !== 'RSL_CLOSED') this.#onFailure(error);

@@ -29,7 +29,7 @@ export interface FaultContextOptions {
   readonly lossBudget: LossBudget;
   /** The processes that currently take part in the simulation, whether up or down. */
   readonly processes: readonly SimProcess[];
-  /** Includes spare replicas that may join later. Indexed by replica ID minus one. */
+  /** All processes, including spares that may join later. Indexed by replica ID minus one. */
   readonly allProcesses: readonly SimProcess[];
   readonly recordTrace: (line: string) => void;
 }
@@ -60,7 +60,7 @@ export class FaultContext {
     this.processes = options.processes;
     this.allProcesses = options.allProcesses;
     this.#recordTrace = options.recordTrace;
-    const snapshotRandom = options.random.fork('shelves at a crash');
+    const snapshotRandom = options.random.fork('shelves at a crash'); // An arbitrary seed label.
     this.#nextSnapshotRandomInt = (limit) => snapshotRandom.nextInt(limit);
   }
 

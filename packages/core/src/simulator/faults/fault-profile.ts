@@ -119,15 +119,23 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every run needs frequent fault events, which the kinds in `excluded` do not guarantee. Enable
+  // Every run needs frequent fault events, which `insufficientKinds` do not guarantee. Enable
   // crashes if no other kind is enabled.
-  const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
-  excluded.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
-  const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
+  const insufficientKinds = [
+    frameFaultKinds,
+    dataLossKinds,
+    snapshotFaultKinds,
+    membershipKinds,
+  ].flat();
+  insufficientKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
+  const hasEvents = kinds.some((kind) => profile[kind] > 0 && !insufficientKinds.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };
 }
 
-/** Applies the `faults` option. Throws RSL_INVALID_OPTION for an unknown kind or level. */
+/**
+ * Returns a random profile, overridden by the `faults` option. Throws RSL_INVALID_OPTION for an
+ * invalid kind or level.
+ */
 export function chooseFaultProfile(
   random: SeededRandom,
   faults: Partial<FaultProfile> | 'none',

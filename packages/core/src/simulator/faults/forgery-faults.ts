@@ -28,7 +28,7 @@ const stranger: PeerIdentity = { id: 999, store: 'feedfeedfeedfeed' };
 /** How long the attacker waits for replies. */
 const attackMs = 30;
 /** The size limit for a frame that carries neither values nor part of a snapshot. */
-const controlBytesMax = 64;
+const controlFrameBytesMax = 64;
 
 interface Attack {
   readonly attacker: PeerIdentity;
@@ -41,7 +41,7 @@ export class ForgeryFaults {
   readonly #configurations: () => readonly Membership[];
   readonly #random: SeededRandom;
   /** The latest frame of each message kind, including the kinds of protocol extensions. */
-  readonly #recorded = new Map<number, Uint8Array>();
+  readonly #recordedFrames = new Map<number, Uint8Array>();
   #attack: Attack | undefined;
 
   constructor(context: FaultContext, configurations: () => readonly Membership[]) {
@@ -55,7 +55,7 @@ export class ForgeryFaults {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
     if (attack?.attacker.id !== to || attack.victim.local.id !== from)
-      return void this.#recorded.set(wireCodeOf(frame), frame);
+      return void this.#recordedFrames.set(wireCodeOf(frame), frame);
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
     // Skip the check if the removed member may have been added again since the attack began.
     if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)
@@ -68,7 +68,8 @@ export class ForgeryFaults {
     const process = this.#random.pick(processes);
     const [victim] = network.transports.get(memoryAddress(process.id))?.endpoints.values() ?? [];
     const membership = this.#configurations().at(-1);
-    // Do not attack a replica without peers, because it trusts the first group that contacts it.
+    // Do not attack a replica that was started without a list of peers. By design, such a replica
+    // trusts the first group that contacts it.
     if (!victim || !membership || !process.replica || process.peers.length === 0) return;
     const removed = this.#removedMembers(process, victim, membership);
     const attacker = this.#random.pick([stranger, ...removed]);
@@ -105,10 +106,11 @@ export class ForgeryFaults {
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // Do not replay `store-version` as a removed member. A member is trusted to report on its own
-    // storage, and a false report harms only that member, if it is added again.
+    // Do not replay `store-version` when posing as a removed member. Replicas trust what a member
+    // reports about its own storage. A false report can harm only that member, and only if the
+    // member is later added again.
     const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
-    const replayed = [...this.#recorded].filter(([code]) => code !== skippedCode);
+    const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
       victim.receive(attacker.id, frame);
     world.schedule(attackMs, () => {
@@ -142,10 +144,11 @@ export class ForgeryFaults {
   }
 
   /**
-   * Returns the value of the last recorded 2a, if any. It is valid, but belongs to another slot.
+   * Returns the value of the last recorded 2a, if any. It is well-formed, so it makes a plausible
+   * forgery for another slot.
    */
   #recordedValues(): Value[] {
-    const frame = this.#recorded.get(codeOf(messageKinds['2a']));
+    const frame = this.#recordedFrames.get(codeOf(messageKinds['2a']));
     const message = frame === undefined ? undefined : readMessage(readFrame(frame));
     return message?.kind === '2a' ? [message.value] : [];
   }
@@ -194,7 +197,7 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent a removed member frame ${frame.channel}/${frame.kind}`;
   if (frame.channel === channels.bootstrap) return;
-  // Allow replies to connection probes, which the member sends while it fetches those slots. A
+  // Allow replies to connection probes, which a removed member sends while it fetches old slots. A
   // reply only echoes the probe's timestamp.
   if (readEngineMessage(frame)?.kind === 'link-echo') return;
   const message = readMessage(frame);
@@ -204,6 +207,6 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
   }
   // A message of a protocol extension must be small, unless it announces the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
-  const isSmall = bytes.length <= controlBytesMax;
+  const isSmall = bytes.length <= controlFrameBytesMax;
   check(frame.channel > channels.clients && (isSmall || isAnnouncement), () => problem);
 }

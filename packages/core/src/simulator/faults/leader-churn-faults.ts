@@ -28,7 +28,10 @@ export class LeaderChurnFaults {
     this.#network = network;
   }
 
-  /** Runs more often than the other fault injectors, so that it can crash a successor early. */
+  /**
+   * Advances the fault. It is called more often than the other injectors' `tick`, so that it can
+   * crash a successor just after the election.
+   */
   tick(): void {
     const { isFaultPhase, faultProfile, random, world } = this.#context;
     if (!isFaultPhase || faultProfile.leaderChurn === 0) return;
@@ -56,6 +59,7 @@ export class LeaderChurnFaults {
     if (nowMs - atMs > blockInboundAfterMs && remainingMs > 0)
       this.#network.isolate(id, remainingMs, 'in');
     const successor = this.#context.leaders().find((process) => process.id !== id);
+    // Wait for a successor until the isolation ends. Crash it with a 30% chance on each tick.
     if (successor === undefined ? remainingMs > 0 : random.chance(70)) return;
     if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000), random.nextInt(3));
     this.#network.healPartitions();

@@ -63,9 +63,7 @@ export class LossBudget {
     return this.#options.isUnlimited || lost.length <= Math.floor((keys.length - 1) / 2);
   }
 
-  /**
-   * Returns true if the latest configuration lists the replica, with its current store, as a voter.
-   */
+  /** Returns true if the replica's current store is a voter in the latest configuration. */
   isVoter(id: ReplicaId): boolean {
     const latest = [...this.#options.configurations()].at(-1);
     const key = this.#currentKeyOf(id);
@@ -118,10 +116,7 @@ export class LossBudget {
     this.#lastLossMs = this.#options.nowMs();
   }
 
-  /**
-   * Records that the replica has a new store. It cannot vote until a configuration lists that
-   * store.
-   */
+  /** Records that the replica has a new store, which cannot vote until a configuration lists it. */
   recordWipe(id: ReplicaId): void {
     this.#wiped.add(id);
   }

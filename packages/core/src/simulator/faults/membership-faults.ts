@@ -38,7 +38,7 @@ const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
 /**
- * The chance that `onNewConfiguration` destroys a replica, per level of the `replicaLoss` fault.
+ * The chance that `onNewConfiguration` destroys a replica is this times the `replicaLoss` level.
  */
 const immediateLossPercent = 20;
 /** The delay before a replica is destroyed: just long enough to announce a new configuration. */
@@ -184,9 +184,9 @@ export class MembershipFaults {
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
     // Restart some destroyed members with empty disks, and `renew` them with their new store IDs.
-    const returned = lost.filter(() => random.chance(30));
-    for (const id of returned) this.#activate(id);
-    if (returned.length > 0) return { renew: returned };
+    const restarted = lost.filter(() => random.chance(30));
+    for (const id of restarted) this.#activate(id);
+    if (restarted.length > 0) return { renew: restarted };
     const roll = random.nextInt(10);
     if (roll === 0) return { ...this.#addEdit(spares), remove: members };
     if (roll === 1) return { demote: [random.pick(voters)] };
@@ -241,7 +241,10 @@ export class MembershipFaults {
   }
 }
 
-/** Returns the voters that keep their store, and the IDs of voters that join with a new store. */
+/**
+ * Returns the voters after `edit` in two lists: the members that keep their store, and the IDs of
+ * the voters that are added or get a new store.
+ */
 function votersAfter(membership: Membership, edit: SimMembershipEdit): [Member[], ReplicaId[]] {
   const { add = [], demote = [], promote = [], remove = [], renew = [] } = edit;
   const voters = votersOf(membership);

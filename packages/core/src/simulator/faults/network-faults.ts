@@ -19,7 +19,10 @@ export class NetworkFaults {
   readonly #context: FaultContext;
   /** The time until which each direction is blocked. */
   readonly #blockedUntilMs = new Map<number, number>();
-  readonly #slowLinks = new Map<number, { readonly untilMs: number; readonly byMs: number }>();
+  readonly #slowLinks = new Map<
+    number,
+    { readonly untilMs: number; readonly extraDelayMs: number }
+  >();
 
   constructor(context: FaultContext) {
     this.#context = context;
@@ -85,7 +88,7 @@ export class NetworkFaults {
     const { random, faultProfile, world } = this.#context;
     const slow = this.#slowLinks.get(directionKey(from, to));
     let delayMs = 0.1 + random.nextInt(20) / 10;
-    if (slow !== undefined && slow.untilMs > world.nowMs) delayMs += slow.byMs;
+    if (slow !== undefined && slow.untilMs > world.nowMs) delayMs += slow.extraDelayMs;
     if (random.chance(frameFaultPercent.delay[faultProfile.delay])) {
       this.#context.recordFault('delay', from);
       delayMs += random.nextInt(1_500);
@@ -100,7 +103,7 @@ export class NetworkFaults {
 
   #maybeCrashSender(from: ReplicaId, frame: Uint8Array): void {
     const { random, faultProfile, world, allProcesses } = this.#context;
-    // Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel.
+    // Byte 2 of a frame is its channel (0 for Paxos), and byte 3 is the message kind.
     const needsDurability = frame[2] === 0 && kindsNeedingDurability.has(frame[3] ?? 0);
     if (faultProfile.crashAfterSend === 0 || !needsDurability) return;
     const sender = allProcesses[from - 1];
@@ -165,9 +168,15 @@ export class NetworkFaults {
     this.#context.recordFault('slowLink', id);
     for (const { id: other } of processes) {
       if (random.chance(50)) continue;
-      this.#slowLinks.set(directionKey(id, other), { untilMs, byMs: 5 + random.nextInt(400) });
+      this.#slowLinks.set(directionKey(id, other), {
+        untilMs,
+        extraDelayMs: 5 + random.nextInt(400),
+      });
       if (random.chance(50))
-        this.#slowLinks.set(directionKey(other, id), { untilMs, byMs: random.nextInt(400) });
+        this.#slowLinks.set(directionKey(other, id), {
+          untilMs,
+          extraDelayMs: random.nextInt(400),
+        });
     }
   }
 

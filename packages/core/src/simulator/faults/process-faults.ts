@@ -31,7 +31,7 @@ export class ProcessFaults {
     if (context.shouldInject('clockJump')) this.#jumpClock(context.pickVictim());
   }
 
-  /** Called before a process appends, sends or executes, to crash or block it at that moment. */
+  /** Randomly crashes or blocks a process just before it appends, sends or executes. */
   beforeEffect(process: SimProcess, effect: CrashPoint): void {
     const { random, faultProfile, isFaultPhase } = this.#context;
     if (!isFaultPhase || !process.isUp) return;

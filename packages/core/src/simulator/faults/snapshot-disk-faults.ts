@@ -21,7 +21,7 @@ export class SnapshotDiskFaults {
 
   constructor(context: FaultContext) {
     this.#context = context;
-    this.#random = context.random.fork('shelves');
+    this.#random = context.random.fork('shelves'); // An arbitrary label that seeds the stream.
   }
 
   tick(): void {
@@ -59,9 +59,7 @@ export class SnapshotDiskFaults {
     }
   }
 
-  /**
-   * Picks a random process. Favors those that are reading a snapshot, typically to send to a peer.
-   */
+  /** Picks a random process. Favors processes that have a snapshot open, usually to send it. */
   #pickVictim(): SimProcess {
     const { processes } = this.#context;
     const readers = processes.filter(({ snapshotDisk }) => snapshotDisk.openSlots.length > 0);
@@ -78,10 +76,7 @@ export class SnapshotDiskFaults {
     });
   }
 
-  /**
-   * Corrupts one snapshot, provided that the replica can still rebuild its state from its own
-   * disks.
-   */
+  /** Corrupts one snapshot, but only if the replica can still rebuild its state without peers. */
   #corruptOne(victim: SimProcess): void {
     const random = this.#random;
     const { disk, id, snapshotDisk } = victim;

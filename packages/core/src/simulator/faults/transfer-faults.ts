@@ -46,10 +46,11 @@ export class TransferFaults {
       to === id && random.chance(70)
         ? replica.campaign({ timeoutMs }).then(() => id)
         : replica.transferLeadership(to, { timeoutMs });
-    const end = this.#track(caller, `a transfer to ${to}`, timeoutMs);
+    const end = this.#watchForHang(caller, `a transfer to ${to}`, timeoutMs);
     const onLeader = (leader: number): void => {
       check(leader === (to ?? leader), () => `a transfer to ${to} resolved with ${leader}`);
-      // Require no heartbeat from the caller itself, which sends none if it is the only member.
+      // A heartbeat proves that a replica has led. The caller is exempt, because it sends no
+      // heartbeats if it is the only member.
       const hasLed = leader === id || this.#checkers.hasSentHeartbeat(leader);
       check(hasLed, () => `a transfer resolved with ${leader}, which has never led`);
       this.completedCount += 1;
@@ -71,14 +72,14 @@ export class TransferFaults {
   #close(victim: SimProcess): void {
     if (victim.replica === undefined) return;
     this.#context.recordFault('gracefulRestart', victim.id);
-    const end = this.#track(victim, 'a graceful close', closeMsMax);
+    const end = this.#watchForHang(victim, 'a graceful close', closeMsMax);
     void victim.close({ transfer: true }).then(end);
   }
 
   /**
    * Registers a call so that the checkers detect a hang. Returns a function that unregisters it.
    */
-  #track(process: SimProcess, description: string, timeoutMs: number): () => void {
+  #watchForHang(process: SimProcess, description: string, timeoutMs: number): () => void {
     const { calls } = this.#checkers;
     const deadlineMs = this.#context.world.nowMs + callDeadlineMs(timeoutMs);
     const call = calls.begin({ description, deadlineMs });

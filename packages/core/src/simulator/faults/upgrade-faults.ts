@@ -45,8 +45,8 @@ export class UpgradeFaults {
     const context = this.#context;
     const random = this.#random;
     if (context.shouldInject('versionChange', random)) {
-      // Relative to the group's version, -1 is a downgrade that comes too late, 0 is a downgrade
-      // that is still allowed, and 1 is an upgrade.
+      // Offset the group's version: -1 is an incompatible downgrade, 0 undoes an upgrade that the
+      // group has not adopted yet, and 1 is an upgrade.
       const version = Math.max(1, this.#checkers.versions.version + random.pick([-1, 0, 1, 1]));
       this.#restartSome('versionChange', (process) => (process.nextVersion = version));
     }
@@ -65,9 +65,11 @@ export class UpgradeFaults {
     if (!message.includes('application version')) return false;
     // Compare with the highest version that the group could have. `versions.version` may be stale,
     // because this replica may be the first to reach the slot that raises the version.
-    const possible = decisions.configurations.map((m) => versions.versionMaxOf(new Quorum(m)));
+    const possibleVersions = decisions.configurations.map((m) =>
+      versions.versionMaxOf(new Quorum(m)),
+    );
     const version = process.stateMachine?.version ?? 1;
-    if (version >= Math.max(...possible)) return false;
+    if (version >= Math.max(...possibleVersions)) return false;
     process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
     this.incompatibleStops += 1;
     return true;

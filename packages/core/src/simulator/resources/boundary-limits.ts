@@ -1,7 +1,7 @@
 /**
  * Picks extreme values for a replica's configurable (primary) limits. Commands of 16 MiB would make
- * a run too slow, so a run may be scaled down: one simulated byte then represents `scale` real
- * bytes. Scaling applies to the primary limits, the limits derived from them, and the log's bounds.
+ * a simulation too slow, so sizes may be scaled down: one simulated byte then represents `scale`
+ * real bytes. Scaling applies to all limits in bytes, including those of the log.
  */
 import {
   defaultPrimaryLimits,
@@ -50,8 +50,8 @@ export const logBoundsAt = (scale: number): LogBounds => ({
 });
 
 /**
- * Returns limits that are each at or near their minimum, maximum, default, or the size of the
- * largest command.
+ * Returns random limits. Each is at or near a boundary: its minimum, its maximum, its default, or
+ * the size of the largest command.
  */
 export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): Limits {
   const { scale } = sizes;

@@ -26,7 +26,8 @@ export interface BurstPhaseOptions {
 }
 
 /**
- * The target duration of a burst, which spans many resend intervals. Bandwidth is lowered to match.
+ * The target duration of a burst, chosen to span many resend intervals. The simulated bandwidth is
+ * lowered so that a burst takes about this long.
  */
 const burstMs = 1_500;
 /** Effectively no timeout, so that a stuck command fails the liveness check. */
@@ -48,7 +49,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const followers = running.filter(({ isLeader }) => !isLeader);
   const laggard = random.chance(50) ? followers.find(({ id }) => canStop(options, id)) : undefined;
   const forwarders = followers.filter((process) => process !== laggard && isFollower(process));
-  const origins = [...faultContext.leaders().slice(0, 1), ...forwarders.slice(-1)];
+  const burstTargets = [...faultContext.leaders().slice(0, 1), ...forwarders.slice(-1)];
   const bytes = Math.min(...running.map(({ limits }) => limits.commandBytesMax));
   const count = Math.ceil(burstCommandsMax(bytes) / 2);
   clients.isPaused = true;
@@ -66,8 +67,8 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
       pendingCount -= 1;
     }
   };
-  for (const origin of origins)
-    for (let i = 0; i < count; i += 1) clients.takeExtraTurn(origin, random, workload);
+  for (const target of burstTargets)
+    for (let i = 0; i < count; i += 1) clients.takeExtraTurn(target, random, workload);
   await runUntil('a burst of commands to complete', () => pendingCount === 0);
   if (laggard?.isUp === false && faultContext.processes.includes(laggard)) laggard.start();
   await options.awaitCatchUp();
@@ -76,7 +77,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = false;
 }
 
-/** Returns true if a quorum remains without this replica and the replicas that have lost data. */
+/** True if the other replicas still form a quorum, not counting those that have lost data. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
 

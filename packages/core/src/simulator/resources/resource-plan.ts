@@ -1,5 +1,6 @@
 /**
- * Decides whether a run has extreme (boundary) limits and finite bandwidth, and picks the limits.
+ * Decides whether a simulation run has extreme (boundary) limits and finite bandwidth, and picks
+ * the limits.
  */
 import { InvalidOptionError } from '../../errors/errors.ts';
 import type { Limits } from '../../limits.ts';
@@ -19,12 +20,12 @@ export interface ResourceOptions {
   /**
    * Sets the configurable limits to extreme values, and proposes bursts of commands with sizes
    * around `commandBytesMax`. Needs the default state machine and workload. By default, enabled for
-   * a fifth of the runs that use them.
+   * a fifth of the eligible runs.
    */
   readonly boundaryLimits?: boolean;
   /**
    * Limits the bandwidth between replicas, and checks for needless resends. Needs the default state
-   * machine and workload. By default, enabled for a fifth of the runs that use them.
+   * machine and workload. By default, enabled for a fifth of the eligible runs.
    */
   readonly finiteBandwidth?: boolean;
   /** Overrides limits on every replica, including limits that are normally computed from others. */
@@ -35,7 +36,10 @@ const enabledPercent = 20;
 
 export class ResourcePlan {
   readonly #overrides: Partial<Limits> | undefined;
-  /** The group's command size limit and scale. Undefined unless the run has boundary limits. */
+  /**
+   * The group's command size limit, and the factor by which the run scales all sizes down.
+   * Undefined unless the run has boundary limits.
+   */
   readonly sizes: GroupSizes | undefined;
   readonly finiteBandwidth: boolean;
   readonly logBounds: LogBounds;
@@ -46,20 +50,22 @@ export class ResourcePlan {
    */
   constructor(
     options: ResourceOptions & { readonly faults?: Partial<FaultProfile> | 'none' },
-    hasBuiltInMachine: boolean,
+    hasDefaultMachine: boolean,
     parentRandom: SeededRandom,
   ) {
     const random = parentRandom.fork('resources');
     for (const name of ['boundaryLimits', 'finiteBandwidth'] as const) {
-      if (options[name] === true && !hasBuiltInMachine)
+      if (options[name] === true && !hasDefaultMachine)
         throw new InvalidOptionError(name, 'needs the default state machine and workload');
     }
     const faults = options.faults === 'none' ? {} : (options.faults ?? {});
-    const hasOwnLimits = options.limits !== undefined || (faults.limitsChange ?? 0) > 0;
-    const drawsLimits = random.chance(enabledPercent) && !hasOwnLimits;
-    const drawsBandwidth = random.chance(enabledPercent) || (faults.bandwidthDrop ?? 0) > 0;
-    const { boundaryLimits = hasBuiltInMachine && drawsLimits } = options;
-    this.finiteBandwidth = options.finiteBandwidth ?? (hasBuiltInMachine && drawsBandwidth);
+    const hasCustomLimits = options.limits !== undefined || (faults.limitsChange ?? 0) > 0;
+    const defaultsToBoundaryLimits = random.chance(enabledPercent) && !hasCustomLimits;
+    const defaultsToFiniteBandwidth =
+      random.chance(enabledPercent) || (faults.bandwidthDrop ?? 0) > 0;
+    const { boundaryLimits = hasDefaultMachine && defaultsToBoundaryLimits } = options;
+    this.finiteBandwidth =
+      options.finiteBandwidth ?? (hasDefaultMachine && defaultsToFiniteBandwidth);
     this.sizes = boundaryLimits ? randomGroupSizes(random) : undefined;
     this.logBounds = logBoundsAt(this.sizes?.scale ?? 1);
     this.#overrides = options.limits;
@@ -78,8 +84,8 @@ export class ResourcePlan {
     const { sizes } = this;
     if (sizes !== undefined) return { ...randomBoundaryLimits(random, sizes), ...this.#overrides };
     const drawn = randomLimits(random);
-    // With finite bandwidth, make the log queue fit four commands. The frames of a burst then
-    // arrive one by one, and an unrealistically small queue would drop all but one of them.
+    // With finite bandwidth, the frames of a burst arrive one by one, and an unrealistically small
+    // log queue would drop all but one of them. Make the queue fit at least four commands.
     const bytesMin = this.finiteBandwidth ? 4 * (drawn.commandBytesMax ?? 0) : 0;
     const logQueueBytesMax = Math.max(bytesMin, drawn.logQueueBytesMax ?? 0);
     return { ...drawn, logQueueBytesMax, ...this.#overrides };

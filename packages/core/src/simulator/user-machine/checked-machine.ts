@@ -1,6 +1,7 @@
 /**
  * Wraps the user's state machine on one simulated replica, and passes every call through a
- * `MachineChecker`. A *step* is one batch of commands or one call of a hook.
+ * `MachineChecker`. A *step* is one batch of commands or one call of a hook. A *finding* is a
+ * failed check.
  */
 import type { MachineInstance } from '../../machine/define-machine.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -13,7 +14,7 @@ import {
   type StepRecord,
   type Subject,
 } from './machine-checker.ts';
-import { chunksOf, SavedState, unsavedStateFinding } from './saved-state.ts';
+import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 
 export class CheckedMachine implements StateMachine, Subject {
@@ -95,9 +96,7 @@ export class CheckedMachine implements StateMachine, Subject {
     return this.#reportErrors(() => readWakeTime(this.instance));
   }
 
-  /**
-   * Saves the state. Checks that commands executed between the chunks do not affect the snapshot.
-   */
+  /** Saves the state. Checks that commands executed during the save do not affect the snapshot. */
   *save(): Iterable<Uint8Array> {
     const slot = this.#slot;
     const expected = this.#reportErrors(() =>
@@ -112,7 +111,7 @@ export class CheckedMachine implements StateMachine, Subject {
         yield chunk;
       }
     } catch (cause) {
-      this.#onFinding(unsavedStateFinding(cause));
+      this.#onFinding(snapshotFailureFinding(cause));
       throw cause;
     }
     this.#reportErrors(() => {
@@ -141,8 +140,8 @@ export class CheckedMachine implements StateMachine, Subject {
       if (failure !== undefined) throw failure;
       this.#checker.checkRestore(this, loaded);
     });
-    // Forget the slot from `slotOf`, which is only good enough for error messages. The same state
-    // can occur in several slots.
+    // Reset `#slot`. The value from `slotOf` was only a guess for error messages, because the same
+    // state can occur in several slots.
     this.#slot = 0;
   }
 

@@ -12,7 +12,7 @@ import type { AnyOptions } from './options.ts';
 type Generate = AnyOptions['command'];
 type Kind = 'command' | 'query';
 
-/** If the schemas reject this many commands in a row, the generator is considered useless. */
+/** The simulation fails if the schemas reject this many generated commands in a row. */
 const attemptsMax = 1_000;
 
 /**
@@ -56,8 +56,8 @@ const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
   });
 
 /**
- * Generates and encodes a command, retrying until its schema accepts it. Throws a `Finding` on
- * failure.
+ * Generates commands until one passes schema validation, and returns its encoding. On failure,
+ * throws a `Finding`: an error that the simulation reports to the user.
  */
 export function generateCommand(
   generator: Generate,

@@ -11,7 +11,7 @@ import type { SeededRandom } from '../../testing/seeded-random.ts';
 import { Finding, show, showError } from './failure.ts';
 import { generateQuery } from './generators.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
-import { SavedState, unsavedStateFinding } from './saved-state.ts';
+import { SavedState, snapshotFailureFinding } from './saved-state.ts';
 import {
   checkResult,
   exceptionFinding,
@@ -49,8 +49,11 @@ export interface StepRecord {
   query?: { readonly call: Uint8Array; readonly answer: Observed<Uint8Array> };
 }
 
-/** The average budget per slot for comparing states. Larger states are compared less often. */
+/**
+ * How many bytes of state to compare per slot on average. Larger states are compared less often.
+ */
 const comparedBytesPerSlot = 1_024;
+/** The percentage of slots after which a random query is run. */
 const queryPercent = 50;
 const shownCommandsMax = 10;
 
@@ -63,7 +66,7 @@ export class MachineChecker {
   /**
    * The remaining budget for comparing states. It starts high, so that early slots are compared.
    */
-  #creditBytes = 64 * comparedBytesPerSlot;
+  #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
   /** Warnings from the machine's development checks. They do not fail the run. */
   readonly warnings = new Set<string>();
   queryCount = 0;
@@ -79,47 +82,47 @@ export class MachineChecker {
     try {
       return this.#machine.create({ checks: true, onWarning });
     } catch (cause) {
-      if (cause instanceof UnsupportedValueError) throw unsavedStateFinding(cause);
+      if (cause instanceof UnsupportedValueError) throw snapshotFailureFinding(cause);
       throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
     }
   }
 
   /** Runs and checks a step on one replica. Returns the step's record and results. */
   takeStep(subject: Subject, key: string, step: Step, live: boolean): [StepRecord, Result[]] {
-    const isFirst = !this.#records.has(key);
+    const isFirstRun = !this.#records.has(key);
     const record = this.#records.get(key) ?? { step };
     this.#records.set(key, record);
     const results = runStep(step, subject.instance, live);
     this.#compareResults(subject, record, results);
     // Check the state only at the end of a slot, because queries and snapshots see it only then.
-    if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirst);
+    if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirstRun);
     return [record, results];
   }
 
-  #checkSlot(subject: Subject, record: StepRecord, isFirst: boolean): void {
-    if (isFirst) {
-      this.#creditBytes += comparedBytesPerSlot;
-      record.comparesState = this.#creditBytes > 0;
+  #checkSlot(subject: Subject, record: StepRecord, isFirstRun: boolean): void {
+    if (isFirstRun) {
+      this.#comparisonBudgetBytes += comparedBytesPerSlot;
+      record.comparesState = this.#comparisonBudgetBytes > 0;
     }
     const saved = record.comparesState === true ? this.compareState(subject, record) : undefined;
-    if (isFirst) this.#creditBytes -= saved?.byteLength ?? 0;
+    if (isFirstRun) this.#comparisonBudgetBytes -= saved?.byteLength ?? 0;
     this.#compareWakeTime(subject, record);
     if (!subject.isMigrated) return;
     const when = `after slot ${record.step.context.slot}`;
-    this.#checkInvariant(subject, when, isFirst ? saved : undefined);
-    if (isFirst) this.#recordQuery(subject, record, saved);
+    this.#checkInvariant(subject, when, isFirstRun ? saved : undefined);
+    if (isFirstRun) this.#recordQuery(subject, record, saved);
     else this.#repeatQuery(subject, record);
   }
 
   #compareResults(subject: Subject, record: StepRecord, results: readonly Result[]): void {
     const { instance } = subject;
-    const isFirst = record.results === undefined;
+    const isFirstRun = record.results === undefined;
     const first = (record.results ??= observe(subject, results));
     for (const [i, { bytes }] of results.entries()) {
       const call = record.step.commands[i] as Uint8Array;
-      if (isFirst) checkResult(instance, call, bytes);
+      if (isFirstRun) checkResult(instance, call, bytes);
       else
-        this.#compareBytes(
+        this.#compareCallResult(
           subject,
           record,
           call,
@@ -129,7 +132,7 @@ export class MachineChecker {
     }
   }
 
-  #compareBytes(
+  #compareCallResult(
     subject: Subject,
     record: StepRecord,
     call: Uint8Array,
@@ -139,10 +142,10 @@ export class MachineChecker {
     const { instance } = subject;
     const { value: expected = new Uint8Array(0) } = first;
     if (Buffer.compare(expected, result) === 0) return;
-    throw this.#mismatchFinding(subject, record, first, ([there, here]) => {
+    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
       const [value, other] = [expected, result].map((bytes) => showResult(instance, bytes));
       const source = showEncodedCall(instance, call);
-      return `the result of ${source} is ${value} ${there}, but ${other} ${here}`;
+      return `the result of ${source} is ${value} ${onFirst}, but ${other} ${onThis}`;
     });
   }
 
@@ -163,15 +166,15 @@ export class MachineChecker {
     const wakeAtMs = readWakeTime(subject.instance);
     const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
     if (Object.is(first.value, wakeAtMs)) return;
-    throw this.#mismatchFinding(subject, record, first, ([there, here]) => {
-      return `wakeAtMs returns ${show(first.value)} ${there}, but ${show(wakeAtMs)} ${here}`;
+    throw this.#mismatchFinding(subject, record, first, ([onFirst, onThis]) => {
+      return `wakeAtMs returns ${show(first.value)} ${onFirst}, but ${show(wakeAtMs)} ${onThis}`;
     });
   }
 
   /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Use another name, because the production build check would mistake a call to `invariant` for
-    // a leftover development assertion.
+    // Rename `invariant`. The check of the production build would mistake a call by that name for a
+    // development assertion that was not stripped.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const failed = `The invariant failed on replica ${replica} ${when}`;
@@ -206,12 +209,12 @@ export class MachineChecker {
   #repeatQuery(subject: Subject, record: StepRecord): void {
     if (record.query === undefined) return;
     const { answer, call } = record.query;
-    this.#compareBytes(subject, record, call, answer, runQuery(subject.instance, call));
+    this.#compareCallResult(subject, record, call, answer, runQuery(subject.instance, call));
   }
 
   /**
-   * Checks that a replica that has just restored `loaded` has that state and satisfies the
-   * invariant.
+   * Checks that a replica's state equals `loaded`, the snapshot that it has just restored, and that
+   * the state satisfies the invariant.
    */
   checkRestore(subject: Subject, loaded: SavedState): void {
     const restored = SavedState.of(subject.instance);
@@ -242,9 +245,9 @@ export class MachineChecker {
     first: Observed<unknown>,
     describe: (labels: readonly [string, string]) => string,
   ): Finding {
-    const there = labelOf(first);
-    const here = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
-    const difference = `at slot ${record.step.context.slot}, ${describe([there, here])}`;
+    const onFirst = labelOf(first);
+    const onThis = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
+    const difference = `at slot ${record.step.context.slot}, ${describe([onFirst, onThis])}`;
     if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
       return new Finding(
         'snapshot',

@@ -65,7 +65,7 @@ export interface CommandCounts {
 export interface MachineReport<M = Machine> {
   readonly seeds: readonly number[];
   readonly simulatedMs: number;
-  /** The counts of each of the machine's commands, including those that were never generated. */
+  /** The counts for every command of the machine, including commands that were never generated. */
   readonly commands: Readonly<Record<keyof Commands<M>, CommandCounts>>;
   readonly queries: number;
   /** How often a replica restored a snapshot, its own or a peer's. */

@@ -6,9 +6,7 @@ import { propertyPath } from '../../values/contents.ts';
 import { StateLoader } from '../../values/state-codec.ts';
 import { Finding, show, showError } from './failure.ts';
 
-/**
- * The size of the largest state whose bytes are kept. Larger states keep only a checksum and size.
- */
+/** For a state larger than this, only the checksum and size are kept. */
 const keptBytesMax = 1024 * 1024;
 
 export class SavedState {
@@ -21,7 +19,7 @@ export class SavedState {
     try {
       for (const chunk of chunksOf(instance)) saved.add(chunk);
     } catch (cause) {
-      throw unsavedStateFinding(cause);
+      throw snapshotFailureFinding(cause);
     }
     return saved;
   }
@@ -48,7 +46,7 @@ export class SavedState {
   }
 }
 
-export const unsavedStateFinding = (cause: unknown): Finding =>
+export const snapshotFailureFinding = (cause: unknown): Finding =>
   new Finding('snapshot', `The state does not survive a snapshot: ${showError(cause)}`, { cause });
 
 /** Saves the state. The cast is safe because a machine from `defineMachine` saves synchronously. */
@@ -56,14 +54,14 @@ export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>
   instance.save(instance.version ?? 1) as Iterable<Uint8Array>;
 
 /** Decodes an instance of any class as a plain object that shows the class's name. */
-class AnyClasses extends ClassTable {
+class PlainObjectClassTable extends ClassTable {
   override instantiate(name: string): object {
     return Object.defineProperty({}, Symbol.toStringTag, { value: name });
   }
 }
 
 function decode(chunks: readonly Uint8Array[]): unknown {
-  const loader = new StateLoader(new AnyClasses());
+  const loader = new StateLoader(new PlainObjectClassTable());
   for (const chunk of chunks) loader.add(chunk);
   return loader.end().state;
 }
@@ -81,10 +79,11 @@ function findDifference(state: unknown, otherState: unknown): Pair | undefined {
     visited.add(value);
     const [parts, otherParts] = [partsOf(value), partsOf(other)];
     if (parts.length !== otherParts.length) return pair;
-    for (const [i, [step, part]] of parts.entries()) {
-      const [otherStep, otherPart] = otherParts[i] as Part;
-      if (step !== otherStep) return [`entry ${i} of ${path}`, path + step, path + otherStep];
-      pairs.push([path + step, part, otherPart]);
+    for (const [i, [accessor, part]] of parts.entries()) {
+      const [otherAccessor, otherPart] = otherParts[i] as Part;
+      if (accessor !== otherAccessor)
+        return [`entry ${i} of ${path}`, path + accessor, path + otherAccessor];
+      pairs.push([path + accessor, part, otherPart]);
     }
   }
   return undefined;
@@ -94,7 +93,7 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 const typeOf = (object: object): string => Object.prototype.toString.call(object);
 
 /** A value inside an object, and the expression that accesses it, such as `.name` or `[0]`. */
-type Part = readonly [step: string, value: unknown];
+type Part = readonly [accessor: string, value: unknown];
 
 function partsOf(object: object): Part[] {
   if (object instanceof Date) return [['.getTime()', object.getTime()]];

@@ -126,10 +126,10 @@ function toFinding(cause: unknown, executedCount: number): Finding {
   return new Finding('replication', message, { cause });
 }
 
-/** The maximum number of rounds of faults that a run uses to satisfy `isCovered`. */
+/** A run repeats its round of faults until `hasEnoughCoverage`, but at most this many times. */
 const roundsMax = 10;
 
-const isCovered = ({ executed, snapshots }: SimulationReport): boolean =>
+const hasEnoughCoverage = ({ executed, snapshots }: SimulationReport): boolean =>
   executed >= 150 && snapshots.fetches > 0 && snapshots.installs + snapshots.loads > 0;
 
 function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
@@ -158,7 +158,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       electionTimeoutMsMin: 400,
       candidateTimeoutMsMin: 200,
     },
-    canStop: (report) => report.rounds >= roundsMax || isCovered(report),
+    canStop: (report) => report.rounds >= roundsMax || hasEnoughCoverage(report),
   };
 }
 

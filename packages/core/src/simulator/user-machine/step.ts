@@ -21,7 +21,8 @@ export interface Step {
 }
 
 /**
- * Copies a slot's context. `requestSnapshot` does nothing, because the step may be replayed later.
+ * Copies a slot's context. The copy's `requestSnapshot` does nothing, because the step may be
+ * replayed later.
  */
 export const contextOf = ({ slot, timeMs, version }: SlotContext): Step['context'] => {
   return { slot, timeMs, version, requestSnapshot: () => {} };
@@ -52,15 +53,15 @@ export function stepOfBatch(batch: Batch): Step {
   };
 }
 
-/** The encoded result of a command and, if that is an ApplicationError, its code. */
+/** The encoded result of a command, and the error code if the command threw an ApplicationError. */
 export interface Result {
   readonly bytes: Uint8Array;
   readonly errorCode: string | undefined;
 }
 
 /**
- * Runs a step and returns the results of its commands. Throws a `Finding` on an unexpected
- * exception.
+ * Runs a step and returns the results of its commands. On an unexpected exception, throws a
+ * `Finding`: an error that the simulation reports to the user.
  */
 export function runStep(step: Step, instance: MachineInstance, live: boolean): Result[] {
   const results: Result[] = [];
