@@ -164,8 +164,8 @@ const replies = inFile(
       name: 'advances the watermark over a gap',
       rule: 'P6',
       find:
-        'while (this.#isDecidedOrVoted(ballot, through + 1)) ' +
-        'through = this.#endOfBacklogRange(through + 1);',
+        'while (this.#isDecidedOrVoted(ballot, through + 1))\n' +
+        '      through = this.#endOfBacklogRange(through + 1);',
       replace:
         'for (const [slot, vote] of this.#votes)\n' +
         '      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);',

@@ -29,12 +29,11 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
   const drawChart = (
     id: string,
-    labels: readonly [x: string, y: string, ...series: string[]],
+    [xLabel, yLabel, ...seriesNames]: readonly [x: string, y: string, ...series: string[]],
     columns: readonly (readonly number[])[],
     scales: uPlot.Scales,
     xAxisOptions: Partial<uPlot.Axis> = {},
   ): void => {
-    const [xLabel, yLabel, ...seriesNames] = labels;
     const series = seriesNames.map((label, i) => {
       const stroke = colors[i % colors.length] ?? '';
       return { label, stroke, width: 2, points: { show: (columns[0]?.length ?? 0) < 30 } };

@@ -159,14 +159,13 @@ export function createEngine(
   );
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
-  const detectSuspends = lease !== undefined;
   const engine: LocalEngine = new LocalEngine({
     ...common,
     ...deps,
     log,
     recovered,
     makeProtocol,
-    detectSuspends,
+    detectSuspends: lease !== undefined,
     support,
     userData,
     election,
