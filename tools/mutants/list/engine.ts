@@ -193,6 +193,12 @@ const batcher = inFile(
       replace: 'proposals.requeueFromOlderBallots(leader?.ballot ?? execution.highestBatchBallot);',
     },
     {
+      name: 'fills a forwarded frame beyond the room that the leader granted',
+      rule: 'L6',
+      find: 'Math.min(bytesMax, this.#batchBytesMax)',
+      replace: 'Math.max(bytesMax, this.#batchBytesMax)',
+    },
+    {
       name: 'does not propose an initial batch as a new leader',
       rule: 'P9, L6',
       find: 'const isFirst = !sameBallot(ballot, this.#lastBallot);',

@@ -94,7 +94,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
       return { isLeader: replica.status().state === 'leader', commandCount, checksum };
     },
     metrics: (metricsOptions) => replica.metrics(metricsOptions),
-    proposeMany: (commands, results) => replica.proposeMany(commands, results),
+    proposeMany: (...args) => replica.proposeMany(...args),
   };
 }
 

@@ -87,8 +87,8 @@ export class Batcher {
       limits,
       {
         runId: proposals.runId,
-        takeSegments: (ballot, commandsMax) =>
-          proposals.takeSegments(ballot, commandsMax, this.#batchBytesMax),
+        takeSegments: (ballot, commandsMax, bytesMax) =>
+          proposals.takeSegments(ballot, commandsMax, Math.min(bytesMax, this.#batchBytesMax)),
       },
       send,
       options.links,

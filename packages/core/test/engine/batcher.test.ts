@@ -1,8 +1,8 @@
 /** Tests Batcher: forwarding across leader changes, empty batches, leader time and timers. */
 import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
-import { encodeSegment } from '../../src/codec/segment.ts';
-import type { EngineMessage } from '../../src/codec/engine-codec.ts';
+import { checkSegments, encodeSegment } from '../../src/codec/segment.ts';
+import type { EngineMessage, ForwardMessage } from '../../src/codec/engine-codec.ts';
 import { Batcher, type GroupView } from '../../src/engine/batcher.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
@@ -87,6 +87,32 @@ test('does not resend a command to a new leader while the first attempt may exec
   follow(ballot(2, 3));
   expect(describeSent(sent)).toEqual(['forward 2', 'forward 3']);
 });
+
+test.each([1, 500, 4_000])(
+  'forwards all commands in order, given %i bytes of room',
+  (roomBytes) => {
+    const { batcher, follow, proposals, sent } = createFixture();
+    const leaderBallot = ballot(1, 2);
+    const commands = Array.from({ length: 100 }, (_, i) => new Uint8Array(i === 50 ? 9_000 : 100));
+    follow(leaderBallot);
+    proposals.add(commands, listener, Infinity);
+    const sequences: number[] = [];
+    for (let received = 0; sequences.length < commands.length; received = sent.length) {
+      const ack = { ballot: leaderBallot, runId: 1, received, roomBytes };
+      batcher.onMessage(2, { kind: 'forward-ack', ...ack });
+      follow(leaderBallot);
+      expect(sent.length).toBeGreaterThan(received);
+      for (const { message } of sent.slice(received)) {
+        for (const header of checkSegments((message as ForwardMessage).segments)) {
+          // Let a single command exceed the room, or a large one could never be sent.
+          if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(roomBytes);
+          for (let i = 0; i < header.count; i += 1) sequences.push(header.firstSequence + i);
+        }
+      }
+    }
+    expect(sequences).toEqual(commands.map((_, i) => (sequences[0] as number) + i));
+  },
+);
 
 test('a new leader immediately proposes exactly one batch, even if it is empty', () => {
   // Other replicas can resend their pending commands only after a batch of this ballot.
