@@ -17,6 +17,12 @@ const protocol = inFile(
       replace: '{ ...log, decidedThrough',
     },
     {
+      name: 'answers announcements while awaiting a snapshot',
+      rule: 'R5',
+      find: "case 'message':",
+      replace: "case 'message': case 'layer-message':",
+    },
+    {
       name: 'drops the inputs buffered while awaiting a snapshot',
       rule: 'R8',
       find: '[input, loaded, ...this.#bufferedInputs.drain()]',

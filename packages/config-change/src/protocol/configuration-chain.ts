@@ -128,6 +128,8 @@ export class ConfigurationChain implements Protocol {
         // Send no periodic reports while awaiting or loading a snapshot. A replica that has lost
         // its snapshots counts its truncated slots as dispatched. If it reported having those
         // slots, removed members could shut down while they hold the only copy.
+        // Only ticks need this check, because the snapshot layer withholds the other inputs that
+        // trigger a report, such as connections and announcements.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':

@@ -104,3 +104,15 @@ test.each<Input>([
   step(input);
   expect(inner.inputs.at(-1)).toBe(input);
 });
+
+test.each<Input>([
+  { kind: 'connection', peer: 1, up: true },
+  { kind: 'layer-message', channel: 30, from: 1, message: { kind: 'announce' } },
+  { kind: 'turn-end' },
+])('withholds $kind from inner layers while the replica has no state (R5)', (input) => {
+  // The reconfiguration layer would reply to a connection or an announcement by reporting that it
+  // has the truncated slots. Removed members could then shut down with the only copy of them.
+  const { inner, step } = createFixture();
+  step(input);
+  expect(inner.inputs).toEqual([{ kind: 'loading', isLoading: true }]);
+});
