@@ -86,7 +86,7 @@ export interface SnapshotStore {
 export interface SnapshotFootprint {
   /** Identifies the volume: for files, the device number of their file system, in decimal. */
   readonly volume: string;
-  /** The stored size of the newest snapshot, after any compression; 0 if there is none. */
+  /** The stored size of the newest snapshot, or an upper bound on it; 0 if there is none. */
   readonly newestBytes: number;
 }
 

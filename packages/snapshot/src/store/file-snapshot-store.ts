@@ -125,6 +125,9 @@ export class FileSnapshotStore implements SnapshotStore {
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
       try {
+        // Report the full length even for a compressed (sparse) file, so that enough space is
+        // reserved for the next snapshot. That snapshot may not compress as well, and some file
+        // systems report too few allocated blocks just after a write.
         return { volume, newestBytes: await file.length() };
       } finally {
         await file.close();
