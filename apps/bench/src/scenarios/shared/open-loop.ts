@@ -133,7 +133,7 @@ export class OpenLoopLoad {
   }
 }
 
-/** Keeps a fixed, large number of commands in flight, and returns the commands per second. */
+/** Keeps a fixed, large number of commands in flight, and returns how many succeed per second. */
 export async function measureMaxThroughput(
   replica: Replica,
   load: LoadOptions,
@@ -141,22 +141,25 @@ export async function measureMaxThroughput(
 ): Promise<number> {
   const commands = generateCommands(load);
   const callsInFlight = 10;
-  let [completed, isRunning] = [0, true];
+  let [succeeded, isRunning] = [0, true];
   const propose = (call: number): void => {
     const from = (call * commandsPerCall) % (commandPoolSize - commandsPerCall);
     let remaining = commandsPerCall;
     const onCompleted = (): void => {
-      completed += 1;
       remaining -= 1;
       if (remaining === 0 && isRunning) propose(call + callsInFlight);
     };
-    const results = { result: onCompleted, error: onCompleted };
+    const onSucceeded = (): void => {
+      succeeded += 1;
+      onCompleted();
+    };
+    const results = { result: onSucceeded, error: onCompleted };
     replica.proposeMany(commands.slice(from, from + commandsPerCall), results, { timeoutMs });
   };
   for (let i = 0; i < callsInFlight; i += 1) propose(i);
   await sleep(ms / 4);
-  const [completedAtStart, startMs] = [completed, performance.now()];
+  const [succeededAtStart, startMs] = [succeeded, performance.now()];
   await sleep(ms);
   isRunning = false;
-  return Math.round((1_000 * (completed - completedAtStart)) / (performance.now() - startMs));
+  return Math.round((1_000 * (succeeded - succeededAtStart)) / (performance.now() - startMs));
 }
