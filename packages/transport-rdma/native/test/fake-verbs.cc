@@ -75,6 +75,11 @@ struct Queue : ibv_cq {
   }
 };
 
+// A completion channel. This fake supports only one queue for each channel.
+struct CompletionChannel : ibv_comp_channel {
+  Queue *queue = nullptr;
+};
+
 struct Send {
   ibv_send_wr work;
   ibv_sge sge;
@@ -297,13 +302,14 @@ int ibv_dereg_mr(ibv_mr *region) {
 ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
   std::lock_guard<std::mutex> lock(fabric);
   if (is_removed(context) || should_fail()) return nullptr;
-  auto *channel = track(new ibv_comp_channel{});
+  auto *channel = track(new CompletionChannel{});
   channel->context = context;
   channel->fd = eventfd(0, EFD_SEMAPHORE);
   return channel;
 }
-int ibv_destroy_comp_channel(ibv_comp_channel *channel) {
+int ibv_destroy_comp_channel(ibv_comp_channel *base) {
   std::lock_guard<std::mutex> lock(fabric);
+  auto *channel = static_cast<CompletionChannel *>(base);
   if (channel->refcnt != 0) {
     if (!is_removed(channel->context)) abort_with("completion channel destroyed before its queue");
     // As in libibverbs, a queue that could not be destroyed keeps the channel and descriptor open.
@@ -321,6 +327,7 @@ ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channe
   queue->channel = channel;
   queue->cqe = entries;
   channel->refcnt += 1;
+  static_cast<CompletionChannel *>(channel)->queue = queue;
   return queue;
 }
 int ibv_destroy_cq(ibv_cq *cq) {
@@ -334,12 +341,17 @@ int ibv_destroy_cq(ibv_cq *cq) {
 }
 int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) {
   if (!take_signal(channel->fd)) return -1;
-  // Leave the outputs null. Each channel has only one queue here, so callers do not need them.
-  *queue = nullptr;
+  std::lock_guard<std::mutex> lock(fabric);
+  Queue *signaled = static_cast<CompletionChannel *>(channel)->queue;
+  signaled->unacknowledged += 1;
+  *queue = signaled;
   *context = nullptr;
   return 0;
 }
-void ibv_ack_cq_events(ibv_cq *, unsigned) {}
+void ibv_ack_cq_events(ibv_cq *cq, unsigned count) {
+  std::lock_guard<std::mutex> lock(fabric);
+  static_cast<Queue *>(cq)->unacknowledged -= static_cast<int>(count);
+}
 int ibv_modify_qp(ibv_qp *, ibv_qp_attr *, int) { return 0; }
 const char *ibv_wc_status_str(ibv_wc_status) { return "a status"; }
 int ibv_query_device(ibv_context *, ibv_device_attr *attributes) {
