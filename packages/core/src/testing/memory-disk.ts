@@ -113,8 +113,7 @@ export class MemoryDisk {
     this.onTruncate(before);
     this.#retainPromise(before);
     for (let slot = this.firstSlot; slot < before; slot += 1) {
-      this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
-      this.values.delete(slot);
+      this.#deleteValue(slot);
       this.damaged.delete(slot);
       this.#damagedDecisions.delete(slot);
     }
@@ -170,7 +169,7 @@ export class MemoryDisk {
       record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= decidedThrough);
     this.records = this.records.filter(isRetained);
     for (const [slot, { ballot }] of this.values) {
-      if (ballot !== undefined && slot > decidedThrough) this.values.delete(slot);
+      if (ballot !== undefined && slot > decidedThrough) this.#deleteValue(slot);
     }
     for (const slot of this.damaged.keys()) if (slot > decidedThrough) this.damaged.delete(slot);
     this.lostTail = undefined;
@@ -187,7 +186,7 @@ export class MemoryDisk {
     const { ballot } = stored;
     if (ballot === undefined) this.#damageDecision(slot);
     else this.#damageVote(slot, ballot);
-    this.values.delete(slot);
+    this.#deleteValue(slot);
     return true;
   }
 
@@ -205,10 +204,7 @@ export class MemoryDisk {
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
-    for (const slot of slots) {
-      this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
-      this.values.delete(slot);
-    }
+    for (const slot of slots) this.#deleteValue(slot);
     for (const record of this.records) {
       if (!isValueRecord(record) || !slots.has(record.slot)) continue;
       if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
@@ -251,6 +247,11 @@ export class MemoryDisk {
     this.values.set(slot, { slot, ballot, value });
     this.lastSlot = Math.max(this.lastSlot, slot);
     this.bytes += value.bytes.length - (existing?.value.bytes.length ?? 0);
+  }
+
+  #deleteValue(slot: Slot): void {
+    this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
+    this.values.delete(slot);
   }
 
   /** A corrupt vote cannot be replaced by an older vote, nor a corrupt decision by any vote. */
