@@ -40,6 +40,7 @@ async function recordSession(port: number, version: number): Promise<unknown[]> 
   const lines = `PUBLISH a 1|PUBLISH \xff \xfe|PUBLISH z 2|MULTI|SPUBLISH a 3|PUBLISH ab 4|EXEC
     PUBSUB CHANNELS a*|PUBSUB SHARDCHANNELS|PUBSUB NUMSUB a z|PUBSUB SHARDNUMSUB a|PUBSUB NUMSUB
     PUBSUB NUMPAT x|PUBSUB CHANNELS a b|PUBSUB what|CONFIG SET ${events}|CONFIG SET ${events} ?
+    MULTI|PUBSUB what|EXEC|MULTI|PUBSUB NUMPAT x|EXEC|MULTI|PUBSUB CHANNELS a b|EXEC
     CONFIG SET ${events} K x|CONFIG SET ${events} K ${events} E|CONFIG SET ${events} mEKA
     CONFIG GET ${events}|CONFIG SET ${events} nEKl|CONFIG GET ${events}|RPUSH l 1|DEL l`;
   const replies = await client.pipeline(...lines.split(/\||\n +/).map((line) => line.split(' ')));

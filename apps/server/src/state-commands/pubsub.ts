@@ -59,7 +59,6 @@ export const pubsubCommands: readonly StateCommand[] = [
     arity: -2,
     flags: [],
     summary: 'Lists channels or counts subscribers, across all replicas.',
-    difference: 'In a transaction, a bad subcommand fails at `EXEC` instead of aborting it.',
     estimate: estimateInspection,
     execute: inspect,
   },

@@ -60,7 +60,10 @@ export interface SegmentFields {
   /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
   readonly runId: number;
   readonly firstSequence: number;
-  /** True for commands that open, renew or close sessions. The state machine never sees them. */
+  /**
+   * True for commands that manage sessions, change the group's settings or reset its time. The
+   * state machine never sees them.
+   */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
   /** The commands are refused if the group runs a lower application version. Defaults to 0. */

@@ -88,7 +88,10 @@ export interface SimulationOptions extends ResourceOptions {
   readonly canStop?: (report: SimulationReport) => boolean;
   /** The length of each round's fault phase: 6 to 18 s by default. */
   readonly faultPhaseMs?: number;
-  /** Ends each round with a soak (light load, rare faults) of at most this length. Default: 0. */
+  /**
+   * Ends each round with a soak (light load, rare faults) whose planned length is 25% to 100% of
+   * this time. Its last quiet period can add up to about 10 minutes. Default: 0, for no soak.
+   */
   readonly soakMsMax?: number;
   readonly timings?: Partial<Timings>;
   /** Lease settings and clock drift. */

@@ -8,7 +8,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** The phase lasts a random 25% to about 100% of this time. 0 disables the phase. */
+  /** The phase ends with the first burst after a random 25% to 100% of this time. 0 disables it. */
   readonly soakMsMax: number;
   /** Setting `loadDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { loadDivisor: number }[];

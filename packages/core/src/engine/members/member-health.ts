@@ -22,8 +22,9 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // A member that does not vote, such as an observer, is sent proposals but acknowledges none.
+  // Use the status reply until the member votes, because only a vote sets `follower.payload`.
   const isVoting = follower?.payload !== undefined;
+  // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');
   return {
     connectionFailures: failures?.count ?? 0,
