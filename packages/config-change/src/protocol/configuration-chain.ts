@@ -130,6 +130,8 @@ export class ConfigurationChain implements Protocol {
         // Skip the exchange's periodic progress reports while awaiting or loading a snapshot. A
         // replica that has lost its snapshots would report its truncated slots as present, so
         // removed members could shut down while they hold the only copy of those slots.
+        // Only ticks need this check, because the snapshot layer withholds the other inputs that
+        // trigger a report, such as connections and announcements.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
