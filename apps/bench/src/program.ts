@@ -254,7 +254,7 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
   // The keys written must outlive all runs, so their TTL is twice the expected time plus a minute.
-  const ttlMs = 60_000 + Math.ceil(2_000 * (flags.warmUp + (runs + 1) * flags.seconds));
+  const ttlMs = 60_000 + Math.ceil(2 * 1_000 * (flags.warmUp + (runs + 1) * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
 }
 

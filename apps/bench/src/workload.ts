@@ -2,9 +2,7 @@
 import { sessionLimits } from '@rsl/core';
 import type { Credentials } from '@rsl/certificates';
 
-/**
- * With `at-least`, any replica may reply, but never with data older than the client's last read.
- */
+/** With `at-least`, any replica may reply, but not with older data than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
 
 /** A running group of `rsl-server` processes that were started with `--session-listen`. */

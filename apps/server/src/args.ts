@@ -17,6 +17,7 @@ export class Args {
   clear(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;
+    // Free the memory that a command with many arguments has left behind.
     if (this.#spans.length > 16 * initialCapacity)
       this.#spans = new Int32Array(2 * initialCapacity);
   }

@@ -14,7 +14,7 @@ export const defaultClientLimits = {
    * A surplus connection is refused unless it sends an admin or `RSL.*` command within this time.
    */
   surplusMsMax: 250,
-  surplusMax: 32, // The maximum number of surplus connections that are within `surplusMsMax`.
+  surplusMax: 32, // The maximum number of surplus connections still in that grace period.
   /**
    * The maximum number of surplus connections that stay open because they sent an admin or `RSL.*`
    * command. At the limit, a new connection evicts an old one.
@@ -40,9 +40,10 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. If n >
-   * 8 connections are busy, each gets 8/n of these limits. A connection executes one bundle at a
-   * time, so parsing further ahead gains nothing, and is wasted if the client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. When
+   * more than 8 connections are busy, they share 8 times these limits equally. A connection
+   * executes one bundle at a time, so parsing further ahead gains nothing, and is wasted if the
+   * client gives up.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,

@@ -37,21 +37,21 @@ const resultBytesMax = 64 * 1024 * 1024;
 
 /**
  * The query budget grows by this many *steps* (units of work) per millisecond between queries. That
- * much work takes about a millisecond, so costly queries can use at most about half of the time.
+ * much work takes about a millisecond, which limits costly queries to about half of the CPU time.
  */
 const queryStepsPerIdleMs = 10_000;
 
-/**
- * The empty result, used if this replica does not need the replies or they exceed `resultBytesMax`.
- */
+/** Replaces replies that this replica does not need, or that exceed `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
   readonly version = applicationVersion;
   /** Counts the commands and transactions refused since startup, except during log replay. */
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
-  #isLive = true;
-  /** True once a snapshot or a valid bundle has shown that rsl-server wrote the data. */
+  #isLive = true; // False during log replay.
+  /**
+   * True once a snapshot or a valid bundle has shown that the data is not another application's.
+   */
   #isOwnData = false;
   readonly #executor = new BundleExecutor((refusal) => {
     if (this.#isLive) this.refusals[refusal]++;

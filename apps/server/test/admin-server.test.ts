@@ -6,7 +6,11 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { AdminServer, adminLimits } from '../src/admin/admin-server.ts';
 import { recordingLogger } from './recording-logger.ts';
 
-const security = { tls: undefined, users: undefined, createOpenAcceptor: () => undefined };
+const security = {
+  tls: undefined,
+  users: undefined,
+  createAcceptorWithOptionalCerts: () => undefined,
+};
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`;
 
 async function start(limits: Partial<typeof adminLimits> = {}) {

@@ -14,7 +14,7 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** These omit `-march`, so that the binary runs on any CPU. It detects CPU features at run time. */
+/** These omit `-march`, so that the binary runs on any CPU of the same architecture. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**

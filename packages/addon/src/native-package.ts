@@ -54,7 +54,7 @@ export function readNativePackage(folder: string): NativePackage {
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // In a source checkout, the build script may not exist yet. `npm run build` works there.
+    // Fall back to `npm run build` in a source checkout, where the script may not exist yet.
     buildCommandLine: existsSync(buildScript) ? `node ${buildScript}` : 'npm run build',
   };
 }

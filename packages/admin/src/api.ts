@@ -62,8 +62,6 @@ export interface AdminHandler {
    * into yours. The registry omits the process metrics, which `/metrics` serves in addition.
    */
   readonly registry: Registry;
-  /**
-   * Resolves with the document that `/status` serves. If there is no quorum, this takes about 1 s.
-   */
+  /** Resolves with the document that `/status` serves. Takes about 1 s if there is no quorum. */
   overview(): Promise<GroupOverview>;
 }

@@ -16,7 +16,9 @@ export type ReplicaState =
 /** The body of `GET /status`. */
 export interface GroupOverview {
   readonly group: string;
-  /** The member that produced this document, its state, and its wall clock. */
+  /**
+   * The ID of the member that produced this document. `state` and `atMs` are also that member's.
+   */
   readonly self: number;
   readonly state: ReplicaState;
   readonly atMs: number;
@@ -46,7 +48,7 @@ export interface GroupHealth {
 /** One replica of the group. */
 export interface MemberOverview {
   readonly id: number;
-  /** A `non-member` has not been added yet, or has just been removed. */
+  /** The role is `non-member` if the replica has not been added yet, or has just been removed. */
   readonly role: 'voter' | 'observer' | 'non-member';
   /** The address at which peers reach the member. */
   readonly address?: string | undefined;

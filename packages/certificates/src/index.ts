@@ -67,6 +67,7 @@ export async function createAuthority(
     signingAlgorithm: algorithm,
     keys,
     extensions: [
+      // The arguments are: is a CA, maximum path length, is critical.
       new x509.BasicConstraintsExtension(true, 0, true),
       new x509.KeyUsagesExtension(usages, true),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),

@@ -201,6 +201,7 @@ export class ChangeService implements ApplicationLayer {
 
 function noGroupError(): IllegalChangeError {
   const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
+  // The rule requires a change to be based on the latest configuration, and there is none.
   return new IllegalChangeError('follows-the-newest', reason);
 }
 

@@ -31,7 +31,7 @@ type ChangeReply = { readonly requestId: ChangeRequestId } & (
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
-  /** The requested configuration. Its number is one higher than that of the one it replaces. */
+  /** The requested configuration. Its number is the current configuration's number plus one. */
   readonly target: Membership;
   readonly isForced: boolean; // If true, the leader does not wait for new members to catch up.
 }

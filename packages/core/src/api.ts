@@ -218,9 +218,9 @@ export interface PeerReport {
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
-   * - `diverged`: the results or state of `member` differ from a quorum's. If `member` is this
-   *   replica, the replicas differ and no quorum agrees on one state. This replica then rejects
-   *   reads and new commands with RSL_DIVERGED.
+   * - `diverged`: the results or state of `member` differ from a quorum's. A replica also raises
+   *   this alarm about itself if the replicas differ and no quorum agrees on one state. It then
+   *   rejects reads and new commands with RSL_DIVERGED.
    * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
    *   machine sees) follows one of the slower clocks.

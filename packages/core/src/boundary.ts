@@ -42,8 +42,8 @@ export interface CommandSource {
   readonly runId: number;
   /**
    * Dequeues commands to send to the leader of `ballot`, and returns them as segments (encoded
-   * lists of consecutive commands). Takes at least one command if any is queued, and otherwise
-   * stays within both limits. If `scratch` is passed, the segments may be views into that buffer.
+   * lists of consecutive commands). Stays within both limits, except that the first command is
+   * always taken. If `scratch` is passed, the segments may be views into that buffer.
    */
   takeSegments(
     ballot: Ballot,
@@ -74,7 +74,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
-  /** True if a command, a read or a stream may be waiting for a slot to execute. */
+  /** True if a command, a read or a stream of executed slots may be waiting for a slot. */
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
@@ -122,9 +122,7 @@ export interface EngineCalls {
     members: readonly PeerAddress[],
     timeoutMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /**
-   * Updates the given application-defined values, which are attached to later protocol messages.
-   */
+  /** Updates the given application-defined values, which later protocol messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   peerReports(): Promise<readonly PeerReport[]>;

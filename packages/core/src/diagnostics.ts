@@ -97,8 +97,8 @@ export function nameOf(call: unknown): string | undefined {
 export const isSameAlarm = (a: Alarm, b: Alarm): boolean =>
   a.kind === b.kind && a.member === b.member;
 
-const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
-  alarms.filter((alarm) => !others.some((other) => isSameAlarm(alarm, other)));
+const without = (alarms: readonly Alarm[], otherAlarms: readonly Alarm[]): readonly Alarm[] =>
+  alarms.filter((alarm) => !otherAlarms.some((other) => isSameAlarm(alarm, other)));
 
 /**
  * Publishes a replica's events on the channels. `prepare` returns a function that publishes an
@@ -149,11 +149,14 @@ export class ReplicaDiagnostics implements EventObserver {
    */
   #updateAlarms({ alarms, side }: EventPayload<'alarms'>): readonly object[] {
     const previous = this.#alarms[side];
-    const others = this.#alarms[side === 'engine' ? 'application' : 'engine'];
+    const otherAlarms = this.#alarms[side === 'engine' ? 'application' : 'engine'];
     this.#alarms[side] = alarms;
     return [
-      ...without(alarms, [...previous, ...others]).map((alarm) => ({ alarm, isActive: true })),
-      ...without(previous, [...alarms, ...others]).map((alarm) => ({ alarm, isActive: false })),
+      ...without(alarms, [...previous, ...otherAlarms]).map((alarm) => ({ alarm, isActive: true })),
+      ...without(previous, [...alarms, ...otherAlarms]).map((alarm) => ({
+        alarm,
+        isActive: false,
+      })),
     ];
   }
 }

@@ -41,7 +41,7 @@ export function checkFlag(name: string, value: unknown): boolean {
   throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
 }
 
-/** Validates the argument of `withholdVotes`. Returns a copy that the caller cannot modify. */
+/** Validates the argument of `withholdVotes`. Copies a list, in case the caller modifies it. */
 export function checkWithheld(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
   const isList = Array.isArray(from) && from.length <= withheldIdsMax;

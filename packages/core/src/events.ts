@@ -53,7 +53,7 @@ export class ReplicaEventQueue {
   readonly #clock: Pick<Clock, 'defer'>;
   readonly #observer: EventObserver | undefined;
   #target: EventReceiver | undefined;
-  #stop: EventPayload<'stopped'> | undefined;
+  #stoppedEvent: EventPayload<'stopped'> | undefined;
 
   constructor(clock: Pick<Clock, 'defer'>, observer?: EventObserver) {
     this.#observer = observer;
@@ -61,8 +61,8 @@ export class ReplicaEventQueue {
   }
 
   readonly emit: EmitEvent = (event, payload) => {
-    if (this.#stop !== undefined) return;
-    if (event === 'stopped') this.#stop = payload as EventPayload<'stopped'>;
+    if (this.#stoppedEvent !== undefined) return;
+    if (event === 'stopped') this.#stoppedEvent = payload as EventPayload<'stopped'>;
     const publish = this.#observer?.prepare({ kind: event, payload } as ReportedEvent);
     if (publish !== undefined) this.#clock.defer(publish);
     const target = this.#target;
@@ -72,7 +72,7 @@ export class ReplicaEventQueue {
   /** Starts delivering events to `target`. Earlier events are dropped, except for `stopped`. */
   attach(target: EventReceiver): void {
     this.#target = target;
-    const stop = this.#stop;
+    const stop = this.#stoppedEvent;
     if (stop !== undefined) this.#clock.defer(() => target.deliver('stopped', stop));
   }
 }
@@ -87,7 +87,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   readonly #clock: Clock;
   readonly #ended = new AbortController();
   /** The payload of `stopped`, once delivered. Listeners added later receive it too. */
-  #stop: EventPayload<'stopped'> | undefined;
+  #stoppedEvent: EventPayload<'stopped'> | undefined;
   #isStopHandled = false;
 
   constructor(queue: ReplicaEventQueue, clock: Clock, logger: Logger) {
@@ -135,7 +135,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   }
 
   #replayStopped(listener: Listener): void {
-    const stop = this.#stop;
+    const stop = this.#stoppedEvent;
     if (stop === undefined) return;
     this.#isStopHandled = true;
     this.#clock.defer(() => {
@@ -154,7 +154,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
       else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
       else runListeners(() => this.#untyped.emit(errorMonitor, error));
     }
-    this.#stop = stop;
+    this.#stoppedEvent = stop;
     runListeners(() => this.emit('stopped', stop));
   }
 

@@ -329,6 +329,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkOptionNames(options, closeOptionNames);
     const { transfer = true } = options;
     checkBoolean('transfer', transfer);
+    // A stopped engine no longer leads, so `#close` then skips the handover.
     if (!transfer) this.#context.engine.stop();
     this.#closing ??= this.#close();
     return this.#closing;

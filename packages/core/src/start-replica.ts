@@ -150,7 +150,10 @@ async function startInline<C, R>(
   }
 }
 
-/** Loads a snapshot and replays the log after it. Returns the slot that the state has reached. */
+/**
+ * Loads a snapshot and replays the log after it. Resolves with the last slot that the state
+ * included before the replay.
+ */
 function restoreState(
   { metrics, progress }: LocalApplication,
   layers: ApplicationLayers,

@@ -2,9 +2,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { InvalidOptionError } from './errors/errors.ts';
 
-/**
- * Returns a hint that suggests the most similar known name or, if none is close, lists them all.
- */
+/** Returns a hint with the most similar known name or, if none is close, with all of them. */
 export function suggestName(name: string, known: readonly string[]): string {
   if (known.length === 0) return 'none are defined';
   const lowerCase = known.map((candidate) => candidate.toLowerCase());

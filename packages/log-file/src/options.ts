@@ -36,9 +36,8 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it would stop
-   * the log, so `open` fails if the replica could queue more than the limit. A replica queues at
-   * most 97 MiB.
+   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, `open` fails unless the
+   * limit can hold everything that the replica may queue, which is at most 97 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */

@@ -92,6 +92,7 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
     if (log_ == nullptr) throw Napi::Error::New(Env(), "the log is closed");
     return *log_;
   }
+  /** Returns the mapping. Calls `log()` only to throw if the log is closed. */
   rsl::Mapping& mapping() { return log(), *mapping_; }
 
   Napi::Value toValue(Status status) { return Napi::String::New(Env(), nameOf(status)); }

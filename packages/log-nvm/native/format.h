@@ -42,7 +42,7 @@ struct Superblock {
 
   bool verifies() const {
     constexpr std::uint64_t bytesMax = std::uint64_t{1} << 52;
-    // Other versions are rejected here, because even opening a log writes to it.
+    // Reject other versions here, before opening the log writes to it in this version's format.
     return magic == layout::magic && version == layout::formatVersion &&
            checksum == checksumOf(*this, 0) && ringBytes > 0 &&
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && retainedBytes < bytesMax;
@@ -117,7 +117,7 @@ static_assert(offsetof(Record, slot) == layout::slotAt);
 static_assert(offsetof(Record, headerChecksum) == layout::headerChecksumAt);
 
 /** Returns true if the records' sizes add up to exactly `bytes`. */
-inline bool recordsFill(const std::uint8_t* records, std::uint64_t bytes) {
+inline bool recordSizesSumTo(const std::uint8_t* records, std::uint64_t bytes) {
   std::uint64_t at = 0;
   while (bytes - at >= sizeof(Record)) {
     Record record;

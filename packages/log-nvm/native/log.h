@@ -83,8 +83,8 @@ class Log {
     if (status != Status::ok) return status;
     if (!readHeader()) return Status::corrupt;
     // Rewrite the commit words to make them durable, before the caller relies on the header that
-    // they select. A killed process may have left them only in the cache. The header itself is
-    // already durable.
+    // they select. A killed process may have stored the words without flushing them. The header
+    // itself is already durable.
     writeCommitWords(current_);
     for (const auto at : superblocksAt) write(at, &superblock_, sizeof superblock_);
     return device_.fence() ? Status::ok : fail();
@@ -212,7 +212,7 @@ class Log {
     if (change.head < current_.head || change.head > tail) return false;
     if (change.firstSlot < current_.firstSlot) return false;
     if (change.retainedLength > superblock_.retainedBytes) return false;
-    return recordsFill(change.records, change.recordsBytes);
+    return recordSizesSumTo(change.records, change.recordsBytes);
   }
 
   /** Writes `change.retained` to whichever of the two retained areas is not in use. */

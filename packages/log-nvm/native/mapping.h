@@ -60,7 +60,10 @@ class Mapping {
 
   std::uint64_t bytes() const { return bytes_; }
 
-  /** Returns false if the file was deleted or truncated. Checks at most ten times per second. */
+  /**
+   * Returns false if the file was deleted or truncated. Checks at most ten times per second, and
+   * returns true between checks.
+   */
   bool isIntact() {
     struct timespec time;
     ::clock_gettime(CLOCK_MONOTONIC_COARSE, &time);

@@ -30,10 +30,10 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /**
-   * If set, this entry replaces the log's identity record, which holds the store ID and the end
-   * marker. Returns the new record. Called once all earlier commits have finished.
+   * If set, this entry is not an append, but replaces the log's identity record (the store ID and
+   * the end marker). The function builds the new record once all earlier commits have finished.
    */
-  readonly newIdentity?: () => NvmIdentity;
+  readonly buildIdentity?: () => NvmIdentity;
 }
 
 /**
@@ -91,8 +91,8 @@ export class Committer {
     this.#schedule();
   }
 
-  changeStoreId(newIdentity: () => NvmIdentity, done: AppendCallback): void {
-    this.#pending.push({ packed: noRecords, done, newIdentity });
+  changeStoreId(buildIdentity: () => NvmIdentity, done: AppendCallback): void {
+    this.#pending.push({ packed: noRecords, done, buildIdentity });
     this.#schedule();
   }
 
@@ -126,9 +126,9 @@ export class Committer {
   /** Queues a commit that writes the end marker, unless the marker is already up to date. */
   #queueEndMarker(): void {
     if (this.#state.isEndMarked || this.#failure !== undefined) return;
-    const newIdentity = () => this.#state.identityWithEndMarker();
+    const buildIdentity = () => this.#state.identityWithEndMarker();
     // If the commit fails, the next append reports the failure.
-    this.#pending.push({ packed: noRecords, done: () => {}, newIdentity });
+    this.#pending.push({ packed: noRecords, done: () => {}, buildIdentity });
     this.#schedule();
   }
 
@@ -158,7 +158,7 @@ export class Committer {
   #commitNext(): void {
     if (this.#failure !== undefined) return this.#complete(this.#pending.length, this.#failure);
     const [first] = this.#pending;
-    if (first?.newIdentity !== undefined) return this.#replaceIdentity(first.newIdentity);
+    if (first?.buildIdentity !== undefined) return this.#replaceIdentity(first.buildIdentity);
     const count = this.#countAppendsThatFit();
     const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
@@ -183,9 +183,9 @@ export class Committer {
     const { head, tail, ringBytes } = this.#state;
     let bytes = 0;
     let count = 0;
-    for (const { packed, newIdentity } of this.#pending) {
+    for (const { packed, buildIdentity } of this.#pending) {
       bytes += packed.bytes;
-      if (newIdentity !== undefined || tail + this.#padToBlock(bytes) - head > ringBytes) break;
+      if (buildIdentity !== undefined || tail + this.#padToBlock(bytes) - head > ringBytes) break;
       if (count > 0 && bytes > commitBytesMax) break;
       count += 1;
     }
@@ -219,8 +219,8 @@ export class Committer {
     return bytes;
   }
 
-  #replaceIdentity(newIdentity: () => NvmIdentity): void {
-    const identity = newIdentity();
+  #replaceIdentity(buildIdentity: () => NvmIdentity): void {
+    const identity = buildIdentity();
     const { from, metadata } = this.#state.currentHead();
     const isNewStore = identity.store !== this.#state.identity.store;
     const newHead = { from, metadata: isNewStore ? withoutPromise(metadata) : metadata };
@@ -229,9 +229,8 @@ export class Committer {
   }
 
   /**
-   * Commits `count` appends, which are encoded in the first `bytes` bytes of `#buffer`, and
-   * advances the head to `newHead`. Returns false, without committing, if the metadata is too
-   * large.
+   * Commits `count` appends, which are encoded at the start of `#buffer`, and advances the head to
+   * `newHead`. Returns false, without committing, if the metadata is too large.
    */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);

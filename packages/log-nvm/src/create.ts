@@ -19,7 +19,8 @@ export async function createLog(
   try {
     return await createViaTempFile(file, ringBytes, openNative, (log, tempPath) => {
       const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(tempPath));
-      initializeLog(log, tempPath, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
+      const logId = BigInt(`0x${generateStoreId(random)}`);
+      initializeLog(log, tempPath, ringBytes, logId, 0);
       writeMetadataArea(log, tempPath, { identity, records: [] }, { head: 0, firstSlot: 1 });
       fs.linkSync(tempPath, file);
     });

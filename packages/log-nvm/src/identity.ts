@@ -7,7 +7,7 @@ import type { Successor } from '@rsl/storage/inspect';
 export interface EndMarker {
   readonly position: number;
   readonly votes: VoteBounds;
-  /** The promise and the other metadata records, in the log's record format, as base64. */
+  /** The promise and the other metadata records, encoded as in the log and then as base64. */
   readonly records: string;
 }
 

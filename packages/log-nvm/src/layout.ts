@@ -8,8 +8,8 @@ export const layout = {
   magic: 0x474f_4c56_4e4c_5352n,
 
   // The file has two headers, and the 8-byte *commit word* says which one is current. The
-  // superblock and the commit word are stored twice (A and B). Each of the six has its own page, so
-  // that a media error affects only one.
+  // superblock and the commit word are stored twice (A and B). Each of these six structures has its
+  // own page, so that a media error affects only one of them.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,

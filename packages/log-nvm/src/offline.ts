@@ -55,6 +55,7 @@ export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): N
       if (record !== undefined) visit?.(record);
     };
     for (const { from, to, gap } of splitAtGaps(state, identity.gaps)) {
+      // A gap is a range whose records were lost. Visit the records that replace them.
       if (gap !== undefined) {
         forEachRestoredRecord(gap, collect);
         continue;
@@ -75,7 +76,7 @@ export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): N
  * @throws the errors of `verifyNvmLog`, or RSL_INVALID_OPTION if `bytes` is below the current size.
  */
 export async function growNvmLog(path: string, bytes: number): Promise<void> {
-  resolveOptions(path, { bytes });
+  resolveOptions(path, { bytes }); // Validates the arguments.
   await withLog(path, async (log, state, area) => {
     if (bytes < state.ringBytes) {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);

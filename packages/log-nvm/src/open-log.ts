@@ -154,6 +154,7 @@ export function checkIdentity(
   identity: NvmIdentity,
   { group, self }: Pick<OpenContext, 'group' | 'self'>,
 ): void {
+  // `successor` is set if disaster recovery has replaced this log's group with a new group.
   if (identity.successor !== undefined) throw abandonedStoreError(path, identity.successor);
   const mismatchError = (field: string, actual: unknown, expected: unknown) =>
     new StorageError(

@@ -1,6 +1,7 @@
 /**
  * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. The
  * log has a random *store ID*. When that ID changes, the replica becomes a new acceptor.
+ * `identity.lifeFrom` is the byte position at which the current ID took effect.
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
@@ -117,7 +118,7 @@ export class RingState {
 
   /**
    * Records that the value at `position` is corrupt. If the index points to another record for the
-   * slot, that record is reported as intact, since it may make up for the loss.
+   * slot, tells `lostValues` about that intact record too, because it may replace the lost one.
    */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);

@@ -79,8 +79,9 @@ export function scanRing(
 }
 
 /**
- * Visits the metadata records that replace a gap's lost records. They are reported at the gap's
- * last position, so that if the log's ID changed within the gap, they belong to the new ID.
+ * Visits the metadata records that replace a gap's lost records. Recovery ignores a promise that
+ * precedes a change of the log's ID, and such a change may lie within the gap. These records must
+ * still apply, so they are reported at the gap's last position.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,

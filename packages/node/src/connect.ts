@@ -104,10 +104,10 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
   if (machine !== undefined && classes !== undefined)
     throw new InvalidOptionError('classes', 'cannot be combined with `machine`, which lists them');
   const codec = machineCodec(classes ?? machine?.classes);
-  const { connector, tlsPorts } = resolveConnector({ ...rest, resolve, tls }, transport);
+  const { connector, tlsControls } = resolveConnector({ ...rest, resolve, tls }, transport);
   const client = connectClient({ ...rest, group, codec, connector });
   return {
-    ...controlTls(tlsPorts),
+    ...controlTls(tlsControls),
     ...machineCalls<M>(client),
     client,
     status: (callOptions) => client.status(callOptions),
@@ -119,19 +119,19 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
 function resolveConnector(
   { addresses, logger, resolve, tls }: ConnectOptions,
   transport: ConnectOptions['transport'] = {},
-): { readonly connector: ClientConnector; readonly tlsPorts: readonly TlsControl[] } {
+): { readonly connector: ClientConnector; readonly tlsControls: readonly TlsControl[] } {
   const isCustomConnector = hasMethod(transport, 'connect');
   for (const [name, value] of Object.entries({ resolve, tls })) {
     if (isCustomConnector && value !== undefined)
-      throw new InvalidOptionError(name, 'cannot apply to a replaced `transport`; pass it there');
+      throw new InvalidOptionError(name, 'cannot apply to a custom `transport`; pass it there');
     if (!isCustomConnector && isRecord(transport) && Object.hasOwn(transport, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to connect`);
   }
-  if (isCustomConnector) return { connector: transport as ClientConnector, tlsPorts: [] };
+  if (isCustomConnector) return { connector: transport as ClientConnector, tlsControls: [] };
   if (!isRecord(transport))
     throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
   const options = { ...(transport as TcpClientOptions), ...(logger && { logger }), resolve, tls };
   const connector = withOptionPrefix('transport', () => tcpConnector(options));
-  return { connector, tlsPorts: tls === undefined ? [] : [connector] };
+  return { connector, tlsControls: tls === undefined ? [] : [connector] };
 }

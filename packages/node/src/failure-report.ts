@@ -12,8 +12,8 @@ import type { NodeOptions, ReportOptions } from './api.ts';
 type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
 
 /**
- * No report is written for these errors. Their messages are sufficient, and `dataDir` may belong to
- * another process.
+ * No report is written for these errors. Their messages explain the failure, and after some of them
+ * `dataDir` may belong to another process.
  */
 const unreportedCodes = new Set([
   'RSL_INVALID_OPTION',
@@ -112,11 +112,8 @@ export class FailureReporter {
       const older = readdirSync(directory).filter(
         (name) => name.startsWith(prefix) && name.endsWith('Z.json'),
       );
-      for (const name of older
-        .sort()
-        .reverse()
-        .slice(this.#keep - 1))
-        rmSync(join(directory, name));
+      const newestFirst = older.sort().reverse();
+      for (const name of newestFirst.slice(this.#keep - 1)) rmSync(join(directory, name));
       writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
       this.#logger.error({ event: 'report', file }, 'wrote a diagnostic report');
     } catch (err) {

@@ -25,5 +25,5 @@ export function warnOfIgnoredOptions(
     hasMethod(options.transport, 'open') &&
     !hasDefaultListener
   )
-    warn('allowPlaintext', 'it does not apply to a replaced `transport` or `clients`');
+    warn('allowPlaintext', 'it does not apply to a custom `transport` or `clients`');
 }

@@ -31,7 +31,7 @@ export interface AddOptions extends ChangeCallOptions {
   readonly role?: MemberStatus['role'];
 }
 
-/** Changes that take effect together. They are applied in the order in which they are declared. */
+/** Changes that take effect together. They are applied in the order of the fields below. */
 export interface MembersChange {
   readonly remove?: ReplicaId | readonly ReplicaId[];
   readonly add?: MemberAddresses;
@@ -159,8 +159,9 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
  * True if another change probably caused `error`, so that a retry may succeed. The other change may
  * be one that has just timed out, which the leader drops shortly afterwards.
  *
- * The rule `from-member` fails if this node is not a member. But the node has just passed a read
- * barrier, which usually means that another change is adding or renewing it.
+ * `from-member` means that this node is not a member. It is included because the node has just
+ * passed a read barrier, and a non-member can usually read only while another change is adding or
+ * renewing it.
  */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&

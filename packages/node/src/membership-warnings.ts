@@ -71,7 +71,8 @@ export async function warnOfMemberListMismatch(
   const isOther = ({ id }: PeerAddress): boolean => id !== replica.id;
   const isListWrong = (): boolean => {
     const { members } = replica.status();
-    if (listed.length === 0 || members.every(isOther)) return false;
+    const isMember = members.some(({ id }) => id === replica.id);
+    if (listed.length === 0 || !isMember) return false;
     return idsOf(listed.filter(isOther)) !== idsOf(members.filter(isOther));
   };
   if (!isListWrong()) return;

@@ -20,9 +20,9 @@ export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
   /** True if the client listener's address may already be bound by a custom transport. */
-  readonly mayClientPortBeTaken?: boolean;
+  readonly toleratesClientPortInUse?: boolean;
   /** The transports and listeners that use TLS. They all have the same TLS options. */
-  readonly tlsPorts: readonly TlsControl[];
+  readonly tlsControls: readonly TlsControl[];
 }
 
 /**
@@ -37,7 +37,7 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   // With `users`, a password can take the place of a client certificate.
   const hasPasswords = options.users !== undefined && isRecord(given);
   const tls = hasPasswords ? { requiresClientCertificate: false, ...given } : given;
-  const tlsPorts: TlsControl[] = [];
+  const tlsControls: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;
     if (hasMethod(clients, 'open')) return clients as Factory<ClientListener>;
@@ -47,7 +47,7 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
       ...securityOptionsFor(options, tls, address),
     };
     const listener = withOptionPrefix('clients', () => tcpListener(address, settings));
-    if (tls !== undefined) tlsPorts.push(listener);
+    if (tls !== undefined) tlsControls.push(listener);
     return listener;
   };
   const needsDefaultListener = clients !== false && !hasMethod(clients, 'open');
@@ -55,20 +55,20 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
     return {
       transport: options.transport as Factory<Transport>,
       clients: listenerAt(hasSeparateClientPort ? clientAddress : (listen ?? clientAddress)),
-      mayClientPortBeTaken: needsDefaultListener && !hasSeparateClientPort,
-      tlsPorts,
+      toleratesClientPortInUse: needsDefaultListener && !hasSeparateClientPort,
+      tlsControls,
     };
   }
   const settings = resolveTcpOptions(options, tls, listen ?? peerAddress);
   const transport = withOptionPrefix('transport', () => tcp(settings));
-  if (tls !== undefined) tlsPorts.push(transport);
+  if (tls !== undefined) tlsControls.push(transport);
   // This listener is unused if peers and clients share a port. Create it anyway, so that invalid
   // options are reported under the name `clients`.
   const listener = listenerAt(hasSeparateClientPort ? clientAddress : settings.listen);
   if (!needsDefaultListener || hasSeparateClientPort)
-    return { transport, clients: listener, tlsPorts };
+    return { transport, clients: listener, tlsControls };
   const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
-  return { ...endpoint, tlsPorts: tls === undefined ? [] : [endpoint] };
+  return { ...endpoint, tlsControls: tls === undefined ? [] : [endpoint] };
 }
 
 /**
@@ -78,22 +78,22 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
  */
 function resolveTls(options: NodeOptions): TlsOptions | undefined {
   const sides = ['transport', 'clients'] as const;
-  const replaced = sides.find((side) => hasMethod(options[side], 'open'));
-  const other = replaced === 'transport' ? 'clients' : 'transport';
-  if (replaced !== undefined && options.tls !== undefined) {
+  const customSide = sides.find((side) => hasMethod(options[side], 'open'));
+  const builtInSide = customSide === 'transport' ? 'clients' : 'transport';
+  if (customSide !== undefined && options.tls !== undefined) {
     throw new InvalidOptionError(
       'tls',
-      `cannot encrypt the traffic of a replaced \`${replaced}\`. Pass tls to its factory if that ` +
-        `supports it (RDMA does not), and secure the other side with ${other}: { tls }`,
+      `cannot encrypt the traffic of a custom \`${customSide}\`. Pass tls to its factory if that ` +
+        `supports it (RDMA does not), and secure the other side with ${builtInSide}: { tls }`,
     );
   }
-  if (replaced === 'transport' && options.resolve !== undefined)
-    throw new InvalidOptionError('resolve', 'cannot apply to a replaced `transport`');
+  if (customSide === 'transport' && options.resolve !== undefined)
+    throw new InvalidOptionError('resolve', 'cannot apply to a custom `transport`');
   const tlsOf = (side: (typeof sides)[number]): TlsOptions | undefined =>
     hasMethod(options[side], 'open')
       ? undefined
       : (options[side] as TcpListenerOptions | undefined)?.tls;
-  if (replaced !== undefined) return tlsOf(other);
+  if (customSide !== undefined) return tlsOf(builtInSide);
   for (const side of sides) {
     if (tlsOf(side) !== undefined)
       throw new InvalidOptionError(`${side}.tls`, 'pass tls directly to startNode');
@@ -101,16 +101,16 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
   return options.tls;
 }
 
-/** Returns a single `TlsControl` for all of a node's TLS ports, or for a client's connector. */
-export function controlTls(ports: readonly TlsControl[]): TlsControl {
+/** Combines the TLS controls of a node's transport and listener, or wraps that of a client. */
+export function controlTls(controls: readonly TlsControl[]): TlsControl {
   return {
     async reloadTls(changes) {
       const problem = 'was not set at the start, so it cannot be reloaded; restart with it';
-      if (ports.length === 0) throw new InvalidOptionError('tls', problem);
-      // The ports have the same options, so either all of them accept the changes or none does.
-      await Promise.all(ports.map((port) => port.reloadTls(changes)));
+      if (controls.length === 0) throw new InvalidOptionError('tls', problem);
+      // All have the same TLS options, so either all of them accept the changes or none does.
+      await Promise.all(controls.map((control) => control.reloadTls(changes)));
     },
-    tlsStatus: () => ports[0]?.tlsStatus(),
+    tlsStatus: () => controls[0]?.tlsStatus(),
   };
 }
 

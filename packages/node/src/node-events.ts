@@ -78,6 +78,7 @@ export class NodeEventEmitter extends EventEmitter {
     }
   }
 
+  /** Emits an event, after delivering any earlier events that late listeners still await. */
   #emitInOrder(event: EventName, args: unknown[]): void {
     this.#notifyLateListeners();
     if (event === 'error') this.emit(event, ...args);

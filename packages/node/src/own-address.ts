@@ -136,8 +136,9 @@ export class OwnAddressUpdater {
   async #run(isFirstStart: boolean): Promise<void> {
     while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
     const { addresses: stored, store } = this.#member;
-    // At its first start, a new member keeps the address that `members.add` gave it. However, a
-    // member that has lost its data, and so has a new `store` ID, may be on a new machine.
+    // At its first start, a new member keeps the address that `members.add` gave it. A member that
+    // has lost its data also appears to start for the first time, but it may be on a new machine.
+    // It is recognized by a `store` ID that differs from the one in the configuration.
     const mayHaveMoved = !isFirstStart || store !== this.#replica.status().store;
     if (mayHaveMoved && this.#file !== undefined) {
       const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);

@@ -133,7 +133,7 @@ export class RunningNode extends NodeEventEmitter {
   }
 
   async close(options?: CloseOptions): Promise<void> {
-    // Disconnect the clients first, so that they resend their commands to another node.
+    // Start closing the clients first, so that they resend their commands to another node.
     await Promise.all([this.clients?.close(), this.replica.close(options)]);
   }
 

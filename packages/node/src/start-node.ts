@@ -62,7 +62,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     throw error;
   });
   reporter.watch(replica);
-  const tls = controlTls(network.tlsPorts);
+  const tls = controlTls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
   const node = new RunningNode(parts);
@@ -103,14 +103,14 @@ async function finishStart(node: RunningNode, finish: () => Promise<void>): Prom
 
 async function serve(
   replica: NodeReplica,
-  { clients: listen, mayClientPortBeTaken = false }: Network,
+  { clients: listen, toleratesClientPortInUse = false }: Network,
   options: Omit<ServeClientsOptions, 'listen'> & { readonly logger: Logger },
 ): Promise<ClientServer | undefined> {
   if (listen === undefined) return undefined;
   try {
     return await serveClients(replica, { ...options, listen });
   } catch (err) {
-    if (!mayClientPortBeTaken || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED')
+    if (!toleratesClientPortInUse || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED')
       throw err;
     options.logger.warn(
       { event: 'no-clients', error: err.message },

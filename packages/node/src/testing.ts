@@ -46,15 +46,17 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
   const layer = snapshots({
     store: memorySnapshots(snapshotDisk, ioDelay),
     keep,
-    // Save at different slots on each replica, so that an incomplete snapshot causes divergence.
+    // Save at different slots on each replica. If snapshots omit part of the state, the replicas
+    // then restore different states, which exposes the bug.
     everySlots: 10 + 3 * id,
     retainSlots: 0,
     retainBytes: 0,
     spareSnapshots: 0,
-    // The simulator compares the states itself, and can say where they differ.
+    // Disable state comparison between replicas. The simulator compares the states itself, and can
+    // say where they differ.
     compareEverySlots: 0,
     compareEveryMs: 0,
-    // The default intervals suit large snapshots, and are longer than a simulated round of faults.
+    // Shorten the timeouts, whose defaults are longer than a simulated round of faults.
     queryIntervalMs: 200,
     offerWaitMs: 50,
     chunkRetryMs: 200,

@@ -30,7 +30,7 @@ process.on('disconnect', end).on('error', end).on('message', (key) => {
 require('node:crypto').randomBytes(1, () => process.send({ key: '' }));`;
 
 interface Answer {
-  readonly key: string;
+  readonly key: string; // The host and options of the lookup, as JSON.
   readonly code?: string;
   readonly addresses?: LookupAddress[];
 }
@@ -121,6 +121,7 @@ class Resolver {
 
 let resolver: Resolver | undefined;
 
+/** Returns the resolver, starting a helper if needed. Undefined if no helper can start now. */
 function openResolver(): Resolver | undefined {
   if (resolver !== undefined) {
     if (resolver.replaceAtMs === undefined) return resolver;

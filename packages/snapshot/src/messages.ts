@@ -129,7 +129,7 @@ export type SnapshotRequest =
   | { readonly kind: 'suspend-copy' }
   /** Asks for a save: a peer needs `neededSlot`, which has executed but is in no snapshot yet. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /** The log is filling up. See `SpacePressure` for the levels. */
+  /** The log is filling up. `SpacePressure` defines the levels. */
   | {
       readonly kind: 'space-needed';
       readonly level: 'short' | 'critical' | 'full';

@@ -56,10 +56,10 @@ export class SlotIndex {
   put(value: SlotIndexEntry): SlotIndexEntry | undefined {
     let i = this.#search(value.slot);
     if (i === this.#end || this.#slots[i] !== value.slot) i = this.#reserve(i, value.slot);
-    const before = this.#isVacant(i) ? undefined : this.#entryAt(i);
-    if (before === undefined) this.#vacantCount -= 1;
+    const previous = this.#isVacant(i) ? undefined : this.#entryAt(i);
+    if (previous === undefined) this.#vacantCount -= 1;
     this.#set(i, value);
-    return before;
+    return previous;
   }
 
   dropBefore(before: Slot, onDrop: (value: SlotIndexEntry) => void): void {
@@ -76,6 +76,7 @@ export class SlotIndex {
     let to = this.#search(through + 1);
     for (let i = to; i < this.#end; i++) {
       const entry = this.#isVacant(i) ? undefined : this.#entryAt(i);
+      // Keep decided values and vacant entries.
       if (entry?.ballot === undefined) this.#move(i, to++);
       else onDrop(entry);
     }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr int resolve_ms = 2000;
 constexpr size_t events_max = 1024;
-constexpr uint32_t index_mask = 0xffff;
+constexpr uint32_t index_mask = 0xffff;  // The bits of a token that index `lanes_`.
 /** Code 12 means retry 0.64 ms after a receiver-not-ready error. The default is 655 ms. */
 constexpr uint8_t receiver_not_ready_timer = 12;
 
@@ -119,7 +119,7 @@ void Endpoint::on_cm_readable() {
 void Endpoint::on_cq_readable() {
   ibv_cq *queue = nullptr;
   void *context = nullptr;
-  // At most one event is pending, since the queue is rearmed only below. One read is enough.
+  // Read only one event. The queue raises one event each time it is armed.
   if (verbs_.ibv_get_cq_event(cq_channel_.get(), &queue, &context) == 0)
     verbs_.ibv_ack_cq_events(completions_.get(), 1);
   // Arm before polling, so that a completion arriving in between raises an event. Busy polling

@@ -147,7 +147,7 @@ class Lane {
     size_t taken = 0;
     while (taken < length && credits_ > 0 && free_sends() > Layout::spare_sends) {
       const uint32_t part = std::min<size_t>(length - taken, payload_max_);
-      std::memcpy(next_slot() + Header::bytes, bytes + taken, part);
+      std::memcpy(next_send_slot() + Header::bytes, bytes + taken, part);
       if (!post(Kind::data, part)) return -1;
       credits_ -= 1;
       taken += part;
@@ -211,8 +211,8 @@ class Lane {
 
   /** Completes send `number` and all earlier sends. Returns true if `number` is our end message. */
   bool on_send_complete(uint32_t number) {
-    const uint64_t done = (number + 1 - tail_) & number_mask;
-    if (done <= head_ - tail_) tail_ += done;
+    const uint64_t completed = (number + 1 - tail_) & number_mask;
+    if (completed <= head_ - tail_) tail_ += completed;
     return local_ended_ && number == end_number_;
   }
 
@@ -221,8 +221,8 @@ class Lane {
   uint32_t held() const { return held_; }
 
   static constexpr uint32_t generation_step = 0x10000;
-  // A work request ID holds the token in its high 32 bits. The low 32 bits hold either the
-  // sequence number of a send, or `receive_flag` plus the slot of a receive.
+  // The ID of an RDMA work request holds `token` in its high 32 bits. The low 32 bits hold either
+  // the sequence number of a send, or `receive_flag` plus the slot of a receive.
   static constexpr uint32_t number_mask = 0x7fffffff;
   static constexpr uint64_t receive_flag = 0x80000000;
 
@@ -230,13 +230,14 @@ class Lane {
   static constexpr uint32_t requested_inline_bytes = 220;
 
   uint32_t free_sends() const { return layout_.sends() - static_cast<uint32_t>(head_ - tail_); }
-  uint8_t *next_slot() const {
+  uint8_t *next_send_slot() const {
+    // In memory, the send slots follow the receive slots.
     return receive_slot(layout_.receives() + static_cast<uint32_t>(head_ % layout_.sends()));
   }
 
   bool post(Kind kind, uint32_t payload) {
-    Header{kind, static_cast<uint16_t>(owed_)}.write(next_slot());
-    ibv_sge sge = {reinterpret_cast<uintptr_t>(next_slot()), Header::bytes + payload, lkey_};
+    Header{kind, static_cast<uint16_t>(owed_)}.write(next_send_slot());
+    ibv_sge sge = {reinterpret_cast<uintptr_t>(next_send_slot()), Header::bytes + payload, lkey_};
     ibv_send_wr work = {};
     work.wr_id = uint64_t{token} << 32 | (head_ & number_mask);
     work.sg_list = &sge;
@@ -281,6 +282,7 @@ class Lane {
   bool send_blocked_ = false;
   bool remote_ended_ = false;
   bool local_ended_ = false;
+  /** The sequence number of the send that carried our end message. */
   uint64_t end_number_ = 0;
 };
 

@@ -119,7 +119,7 @@ export class LaneManager {
     const socket = this.#sockets.get(lane);
     if (socket === undefined) return;
     if (kind === eventKinds.message) {
-      const message = new Uint8Array(this.network.slab, arg1, arg2);
+      const message = new Uint8Array(this.network.slab, arg1, arg2); // Offset and length.
       if (socket.onMessage(message) === 'retained') events[offset] = eventKinds.retained;
     } else if (kind === eventKinds.writable) socket.onWritable();
     else if (kind === eventKinds.established) socket.onEstablished();

@@ -213,6 +213,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       this.#writeOffset += sentBytes;
       this.writableLength -= sentBytes;
       if (this.#writeOffset < first.bytes.length) {
+        // Wait for `onWritable`, unless `#sendSome` merely finished one encrypted message.
         if (sentBytes === 0 || this.seal === undefined) return;
         continue;
       }
@@ -226,7 +227,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#network.end(lane);
   }
 
-  /** Sends as much as possible from `#writeOffset` on, and returns the number of bytes consumed. */
+  /** Sends from `#writeOffset` on (one message, if encrypting). Returns the bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
     const { seal } = this;
     if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);

@@ -104,8 +104,7 @@ export class DescriptorBudget {
     if (descriptor < 0) return;
     const remoteAddress = `${socket.remoteAddress} ${socket.localPort}`;
     const entry = { descriptor, socket, remoteAddress, onEvicted, isAdmitted: undefined };
-    // Remove any stale entry: the previous socket with this descriptor may not have emitted `close`
-    // yet.
+    // Remove any stale entry. The descriptor's previous socket may not have emitted `close` yet.
     this.#trackedSockets.delete(descriptor);
     this.#trackedSockets.set(descriptor, entry);
     socket.once('close', () => {

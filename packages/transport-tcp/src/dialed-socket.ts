@@ -143,8 +143,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   }
 
   /**
-   * Fails the dial after we refused the other end's certificate. Leaves the underlying socket open,
-   * so that the reason for the refusal can still be sent.
+   * Fails the dial after we refused the other end's certificate. Forgets the socket first, so that
+   * `#fail` does not destroy it and the reason for the refusal can still be sent.
    */
   #onRefused(error: Error): void {
     this.#socket = undefined;

@@ -87,13 +87,13 @@ export function tcpListener(
   const settings = parseListenerOptions(options);
   const { allowPlaintext = false, tls } = options;
   const listen = parseListenAddress({ listen: address, allowPlaintext, tls }, 'tcpListener');
-  const source = new SecurityOptions({ tls }, 'member');
+  const securitySource = new SecurityOptions({ tls }, 'member');
   return {
-    ...source.control,
+    ...securitySource.control,
     coreUrl,
     open: (context) =>
       listener.TcpClientListener.open(settings, context, (clients) =>
-        openWithSecurity(source, context, (security) =>
+        openWithSecurity(securitySource, context, (security) =>
           listener.openClientPort(clients, listen, security),
         ),
       ),
@@ -156,13 +156,13 @@ export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> 
 
 function transportFactory(
   settings: TcpSettings,
-  source: SecuritySource,
+  securitySource: SecuritySource,
   port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
   return {
     coreUrl,
     open: (context) =>
-      openWithSecurity(source, context, async (security) => {
+      openWithSecurity(securitySource, context, async (security) => {
         const backend = createTcpBackend(security, port && ((c) => new SharedPortRoute(port, c)));
         const transport = await PeerTransport.open({ ...settings, backend }, context);
         if (security.tls) security.tls.renewConnections = () => transport.renewLinks();
@@ -172,15 +172,15 @@ function transportFactory(
 }
 
 /**
- * Opens `source` and passes the resulting `Security` to `open`. Closes the `Security` if `open`
- * fails. Otherwise, the object that `open` returns is responsible for closing it.
+ * Opens `securitySource` and passes the resulting `Security` to `open`. Closes the `Security` if
+ * `open` fails. Otherwise, the object that `open` returns is responsible for closing it.
  */
 async function openWithSecurity<T>(
-  source: SecuritySource,
+  securitySource: SecuritySource,
   context: ProcessContext,
   open: (security: Security) => Promise<T>,
 ): Promise<T> {
-  const security = await source.open(context);
+  const security = await securitySource.open(context);
   try {
     return await open(security);
   } catch (error) {

@@ -85,6 +85,7 @@ export function parseTcpOptions(
   const listen = parseListenAddress(options, factoryName);
   validatePeeringSettings(settings);
   const { resolve: _, tls, ...rest } = options;
+  // The worker validates `rawOptions` again without `tls`, so it needs `allowPlaintext`.
   return { settings, listen, rawOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 

@@ -1,7 +1,7 @@
 /**
- * Holds the `tls` and `resolve` options of one factory, on the thread that created the factory. The
- * factory's transports and listeners get their TLS settings from this thread, even if they run on a
- * worker. The user's `authorize` and `resolve` hooks always run on this thread.
+ * Holds the `tls` and `resolve` options of one factory, on the *owner* thread, which created the
+ * factory. The factory's transports and listeners get their TLS settings from the owner, even if
+ * they run on a worker. The user's `authorize` and `resolve` hooks always run on the owner.
  */
 import { randomUUID } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
@@ -122,6 +122,7 @@ export class SecurityOptions implements SecuritySource {
     const worker: WorkerMethods = {
       reload: (settings) =>
         withTimeout(calls.call('reload', settings), workerTimeoutMs).catch((error: Error) => {
+          // Ignore the failure if the worker has detached in the meantime.
           if (this.#subscribers.has(worker)) throw error;
         }),
     };

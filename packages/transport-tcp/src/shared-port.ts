@@ -21,7 +21,7 @@ export interface SharedPortData {
   readonly clientsMax: number;
 }
 
-/** The index of each 32-bit word of the shared memory. The address and group follow them. */
+/** The index of each 32-bit word in the shared memory's header. The address and group follow. */
 const word = {
   /** The ID of the open client listener, or 0 if there is none. Each ID has a separate relay. */
   listener: 0,
@@ -36,7 +36,7 @@ const word = {
   /** The number of client connections that have not logged in, and so may be evicted. */
   evictable: 5,
 } as const;
-const wordsBytes = 24;
+const headerBytes = 24;
 /** Enough for any resolvable host name, plus a port. */
 const addressBytesMax = 1_024;
 
@@ -50,13 +50,13 @@ export class SharedPort {
 
   constructor(data: SharedPortData) {
     this.data = data;
-    this.#words = new Int32Array(data.memory, 0, wordsBytes / 4);
-    this.#address = Buffer.from(data.memory, wordsBytes, addressBytesMax);
-    this.#group = Buffer.from(data.memory, wordsBytes + addressBytesMax);
+    this.#words = new Int32Array(data.memory, 0, headerBytes / 4);
+    this.#address = Buffer.from(data.memory, headerBytes, addressBytesMax);
+    this.#group = Buffer.from(data.memory, headerBytes + addressBytesMax);
   }
 
   static create(clientsMax: number): SharedPort {
-    const memory = new SharedArrayBuffer(wordsBytes + addressBytesMax + groupBytesMax);
+    const memory = new SharedArrayBuffer(headerBytes + addressBytesMax + groupBytesMax);
     return new SharedPort({ name: `rsl-tcp-${randomUUID()}`, memory, clientsMax });
   }
 
@@ -94,15 +94,12 @@ export class SharedPort {
     return `${this.data.name}-${listenerId}`;
   }
 
-  /**
-   * Directs clients to `listener`. Throws RSL_LISTEN_FAILED. `listen` is the configured address,
-   * which is used only in the error message.
-   */
-  attach(listener: TcpClientListener, listen: string): ClientSource {
+  /** Directs clients to `listener`, or throws RSL_LISTEN_FAILED. */
+  attach(listener: TcpClientListener, configuredAddress: string): ClientSource {
     const { address } = this;
     if (address === '') {
       const problem = "the endpoint's transport is not open; start the replica before serveClients";
-      throw new ListenError(listen, new Error(problem));
+      throw new ListenError(configuredAddress, new Error(problem));
     }
     if (this.localListener !== undefined) {
       throw new ListenError(address, new Error('the endpoint already has an open client listener'));
@@ -111,7 +108,8 @@ export class SharedPort {
     const relay = new StreamRelay(this.relayName(listenerId), (stream, remote, client) => {
       // The transport has already checked that the listener has room. A refusal here means that the
       // listener has closed or become full since that check.
-      if (listener.admit({ stream, remote, waitedMs: 0, client }) !== undefined) stream.destroy();
+      const refusal = listener.admit({ stream, remote, waitedMs: 0, client });
+      if (refusal !== undefined) stream.destroy();
       else listener.context.counters.increment('accepts');
     });
     this.localListener = listener;

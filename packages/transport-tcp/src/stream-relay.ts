@@ -129,8 +129,8 @@ export class StreamRelay {
   }
 
   /**
-   * The number of streams that the other thread has not closed. This number cannot fall while that
-   * thread is blocked, so limiting it also limits the messages that queue up for the thread.
+   * The number of streams that the other thread has not closed. A limit on this number also bounds
+   * the messages that queue up while that thread is blocked, because it closes no streams then.
    */
   get size(): number {
     return this.#streams.size;
@@ -148,7 +148,8 @@ export class StreamRelay {
     const stream = this.#addStream(id, host);
     socket.on('error', (error) => stream.destroy(error));
     socket.once('close', () => {
-      // After a clean end, the other thread first reads the remaining bytes and then closes.
+      // After a clean end, leave the stream open so that the other thread can read the remaining
+      // bytes, and discard what that thread still writes.
       if (socket.readableEnded) stream.unpipe(socket).resume();
       else stream.destroy();
     });

@@ -1,4 +1,4 @@
-/** The default clock for components that have no replica to provide one, such as a connector. */
+/** The clock for components that run outside a replica, such as a client's connector. */
 import type { Clock } from '@rsl/core';
 
 export const systemClock: Clock = {

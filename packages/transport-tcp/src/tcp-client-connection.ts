@@ -25,10 +25,8 @@ export interface ClientConnectionOwner {
   readonly limits: ClientTransportLimits;
   /** Called when an outbound connection completes its handshake. */
   onClientConnected(client: TcpClientConnection): void;
-  /**
-   * Called with false when the replica starts to wait for a client's login, and true afterwards.
-   */
-  onAuthenticating?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
+  /** Called when the replica starts to wait for a client's login, and again after the login. */
+  onLoginStateChange?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
@@ -74,6 +72,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#phase = 'open';
     this.#frameBytesMax = Math.min(frameBytesMax, this.#frameBytesMax);
     connection.owner = this;
+    // A client connection has only one channel, number 0.
     this.#queue = connection.createQueue(0, () => this.#events?.drain());
     connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
   }
@@ -89,7 +88,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#isAwaitingLogin = !isAuthenticated;
     if (isAuthenticated) connection.isAdmitted = true;
     else connection.limitUntilAdmitted(loginBytesMax);
-    this.#owner.onAuthenticating?.(connection, isAuthenticated);
+    this.#owner.onLoginStateChange?.(connection, isAuthenticated);
   }
 
   send(parts: readonly Uint8Array[]): boolean {

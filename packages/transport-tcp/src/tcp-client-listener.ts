@@ -35,9 +35,7 @@ import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
-/**
- * Where a listener's connections come from: a dedicated port, or one shared with replica traffic.
- */
+/** The origin of connections: a dedicated port, or a port shared with replica traffic. */
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
@@ -138,14 +136,13 @@ export class TcpClientListener
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
       },
     });
+    // Keep the socket from being evicted for its file descriptor, unless it is awaiting a login.
     descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;
   }
 
-  /**
-   * Evicts a connection if the listener is full. Returns the reason to refuse a new client, if any.
-   */
+  /** Evicts a connection if the listener is full. Returns any reason to refuse a new client. */
   #makeRoom(): ClientRefusalReason | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
     const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;
@@ -202,7 +199,7 @@ export class TcpClientListener
 
   onClientConnected(): void {}
 
-  onAuthenticating(connection: Connection<ClientHello>, isAuthenticated: boolean): void {
+  onLoginStateChange(connection: Connection<ClientHello>, isAuthenticated: boolean): void {
     const forget = (): void => {
       this.#unauthenticated.delete(connection);
       this.#evicted.delete(connection);

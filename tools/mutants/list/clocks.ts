@@ -64,8 +64,8 @@ export const clockMutants: readonly Mutant[] = [
     {
       name: 'ends clock alarms whenever the group wakes',
       rule: 'L3',
-      find: 'areClocksDue && !this.#isAwaitingReadings(nowMs, wallMs)',
-      replace: 'areClocksDue',
+      find: 'isClockCheckDue && !this.#isAwaitingReadings(nowMs, wallMs)',
+      replace: 'isClockCheckDue',
     },
     {
       name: "times a quiescent leader's timers by its wall clock alone",

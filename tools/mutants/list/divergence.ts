@@ -42,7 +42,7 @@ const detector = inFile(
       name: 'ends the alarm when the differing member restarts',
       rule: 'P7',
       find: '    const unresolved = this.#unresolved;\n',
-      replace: '    const unresolved = open.length > 0 ? this.#unresolved : undefined;\n',
+      replace: '    const unresolved = notOutvoted.length > 0 ? this.#unresolved : undefined;\n',
     },
     {
       name: 'keeps an unresolved difference after installing a snapshot',

@@ -53,7 +53,7 @@ const succession = inFile('packages/core/src/paxos/election/succession.ts', prot
   {
     name: 'takes the leadership back soon after a stalled term',
     rule: 'L6',
-    find: 'willingness.demote(this.#stallDetector.onSteppedDown(nowMs));',
+    find: 'willingness.demote(demotedUntilMs);',
     replace: 'willingness.demote(0);',
   },
 ]);

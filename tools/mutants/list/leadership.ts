@@ -79,7 +79,7 @@ const events = inFile(
     {
       name: 'emits events after stopped',
       rule: 'L2',
-      find: 'if (this.#stop !== undefined) return;',
+      find: 'if (this.#stoppedEvent !== undefined) return;',
       replace: '',
     },
     {

@@ -235,8 +235,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: 'accepts tls together with a replaced transport',
         rule: 'TLS',
-        find: 'if (replaced !== undefined && options.tls !== undefined) {',
-        replace: "if (replaced === 'clients' && options.tls !== undefined) {",
+        find: 'if (customSide !== undefined && options.tls !== undefined) {',
+        replace: "if (customSide === 'clients' && options.tls !== undefined) {",
       },
     ],
   ),

@@ -58,7 +58,7 @@ export class LogThread {
   readonly #worker: Worker;
   #writeCount = 0;
   #bufferedBytes = 0;
-  #isWriting = true;
+  #isWriting = true; // The thread starts by preallocating the file.
   /** Resolves once the file is preallocated. */
   readonly ready: Promise<void>;
 

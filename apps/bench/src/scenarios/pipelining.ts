@@ -54,7 +54,7 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
     });
   };
   for (let i = 0; i < 2 * window; i += 1) proposeNext();
-  await sleep(measureMs / 3);
+  await sleep(measureMs / 3); // Warm-up.
   const [countBefore, startMs] = [load.count, performance.now()];
   await sleep(measureMs);
   const rate = ((load.count - countBefore) * 1_000) / (performance.now() - startMs);

@@ -20,10 +20,10 @@ const dimensions = {
   clients: ['--sessions 16', '--sessions 128', '--clients 4'],
   'in-flight': [1, 64, 8_192].map((count) => `--in-flight ${count}`),
 };
-const shortRunFlags = '--warm-up 6 --runs 3 --seconds 2';
+const normalRunFlags = '--warm-up 6 --runs 3 --seconds 2';
 
 export async function run(flags: { readonly small?: boolean }, names: string[]): Promise<Verdict> {
-  const durationFlags = flags.small ? smallRunFlags : shortRunFlags;
+  const durationFlags = flags.small ? smallRunFlags : normalRunFlags;
   const rows = selectByName(dimensions, names)
     .flatMap(([, variants]) => variants)
     .map((options) => ({ options, ...toRow(runBenchProcess(`${options} ${durationFlags}`)) }));

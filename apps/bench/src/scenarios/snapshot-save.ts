@@ -45,7 +45,7 @@ function settingsOf({ small = false, ...options }: Options) {
     saturationMs: small ? 2_000 : 6_000,
     settlingMs: small ? 1_000 : 2_000,
     // The time needed to delete the previous snapshot after a save, plus a 50% margin.
-    deletionMs: (1_500 * stateMiB * MiB) / deleteBytesPerSecondMax,
+    deletionMs: (1.5 * 1_000 * stateMiB * MiB) / deleteBytesPerSecondMax,
   };
 }
 

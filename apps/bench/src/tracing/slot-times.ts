@@ -10,7 +10,7 @@ export function slotTimesOf(
   peer?: number,
 ): SlotTimes {
   const times = new Map<number, number>();
-  // Votes are cumulative: a vote also covers all slots since the previous vote.
+  // A 2b is cumulative: it also acknowledges every slot since the previous 2b.
   const isVote = stage === 'voted' || stage === 'vote-received';
   let highestSlot: number | undefined;
   for (const [eventStage, slot, atMs, eventPeer] of events) {

@@ -7,7 +7,7 @@ import { isSampled, type Tracer } from './tracer.ts';
 /** Byte 2 of a frame is its channel, which is 0 for Paxos messages. Byte 3 is the message kind. */
 const paxosChannel = 0;
 const [phase2aKind, phase2bKind] = [3, 4];
-/** In a 2b, the last slot voted in follows the 32-byte frame header and the 10-byte ballot. */
+/** The offset of the last voted slot in a 2b: after the frame header (32) and the ballot (10). */
 const votedThroughOffset = 32 + 10;
 /** In a 2a, the ballot is followed by the 8-byte `base` field and then by the proposed slot. */
 const proposedSlotOffset = votedThroughOffset + 8;

@@ -29,6 +29,7 @@ export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
       await createSetups(workload, join(tempDir, 'typed')),
     );
     try {
+      // Only the errors of the warm-up and profiling runs are reported, not their timings.
       const unmeasured = Object.values(await groups.run(workload.warmUpMs / loadNames.length));
       const runs = [];
       for (let i = 0; i < options.runs; i += 1) runs.push(await groups.run(workload.measureMs));

@@ -45,7 +45,7 @@ interface Connection extends AcceptedConnection {
   refusal?: string;
 }
 
-type Security = Pick<ServerSecurity, 'createOpenAcceptor' | 'tls' | 'users'>;
+type Security = Pick<ServerSecurity, 'createAcceptorWithOptionalCerts' | 'tls' | 'users'>;
 
 export class AdminServer {
   /**
@@ -72,7 +72,7 @@ export class AdminServer {
     this.#security = security;
     this.#limits = limits;
     this.#refusals = new RefusalLog(logger);
-    this.#tls = security.createOpenAcceptor({
+    this.#tls = security.createAcceptorWithOptionalCerts({
       handshakesMax: limits.connectionsMax,
       formatRefusal: (description) => formatResponse(403, `TLS: ${description}.`),
     });

@@ -39,6 +39,7 @@ export class Pacer {
     const earned = ((nowMs - this.#refilledAtMs) * this.#turnsPerSecond) / 1_000;
     this.#refilledAtMs = nowMs;
     this.#tokens = Math.min(burstTurnsMax, this.#tokens + earned) - 1;
+    // If the balance is now negative, wait until it has refilled to zero.
     if (this.#tokens >= 0) setImmediate(() => this.#grant());
     else setTimeout(() => this.#grant(), (-1_000 * this.#tokens) / this.#turnsPerSecond);
   }
@@ -48,6 +49,7 @@ export class Pacer {
     const [next] = this.#waiting;
     if (next === undefined) return;
     const [host, [takeTurn, ...others]] = next;
+    // Move the host to the back of the queue.
     this.#waiting.delete(host);
     if (others.length > 0) this.#waiting.set(host, new Set(others));
     takeTurn?.();

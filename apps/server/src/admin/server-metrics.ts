@@ -8,6 +8,7 @@ export function registerServerMetrics(registry: Registry, server: ServerContext)
   const add = (name: string, help: string, read: () => number | Record<string, number>): void => {
     const collect = (): void => {
       const value = read();
+      // A counter has no `set` method, so reset it and then increment it to the current value.
       metric.reset();
       if (typeof value === 'number') return metric.inc(labels, value);
       for (const [reason, count] of Object.entries(value)) metric.inc({ ...labels, reason }, count);

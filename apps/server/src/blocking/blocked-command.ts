@@ -33,8 +33,8 @@ export interface BlockedCommandListener {
 
 export class BlockedCommand implements Waiter {
   readonly request: BlockingRequest;
-  sinceSlot = 0;
-  losses = 0;
+  sinceSlot = 0; // The last executed slot when the command started.
+  losses = 0; // How often another client got an item while this command was first in line.
   readonly #server: Server;
   /** The encoded command, which each attempt proposes. */
   readonly #bundle: BundleWriter;
@@ -111,7 +111,8 @@ export class BlockedCommand implements Waiter {
   }
 
   /**
-   * Sends the null reply for a timeout. No attempt may be in flight, since it could pop an item.
+   * Sends the null reply for a timeout. Must not be called during an attempt, because an item that
+   * the attempt popped would be lost.
    */
   #replyWithNull(): void {
     if (this.#finish()) this.#listener?.result(0, nullArrayByVersion[this.#bundle.version]);
@@ -125,6 +126,7 @@ export class BlockedCommand implements Waiter {
   #onBarrierResolved(): void {
     if (this.isDone) return;
     const found = this.#server.waiters.peek(this.request);
+    // An attempt produces the WRONGTYPE error, or pops an item instead of timing out.
     if (found === 'wrong-type' || (found === 'items' && this.#hasTimedOut)) this.attempt();
     else this.#wait();
   }

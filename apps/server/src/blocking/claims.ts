@@ -6,7 +6,7 @@
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
-/** How long an item stays reserved for the claiming client, which may have disconnected. */
+/** How long an item stays reserved. It is short, as the claiming client may have disconnected. */
 const holdMs = 50;
 /** The maximum number of claims. Beyond this limit, the claim that was added first is evicted. */
 const claimsMax = 4_096;
@@ -32,8 +32,8 @@ export class Claims {
   add(key: string, sinceSlot: number): void {
     if (!this.accepts(key, sinceSlot)) return;
     this.#byKey.set(key, { ...this.#byKey.get(key), sinceSlot });
-    const [first = key] = this.#byKey.keys();
-    if (this.#byKey.size > claimsMax) this.delete(first);
+    const [oldestKey = key] = this.#byKey.keys();
+    if (this.#byKey.size > claimsMax) this.delete(oldestKey);
   }
 
   delete(key: string): void {

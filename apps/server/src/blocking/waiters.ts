@@ -21,7 +21,7 @@ export interface Waiter {
   readonly request: BlockingRequest;
   /** The last executed slot when the wait began. It orders the waiters of different servers. */
   readonly sinceSlot: number;
-  /** True if the waiter is idle. False while it has a call to the replica in flight. */
+  /** True while waiting for an item. False while the waiter has a call to the replica in flight. */
   readonly isWaiting: boolean;
   /** How many times another client got an item while this waiter was first in the key's queue. */
   losses: number;
@@ -81,9 +81,9 @@ export class Waiters implements KeyObserver {
   /** True if an attempt by a new waiter could take an item that should go to an earlier waiter. */
   isContended(request: BlockingRequest): boolean {
     for (const key of request.keys) {
-      const earlier = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
-      if (this.#itemCount(request, key) > earlier) return false;
-      if (earlier > 0) return true;
+      const waitersAhead = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
+      if (this.#itemCount(request, key) > waitersAhead) return false;
+      if (waitersAhead > 0) return true;
     }
     return false;
   }
@@ -103,6 +103,7 @@ export class Waiters implements KeyObserver {
     this.#changedKeys.add(key);
   }
 
+  /** Called when a blocking command of any server has taken an item from `key`. */
   onServed(key: string): void {
     this.#claims.delete(key);
     const [first] = this.#queues.get(key) ?? [];
@@ -139,7 +140,7 @@ export class Waiters implements KeyObserver {
     let reserved = 0;
     for (const waiter of this.#queues.get(key) ?? []) {
       const itemCount = waiter.request.countItems(value);
-      if (itemCount === 0) continue; // The waiter needs another type.
+      if (itemCount === 0) continue; // The waiter needs a value of another type.
       if (reserved >= itemCount) return;
       reserved += waiter.request.count;
       if (!waiter.isWaiting) continue;
@@ -178,9 +179,9 @@ export class Waiters implements KeyObserver {
       const timeoutMs = this.#timeoutMs;
       if (this.#all.size > 0) await this.#replica.barrier('linearizable', { timeoutMs });
     } catch (error) {
-      const isBusy = isRslError(error) && error.code === 'RSL_OVERLOADED';
+      const isOnlyOverloaded = isRslError(error) && error.code === 'RSL_OVERLOADED';
       const waiting = [...this.#all].filter((waiter) => waiter.isWaiting);
-      if (!isBusy) for (const waiter of waiting) waiter.fail(error);
+      if (!isOnlyOverloaded) for (const waiter of waiting) waiter.fail(error);
     }
     this.#isCheckingQuorum = false;
     if (this.#all.size > 0) this.#scheduleQuorumCheck();

@@ -70,7 +70,7 @@ export class BundleBudget {
 
   /** Charges only the cost of computing the estimate, for work that will not execute. */
   chargeEstimate(work: Work): void {
-    this.#spend(work.scannedItems);
+    this.#spend(work.estimationSteps);
   }
 
   #checkWork({ isScriptThrottled, replyBytes, steps }: Work): Refusal | undefined {

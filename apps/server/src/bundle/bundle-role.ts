@@ -28,7 +28,8 @@ function readCommandRole(cursor: Cursor, isNested: boolean): Role {
   const { end } = cursor;
   let role: Role = 'read-only';
   if (id === execCommandId && !isNested) {
-    for (let count = skipWatchedKeys(cursor); count > 0; count -= 1) {
+    const commandCount = skipWatchedKeys(cursor);
+    for (let count = commandCount; count > 0; count -= 1) {
       role = higherRole(role, readCommandRole(cursor, true));
     }
   } else {

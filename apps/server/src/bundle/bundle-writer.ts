@@ -93,12 +93,13 @@ export class BundleWriter {
 
 /** The encoded size of a command, excluding its length prefix. */
 export function commandLength(args: Args): number {
-  let length = 1;
+  let length = 1; // The command ID.
   for (let i = 0; i < args.count; i++) length += varintLength(args.length(i)) + args.length(i);
   return length;
 }
 
 function execLength(watched: ReadonlyMap<string, number>, queued: BundleWriter): number {
+  // Add a byte for the command ID, and subtract the RESP version byte of `queued`.
   let length = 1 + varintLength(watched.size) + varintLength(queued.count) + queued.length - 1;
   for (const [key, version] of watched) {
     length += varintLength(key.length) + key.length + varintLength(version);

@@ -15,6 +15,7 @@ import { enterCommand, readArguments } from './framing.ts';
 const hasFlagById = (flag: string): readonly boolean[] =>
   stateCommandById.map((command) => command?.flags.includes(flag) === true);
 
+/** Whether each command may increase memory use (Redis's `denyoom` flag), by command ID. */
 const canGrowById = hasFlagById('denyoom');
 /**
  * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is not treated as fast,
@@ -33,7 +34,7 @@ export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
 /** An upper bound on the memory that `growthBytesMaxOf` counts per argument, excluding its text. */
 const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + 256;
 
-/** True if the keyspace would stay within its memory limit whichever command ran with `args`. */
+/** True if storing `args` cannot push the keyspace over its memory limit, whatever the command. */
 export function isFarFromLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
   const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
   return usedBytes + args.count * argumentBytesMax + 2 * textBytes <= memoryLimits.bytesMax;

@@ -75,6 +75,7 @@ export class BundleExecutor {
     this.#begin(reply, results);
     this.#index = index;
     for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor, false);
+    // Add the change count and size of the keyspace to the summary.
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
 
@@ -178,7 +179,7 @@ export class BundleExecutor {
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
     if (!mayTakeSteps(command, args) && isFarFromLimit(this.keyspace, args)) return;
-    this.keyspace.scripts.renewAllowance();
+    this.keyspace.scripts.resetStepsLeft();
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);
     if (refusal !== undefined) this.#refuse(refusal, formatRefusal(refusal, work));
@@ -198,7 +199,8 @@ export class BundleExecutor {
     const stepsLeft = Math.max(0, this.#stepsLeft[kind]);
     estimateCommand(command, this.keyspace, args, work.reset(stepsLeft));
     const fits = work.steps <= stepsLeft && work.replyBytes <= this.#budget.replyBytesAvailable;
-    this.#stepsLeft[kind] -= fits ? work.steps : work.scannedItems;
+    // A command that does not fit still pays for the items that its estimate scanned.
+    this.#stepsLeft[kind] -= fits ? work.steps : work.estimationSteps;
     const { memoryLimits, usedBytes } = this.keyspace;
     const hasRoom = work.growthBytes <= Math.max(0, memoryLimits.hardLimitBytes - usedBytes);
     if (fits && hasRoom) return this.#charge();
@@ -252,7 +254,7 @@ export class BundleExecutor {
     // that the transaction adds, because each item takes at least one byte.
     this.#stepsLeft.reads = stepsAvailable - work.writeSteps + (cursor.end - cursor.offset);
     this.#stepsLeft.writes = 2 * workLimits.stepsMax;
-    keyspace.scripts.renewAllowance();
+    keyspace.scripts.resetStepsLeft();
     this.#reply.array(count);
     for (let i = 0; i < count; i++) this.#executeNext(cursor, true);
   }

@@ -13,11 +13,11 @@ export function enterCommand(cursor: Cursor): number {
   return cursor.readByte();
 }
 
-/** Advances from the start of a transaction to its first command, and returns the command count. */
+/** Skips a transaction's watched keys, and returns the number of commands that follow them. */
 export function skipWatchedKeys(cursor: Cursor): number {
   for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
-    cursor.skip(cursor.readVarint());
-    cursor.readVarint();
+    cursor.skip(cursor.readVarint()); // The key.
+    cursor.readVarint(); // Its version.
   }
   return cursor.readVarint();
 }

@@ -148,7 +148,7 @@ function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): 
   return { directory, authority, common };
 }
 
-/** Returns the group name that all certificates in the directory share. Throws if there is none. */
+/** Returns the group that all certificates in the directory are for. Throws if there is none. */
 function findGroup(directory: CertificateDirectory): string {
   const uris = directory.readHolders().flatMap(({ request }) => request.uris);
   const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
@@ -179,8 +179,8 @@ function printMemberFlags(directory: CertificateDirectory, id: number): void {
 }
 
 function printClientFlags(directory: CertificateDirectory, name: string, role: string): void {
-  const files = `client-${name}`;
+  const stem = `client-${name}`;
   printLine(`\nClient ${name}, with the role ${role}:`);
-  printLine(`  redis-cli --tls ${formatFlags(directory, files, ['--cert', '--key', '--cacert'])}`);
-  printLine(`  rsl-server status --client HOST:PORT ${formatFlags(directory, files, serverFlags)}`);
+  printLine(`  redis-cli --tls ${formatFlags(directory, stem, ['--cert', '--key', '--cacert'])}`);
+  printLine(`  rsl-server status --client HOST:PORT ${formatFlags(directory, stem, serverFlags)}`);
 }

@@ -36,7 +36,7 @@ export function addCertsCommands(root: Command): void {
       .addOption(daysOption())
       .option('--group <name>', 'group name (default: that of the directory)', parseGroupName)
       .option('--replace', 'overwrite an existing certificate and its key', false);
-  add('init', 'Creates a CA, and certificates for the members and two clients. The default.')
+  add('init', 'Creates a CA, and certificates for the members and two clients (default).')
     .addOption(daysOption())
     .option('--group <name>', 'group name', parseGroupName, 'default')
     .addOption(
@@ -61,7 +61,7 @@ export function addCertsCommands(root: Command): void {
   add('list', 'Prints the identity, expiry and fingerprint of each certificate as JSON.').action(
     async (options: DirectoryOptions) => (await loadActions()).list(options),
   );
-  add('rotate-ca', 'Step 1 of a CA rotation: creates a new CA, and trusts both.').action(
+  add('rotate-ca', 'Step 1 of a CA rotation: adds a new CA alongside the old one.').action(
     async (options: DirectoryOptions) => (await loadActions()).rotateAuthority(options),
   );
   add('renew', 'Replaces every certificate and its key. Also step 2 of a CA rotation.')

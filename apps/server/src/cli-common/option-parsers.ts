@@ -30,6 +30,7 @@ export function parseBoundedInteger(text: string, min: number, max: number, hint
 export const parseReplicaId = (text: string): number => parseBoundedInteger(text, 1, 65_535);
 
 export function parsePriority(text: string): number {
+  // `|| 0` turns -0 into 0.
   if (/^-?\d+$/.test(text) && Math.abs(Number(text)) <= 1_000) return Number(text) || 0;
   throw new InvalidArgumentError('Expected an integer from -1000 to 1000.');
 }

@@ -18,7 +18,7 @@ const chunkBytes = 4_096;
 let pipesRead = 0;
 
 /** Whether any option's file was a pipe or a device, which cannot be read a second time. */
-export const hasReadPipe = (): boolean => pipesRead > 0;
+export const wasAnyOptionPiped = (): boolean => pipesRead > 0;
 
 /**
  * Returns the text of the file given for `option`. Throws RSL_INVALID_OPTION if the file cannot be

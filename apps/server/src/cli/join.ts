@@ -38,8 +38,9 @@ async function fetchMembers(
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
     throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
-  // Omit this replica's entry, so that a changed `--listen` can become its new address. The address
-  // is not updated if the group uses a different one than `--listen`, such as a host name.
+  // Omit this replica's entry, which holds its old address if `--listen` has changed. Given no
+  // entry, the node replaces the old `--listen` address with the new one in the group's
+  // configuration.
   return members.filter((peer) => peer.id !== id);
 }
 

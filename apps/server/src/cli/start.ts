@@ -9,7 +9,7 @@ import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
-import { spaceOutFullCollections } from '../memory/heap-growth.ts';
+import { reduceFullGcFrequency } from '../memory/heap-growth.ts';
 import { raiseHeapLimit } from '../memory/heap-limit.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
@@ -38,9 +38,9 @@ const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
 /**
- * How long to wait for a removed replica to stop by itself. A replica that keeps running must have
- * been added back to the group. The server has already stopped serving clients by then, so the
- * process exits with code 1.
+ * How long to wait for a removed replica to stop by itself. If the replica is still running after
+ * this time, it was added back to the group. The server no longer serves clients by then, so the
+ * process exits with code 1 and needs a restart.
  */
 const retireTimeoutMs = 15_000;
 
@@ -55,7 +55,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   warnOfExposure(settings, logger);
   for (const { option, reason } of findIgnoredFlags(settings))
     logger.warn({ event: 'ignored-option', option }, `ignoring ${option}: ${reason}`);
-  spaceOutFullCollections();
+  reduceFullGcFrequency();
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
@@ -116,7 +116,8 @@ function warnOfExposure(settings: StartSettings, logger: Logger): void {
   const { admin, client, sessionListen, tlsCert, transport, usersFile } = settings;
   const warn = (message: string): void => logger.warn({ event: 'unprotected' }, message);
   if (tlsCert !== undefined && transport !== 'tcp') warn('TLS does not cover RDMA traffic');
-  const isLocal = [admin, client, sessionListen].every((port) => !port || isLoopback(port.host));
+  const addresses = [admin, client, sessionListen];
+  const isLocal = addresses.every((address) => !address || isLoopback(address.host));
   if (isLocal || !acceptsPlaintext(settings)) return;
   if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
   else warn('every client on the network is an admin; use TLS in the mode tls-only');

@@ -40,17 +40,15 @@ function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
   };
 }
 
-/**
- * Encodes the command as a *bundle*, the format in which the server replicates Redis commands. The
- * 2 passed to `BundleWriter` selects RESP2 replies.
- */
+/** Encodes the command as a *bundle*, the format in which the server replicates Redis commands. */
 function encode(command: Command, isQuery: boolean): Uint8Array {
-  const bundle = new BundleWriter(2, 0);
+  const respVersion = 2;
+  const bundle = new BundleWriter(respVersion, 0);
   if (!('multi' in command)) {
     addCommand(command, bundle, isQuery);
     return bundle.bytes;
   }
-  const queued = new BundleWriter(2, 0);
+  const queued = new BundleWriter(respVersion, 0);
   for (const words of command.multi) addCommand(words, queued, isQuery);
   bundle.addExec(new Map(), queued);
   return bundle.bytes;

@@ -70,6 +70,7 @@ export interface SharedResources {
   /** Allocates reply buffers. */
   readonly slab: Slab;
   readonly budget: BufferBudget;
+  /** Divides the limits on pending commands among the busy connections. */
   readonly share: WorkShare;
 }
 
@@ -176,9 +177,9 @@ export class Connection implements ClientContext {
 
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
-    // Stop parsing if this connection exceeds its share of memory and is waiting for commands to
-    // finish or output to drain. If it is not waiting, keep parsing so that commands are sent in
-    // full batches. Unparsed input would occupy memory anyway.
+    // If this connection exceeds its share of memory, pause parsing while a command runs or output
+    // drains. Otherwise keep parsing, so that commands are sent in full batches. The input occupies
+    // memory whether or not it is parsed.
     if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
@@ -270,6 +271,7 @@ export class Connection implements ClientContext {
         else break;
         this.#checkGuestUsage(this.#parser.bufferedBytes);
       }
+      // If parsing stopped at an incomplete command, count that command's bytes too.
       if (this.#hasCapacity) this.#checkGuestUsage(0);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -403,11 +405,11 @@ export class Connection implements ClientContext {
     let [idlePeriods, lastProgress] = [0, NaN];
     const check = (): void => {
       const { pendingBytes, progress } = this.#output;
-      const isDone = this.#socket.writableEnded && pendingBytes === 0;
-      const isWaiting = progress === lastProgress && (isDone || pendingBytes > 0);
+      const isAllSent = this.#socket.writableEnded && pendingBytes === 0;
+      const isWaiting = progress === lastProgress && (isAllSent || pendingBytes > 0);
       lastProgress = progress;
       idlePeriods = isWaiting ? idlePeriods + 1 : 0;
-      if (idlePeriods >= (isDone ? 1 : lingerPeriodsMax)) this.#socket.destroy();
+      if (idlePeriods >= (isAllSent ? 1 : lingerPeriodsMax)) this.#socket.destroy();
     };
     process.nextTick(check);
     return setInterval(check, this.server.limits.lingerMs).unref();
@@ -422,14 +424,16 @@ export class Connection implements ClientContext {
       this.isSurplus = false;
       return true;
     }
+    // Refuse data commands, which are those that the state machine executes.
     if (command === undefined || 'execute' in command) return false;
     const { name } = command;
     const { args } = this.#parser;
-    const isAdmin =
+    const needsAdminRole =
       matchesArity(command, args.count + 1) && requiredRoleOf(command, args) === 'admin';
     // Allow AUTH, HELLO and INFO without treating the client as an operator, because client
     // libraries send these commands when they connect.
-    if (!isAdmin && !name.startsWith('rsl.')) return ['auth', 'hello', 'info'].includes(name);
+    if (!needsAdminRole && !name.startsWith('rsl.'))
+      return ['auth', 'hello', 'info'].includes(name);
     this.#admission.admitOperator();
     return true;
   }
@@ -458,7 +462,8 @@ export class Connection implements ClientContext {
       case 'write':
         if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
-      // TTL and PTTL need the current time, so they are replicated like writes to get a timestamp.
+      // TTL and PTTL need the current time. To get a timestamp, linearizable ones go through the
+      // log like writes.
       case 'timed-read':
         if (this.readLevel !== 'linearizable') return this.#enqueueRead(command);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);

@@ -5,7 +5,7 @@ import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
 
-/** Returns the reply text for `error`. Anything but a `CommandError` or `RslError` is a bug. */
+/** Returns the reply text for `error`. Unexpected types of error are reported as internal. */
 export function formatErrorReply(error: unknown): string {
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;

@@ -25,11 +25,13 @@ function flushAll(): void {
 }
 
 export class OutputBuffer {
+  /** The chunk being filled. Callers encode their replies directly into it. */
   readonly reply: ReplyWriter;
   readonly #socket: Socket;
   readonly #pauseBytes: number;
   readonly #budget: BufferBudget;
   readonly #callbacks: OutputCallbacks;
+  /** Finished chunks that are not yet written to the socket. `#queuedBytes` is their size. */
   #chunks: Uint8Array[] = [];
   #queuedBytes = 0;
   /** The memory kept alive by the socket's write queue. Reset when that queue becomes empty. */
@@ -63,8 +65,8 @@ export class OutputBuffer {
   }
 
   /**
-   * The memory held by unsent replies. It excludes one slab (a buffer from which replies are
-   * allocated), because connections usually share that slab and it is a fixed cost.
+   * The memory held by unsent replies. Replies are allocated from large buffers called slabs. The
+   * size of one slab is not counted, because connections usually share the current slab.
    */
   get memoryBytes(): number {
     const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
@@ -98,6 +100,7 @@ export class OutputBuffer {
     if (this.reply.length > 0 && bytes.length <= copiedBytesMax) this.reply.appendEncoded(bytes);
     else {
       this.#finishChunk();
+      // Copy a small view of a large buffer, so that the view does not keep that buffer alive.
       const retainsLargeBuffer = bytes.buffer.byteLength > Math.max(slabBytes, 2 * bytes.length);
       this.#push(retainsLargeBuffer ? Buffer.from(bytes) : bytes);
     }

@@ -114,8 +114,7 @@ export class Pipeline implements ResultListener {
 
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
-    // Add a pool buffer per run, because even a small bundle keeps one of Node's pool buffers
-    // alive.
+    // Even a small bundle keeps a whole buffer of Node's pool alive, so count one per run.
     return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
@@ -217,7 +216,7 @@ export class Pipeline implements ResultListener {
     this.#isWaitingForClient = false;
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    // Repeat the read barrier, because the replica may have diverged or stopped during the pause.
+    // Call `barrier` again, so that the reads fail if the replica has since diverged or stopped.
     if (run !== undefined) {
       this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
     }
@@ -271,10 +270,10 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * Returns true if a command that needs `applicationVersion` may join `bundle`: either the group
-   * supports both, or both need the same newer version. The group refuses a whole bundle if one of
-   * its commands is too new, so such a command must not share a bundle with older commands. The
-   * command is still proposed, because the group may have upgraded without this replica knowing.
+   * Returns true if a command that needs `applicationVersion` may join `bundle`. The group refuses
+   * a whole bundle if one of its commands is too new, so such a command may share a bundle only
+   * with commands of the same version. The command is still proposed, because the group may have
+   * upgraded without this replica knowing.
    */
   #isVersionCompatible(bundle: BundleWriter, applicationVersion: number): boolean {
     const { groupVersion } = this.#machine.keyspace;
@@ -378,8 +377,8 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * Continues the run from `offset` in a later turn of the event loop. Repeats the read barrier
-   * first, because the replica may have diverged or stopped in the meantime.
+   * Continues the run from `offset` in a later turn of the event loop. Calls `barrier` again first,
+   * so that the reads fail if the replica has diverged or stopped in the meantime.
    */
   #deferReads(run: CommandRun & { kind: 'read' }, offset: number): void {
     run.offset = offset;

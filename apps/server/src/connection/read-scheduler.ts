@@ -8,7 +8,7 @@ import { bytesPerStep } from '../state/work.ts';
 const stepsPerTurn = 100_000;
 /** The fixed cost of a read, in addition to the cost of visiting items and writing the reply. */
 const stepsPerRead = 2;
-/** A read of up to this many steps is cheap. Other reads may use only half of the allowance. */
+/** A read that costs more steps than this may use only the first half of a turn's allowance. */
 const cheapStepsMax = 256;
 /** If queued reads block the event loop for longer than this, an equally long pause follows. */
 const longTurnMs = 20;
@@ -40,7 +40,7 @@ type Resume = (allowance: ReadAllowance) => Promise<void>;
 class ReadScheduler implements ReadAllowance {
   #spentSteps = 0;
   #isResetScheduled = false;
-  /** Holds at most one function per connection. */
+  /** The callbacks that resume waiting reads, at most one per connection. */
   readonly #queue: Resume[] = [];
   #isServing = false;
 
@@ -80,9 +80,9 @@ class ReadScheduler implements ReadAllowance {
     for (let busyMs = 0; this.#queue.length > 0 || busyMs > longTurnMs; ) {
       await (busyMs > longTurnMs ? delay(busyMs) : nextTurn());
       const startMs = performance.now();
-      const turn = new QueuedReadAllowance();
-      while (this.#queue.length > 0 && turn.spentSteps < stepsPerTurn) {
-        await this.#queue.shift()?.(turn);
+      const allowance = new QueuedReadAllowance();
+      while (this.#queue.length > 0 && allowance.spentSteps < stepsPerTurn) {
+        await this.#queue.shift()?.(allowance);
       }
       busyMs = Math.min(1_000, performance.now() - startMs);
     }

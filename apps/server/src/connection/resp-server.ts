@@ -41,9 +41,7 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
-/**
- * The accept queue's length, raised from Node's 511 because an overflow delays clients by seconds.
- */
+/** The accept queue's length. Node's default is 511, and an overflow delays clients by seconds. */
 const backlog = 4_096;
 
 export class RespServer {
@@ -216,6 +214,7 @@ export class RespServer {
   /** Moves `socket` from its pool to `#admitted`. Returns false if there is no room. */
   #admit(socket: Socket): boolean {
     const { counters, limits } = this.#context;
+    // The server is also full if the socket uses one of the reserved file descriptors.
     const isFull =
       this.#admitted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
     if (isFull && !this.#admitted.has(socket)) return false;

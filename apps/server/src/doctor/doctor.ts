@@ -54,8 +54,7 @@ async function runChecks(
   showProgress({ label: 'looking for running servers' });
   const servers = await findRunningServers(settings);
   const dataAdvice = "check --data and its volume, and run this command as the server's user";
-  // Each entry holds the check's name, its function, and the advice to print if the function
-  // throws.
+  // Each entry holds the check's name, its function, and the advice to print if it throws.
   const checks: [string, () => readonly Finding[] | Promise<readonly Finding[]>, string?][] = [
     ['settings', () => checkSettings(settings, resolve)],
     ['fsync', () => checkFsync(settings), dataAdvice],

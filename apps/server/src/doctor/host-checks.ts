@@ -99,8 +99,8 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   const { caExpiresAt, expiresAt } = acceptor.tlsStatus() ?? {};
   acceptor.close();
   if (id === undefined) findings.push(skipped('issuer and identity are unchecked', 'pass --id'));
-  if (expiresAt) findings.push(rateExpiry('the certificate', expiresAt, 'renew'));
-  if (caExpiresAt) findings.push(rateExpiry('the CA', caExpiresAt, 'rotate-ca'));
+  if (expiresAt) findings.push(gradeExpiry('the certificate', expiresAt, 'renew'));
+  if (caExpiresAt) findings.push(gradeExpiry('the CA', caExpiresAt, 'rotate-ca'));
   return findings;
 }
 
@@ -108,7 +108,7 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
  * Warns if a certificate expires soon. The result is never `fail`, because `tlsAcceptor` has
  * already reported an error if expiry has made the certificate unusable.
  */
-function rateExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
+function gradeExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);
   return gradeMeasurement(

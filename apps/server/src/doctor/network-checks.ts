@@ -99,10 +99,10 @@ export async function checkReachability(
 ): Promise<readonly Finding[]> {
   const { local, memberError, peers } = servers;
   const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
-  // If the server is running, an error from `--member` is just a warning, because that flag is
-  // needed only to join the group.
-  const report = local === undefined ? fail : warn;
-  if (memberError) findings.push(report(memberError.message, 'check --member and --group'));
+  // Only warn about `--member` if this server already runs, because the flag is needed only to join
+  // the group.
+  const failOrWarn = local === undefined ? fail : warn;
+  if (memberError) findings.push(failOrWarn(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;
   if (local?.status.members.length || settings.members) return [ok('there are no other members')];
   return [skipped('no other member is known', 'pass --members or --member')];

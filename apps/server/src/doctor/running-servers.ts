@@ -48,8 +48,8 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
   const members = knownStatus?.members.length ? knownStatus.members : (settings.members ?? []);
   const self = id ?? local.server?.status.self;
   const peers = members.filter((peer) => peer.id !== self);
-  // Only the leader publishes its client port. Assume that the rest use the same port as
-  // `--client`.
+  // Only the leader publishes its client address, in `leaderCookie`. Assume that the other members
+  // use the same port as `--client`.
   const peerQueries = peers.map(async (peer) => {
     if (peer.id === member.server?.status.self) return member;
     const host = peerHostOf(peer);
@@ -74,7 +74,8 @@ async function queryServer(
     const target = withCredentials(address, settings, { dialsTls });
     const server = await withAdminClient(target, readStatus, { timeoutMs: networkTimeoutMs });
     const { group, self } = server.status;
-    if (group === settings.group && self === (id ?? self)) return { server };
+    const hasExpectedId = id === undefined || self === id;
+    if (group === settings.group && hasExpectedId) return { server };
     return { error: new Error(`${formatAddress(address)} is member ${self} of group ${group}`) };
   } catch (error) {
     return { error: error as Error };

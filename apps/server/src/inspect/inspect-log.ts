@@ -57,6 +57,7 @@ async function printRecords(
     const value = 'value' in record && options.values ? record.value : undefined;
     if (value === undefined) await output.writeLine(text);
     else if (options.json) {
+      // Reopen the JSON object by dropping its `}`, and stream the value as one more field.
       await output.write(`${text.slice(0, -1)},"value":"`);
       await output.writeBytes(value, 'base64');
       await output.writeLine('"}');

@@ -21,7 +21,7 @@ export class TextWriter {
     if (this.#buffered.length >= bufferedLengthMax) await this.flush();
   }
 
-  /** Must be called after the last write. */
+  /** Writes out the buffered text. Must be called after the last `write`. */
   async flush(): Promise<void> {
     const text = this.#buffered;
     this.#buffered = '';

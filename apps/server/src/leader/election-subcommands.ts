@@ -39,7 +39,8 @@ export const electionSubcommands = {
     argNames: ['<on|off>'],
     parse([text = '']: readonly string[]) {
       if (!/^(on|off)$/i.test(text)) throw new InvalidArgumentError('Expected on or off.');
-      return applyAndReport((replica) => replica.setCanLead(text.toLowerCase() === 'off'));
+      const isVetoed = text.toLowerCase() === 'on';
+      return applyAndReport((replica) => replica.setCanLead(!isVetoed));
     },
   },
   evict: {

@@ -74,7 +74,7 @@ function trapIfBelow(global: number, limit: number): number[] {
   ];
 }
 
-/** Returns code that replaces the top of the stack with `nan` if it does not equal itself. */
+/** Returns code that replaces any NaN on top of the stack with `nan`. The test is `x == x`. */
 function replaceNan(scratch: number, nan: number[], equal: number): number[] {
   const value = [op.get, scratch];
   return [op.set, scratch, ...value, ...nan, ...value, ...value, equal, op.select];
@@ -171,8 +171,8 @@ function setPrecision(digits: 14 | 17): number[] {
     ...constant(lastDigitAddress),
     ...constant(String(digits).charCodeAt(1)),
     op.store8,
-    0,
-    0,
+    0, // Alignment.
+    0, // Offset.
   ];
 }
 

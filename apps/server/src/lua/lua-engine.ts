@@ -141,6 +141,7 @@ export class LuaEngine {
 
   #evaluate(code: string, words: readonly string[], keyCount: number): string[] {
     const encoded = encodeArguments(words);
+    // The engine stores the address and length of its output here, as two u32 values.
     const result = this.#wasm.alloc(8);
     const codeAddress = this.#copyIn(Buffer.from(code));
     this.#wasm.eval_with_args(
@@ -166,6 +167,7 @@ export class LuaEngine {
     return address;
   }
 
+  /** Copies `bytes` into memory, and stores their address and length at the address `result`. */
   #setResult(result: number, bytes: Buffer): void {
     const address = this.#copyIn(bytes);
     const range = this.#view(result, 8);
@@ -181,7 +183,8 @@ export class LuaEngine {
       host_redis_pcall: call,
       host_redis_props: (result) => void this.#view(result, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setVersion(version === 3 ? 3 : 2),
-      // Logs nothing. During setup, the prelude calls this to set a table's read-only flag.
+      // Logs nothing. During setup, when there is no host, the prelude uses this import to set a
+      // table's read-only flag. The message is "table: <address>".
       host_redis_log: (flag, address, length) => {
         if (this.#host !== undefined) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));
@@ -224,7 +227,7 @@ export class LuaEngine {
     this.spend(costs.grow + addedPages * costs.page);
     this.#wasm.memory.grow(addedPages);
     this.#memory = Buffer.from(this.#wasm.memory.buffer);
-    return 1;
+    return 1; // Tells Emscripten that the memory has grown.
   }
 }
 

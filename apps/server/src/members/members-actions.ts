@@ -30,10 +30,10 @@ export const membersActions: MembersActions = {
   },
 
   async listMembers({ client, json }) {
-    const state = await withAdminClient(client, fetchMembersReport);
-    if (json) printJson(state);
-    else if (state === null) printLine('not in a group yet; see rsl-server init and join');
-    else printLine(formatMembersTable(state));
+    const report = await withAdminClient(client, fetchMembersReport);
+    if (json) printJson(report);
+    else if (report === null) printLine('not in a group yet; see rsl-server init and join');
+    else printLine(formatMembersTable(report));
   },
 
   async changeMembers({ client, force, name, timeoutMs, args }) {
@@ -66,9 +66,9 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
   const {
-    changeWaitingFor = [],
+    changeWaitingFor = [], // The members that delay a pending change.
     members = [],
-    waitingFor = [],
+    waitingFor = [], // The members that are still catching up after an applied change.
   } = (await fetchMembersReport(server)) ?? {};
   const added = members
     .filter(({ id }) => waitingFor.includes(id))

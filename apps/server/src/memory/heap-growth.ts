@@ -13,7 +13,7 @@ const growthPercentMin = 50;
 const updateIntervalMs = 1_000;
 
 /** Lets the heap grow by half, and by at least 128 MiB, between two full collections. */
-export function spaceOutFullCollections(): void {
+export function reduceFullGcFrequency(): void {
   // The operator's own setting has priority.
   if (/--heap[-_]growing[-_]percent/.test(readNodeFlags())) return;
   const update = (): void => {

@@ -2,7 +2,7 @@
  * Raises V8's heap limit to fit `--max-memory`. V8 reads that limit only at startup, so the process
  * restarts Node with `execve`. This preserves the process ID, which supervisors rely on.
  */
-import { hasReadPipe } from '../cli-common/read-secret.ts';
+import { wasAnyOptionPiped } from '../cli-common/read-secret.ts';
 import { heapBytesFor, planMemory, readNodeFlags, readProcessLimits } from './memory-plan.ts';
 
 const MiB = 1024 * 1024;
@@ -20,7 +20,7 @@ export function raiseHeapLimit(maxMemory: number | undefined): void {
   // Keep a heap limit that the operator has set explicitly.
   if (/--max[-_](old[-_]space|heap)[-_]size/.test(readNodeFlags())) return;
   // Do not restart if that would lose an IPC channel, or settings that were read from a pipe.
-  if (process.connected || hasReadPipe()) return;
+  if (process.connected || wasAnyOptionPiped()) return;
   const limits = readProcessLimits();
   const heapBytes = Math.min(heapBytesFor(maxMemory), limits.systemBytes);
   // Restart only if the new heap limit leaves room for more data.

@@ -68,8 +68,8 @@ export function readProcessLimits(): ProcessLimits {
 export function oldGenerationBytesOf(heapLimitBytes: number, flags: string): number {
   const bytesOf = (pattern: RegExp): number =>
     Number([...flags.matchAll(pattern)].at(-1)?.[1] ?? 0) * MiB;
-  const oldBytes = bytesOf(/--max[-_]old[-_]space[-_]size[= ](\d+)/g);
-  if (oldBytes > 0) return Math.min(oldBytes, heapLimitBytes);
+  const oldSpaceBytes = bytesOf(/--max[-_]old[-_]space[-_]size[= ](\d+)/g);
+  if (oldSpaceBytes > 0) return Math.min(oldSpaceBytes, heapLimitBytes);
   // The young generation has three semi-spaces. By default it is less than an eighth of the heap.
   const youngBytes = 3 * bytesOf(/--max[-_]semi[-_]space[-_]size[= ](\d+)/g);
   return heapLimitBytes - (youngBytes > 0 ? youngBytes : Math.floor(heapLimitBytes / 8));

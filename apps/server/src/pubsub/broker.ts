@@ -4,7 +4,8 @@
  * subscription change through the replicated log. The change then enters the same queue, so it is
  * ordered with respect to the messages.
  *
- * A *topic* is a channel or pattern. Its *weight* is an estimate of its memory and matching cost.
+ * A *topic* is a channel or pattern. Its ID is one letter for its kind, followed by its name. Its
+ * *weight* is an estimate of its memory and matching cost, in bytes.
  */
 import type { Replica } from '@rsl/core';
 import type { ClientLimits } from '../client-limits.ts';
@@ -44,7 +45,7 @@ type Task = Generator<number, void, undefined>;
 const stepsPerTurn = 200_000;
 const stepsPerPush = 4;
 const stepsPerConfirmation = 20_000;
-/** The limit on pending pattern matching for queued messages. It is several seconds of work. */
+/** The limit on pending pattern matching for queued messages: several seconds of work. */
 const backlogStepsMax = 50_000_000;
 /** Estimates the memory of a queued message, including a fixed overhead. */
 const memoryBytesOf = ({ channel, payload }: Message): number =>
@@ -63,11 +64,13 @@ export class Broker implements PubSubListener {
   /** Messages to deliver, and callbacks that confirm subscription changes. */
   #queue: (Message | (() => void))[] = [];
   #queuedBytes = 0;
+  /** With `#queuedChannelBytes`, measures the queued messages that patterns could match. */
   #queuedMessages = 0;
   #queuedChannelBytes = 0;
   #task: Task | undefined;
   /** The channels of the messages that did not fit in the queue. */
   readonly #overflowedChannels = new Set<Topic>();
+  /** True if a message that did not fit in the queue might have matched a pattern. */
   #havePatternsOverflowed = false;
 
   constructor(replica: Replica, machine: KeyValueMachine, limits: ClientLimits) {
@@ -96,15 +99,15 @@ export class Broker implements PubSubListener {
   onMessage(kind: TopicKind, channel: string, payload: string): void {
     if (this.#topics.size === 0) return;
     const topic = this.#topics.get(`${kind}${channel}`);
-    const mayMatch = kind === topicKinds.channel && this.#patterns.size > 0;
-    if (topic === undefined && !mayMatch) return;
+    const mayMatchPattern = kind === topicKinds.channel && this.#patterns.size > 0;
+    if (topic === undefined && !mayMatchPattern) return;
     if (this.#queuedBytes < this.#limits.messageQueueBytesMax) {
       const message = { kind, channel, payload };
       this.#updateQueueTotals(message, 1);
       return this.#enqueue(message);
     }
     if (topic !== undefined) this.#overflowedChannels.add(topic);
-    this.#havePatternsOverflowed ||= mayMatch;
+    this.#havePatternsOverflowed ||= mayMatchPattern;
   }
 
   onRegistered(token: string, sequence: number): void {
@@ -136,7 +139,7 @@ export class Broker implements PubSubListener {
     await new Promise<void>((resolve) => {
       const confirm = (): void => {
         for (const id of ids) {
-          if (subscriber.confirm !== confirm) return;
+          if (subscriber.confirm !== confirm) return; // The subscriber was removed.
           const topic = this.#topics.get(id);
           if (topic !== undefined) this.#applySubscription(subscriber, topic);
           subscriber.pushConfirmation(command, kind, id.slice(1));

@@ -11,7 +11,7 @@ import { type TopicId, weightOf } from '../state/pubsub/subscription-counts.ts';
 import { registerCommand } from '../state-commands/pubsub.ts';
 
 /** The target size of an update. An update may exceed it by one topic. */
-const updateBytes = 32 * 1024;
+const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
@@ -79,6 +79,7 @@ export class Registrar {
       this.#pendingCallbacks.clear();
       for (const pairs of updates) {
         if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
+        // Unlike OPEN, UPDATE fails if the counts that this server registered earlier have expired.
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
         const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
         const reply = await this.#propose(encodeServerBundle(registerCommand, words));
@@ -107,15 +108,15 @@ export class Registrar {
 }
 
 /**
- * Splits the changes into updates of about `updateBytes`. Removals (a count of 0) come first, so
- * that the server does not temporarily exceed its limit on topics between two updates.
+ * Splits the changes into updates of about `updateBytesTarget`. Removals (a count of 0) come first,
+ * so that the server does not temporarily exceed its limit on topics between two updates.
  */
 function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[][] {
   let pairs: (number | string)[] = [];
   const updates = [pairs];
   let bytes = 0;
   for (const [id, count] of [...changes].sort(([, a], [, b]) => a - b)) {
-    if (bytes >= updateBytes) {
+    if (bytes >= updateBytesTarget) {
       updates.push((pairs = []));
       bytes = 0;
     }

@@ -36,7 +36,7 @@ export class Subscriber {
     return this.topics.size > 0;
   }
 
-  /** The estimated memory use. Each subscription has an entry in three sets. */
+  /** The estimated memory use. It allows for each subscription's entries in three sets. */
   get memoryBytes(): number {
     return 128 * this.topics.size;
   }

@@ -53,40 +53,40 @@ export class ReplyWriter implements ReplySink {
   }
 
   simple(text: string): void {
-    this.#writeLine(0x2b, text);
+    this.#writeLine(0x2b, text); // '+'
   }
 
   error(text: string): void {
-    this.#writeLine(0x2d, text.replace(/[\r\n]/g, ' '));
+    this.#writeLine(0x2d, text.replace(/[\r\n]/g, ' ')); // '-'
   }
 
   integer(value: number): void {
-    this.#writeHeader(0x3a, value);
+    this.#writeHeader(0x3a, value); // ':'
   }
 
   integerString(digits: string): void {
-    this.#writeLine(0x3a, digits);
+    this.#writeLine(0x3a, digits); // ':'
   }
 
   double(text: string): void {
     if (this.version === 2) this.bulk(text);
-    else this.#writeLine(0x2c, text);
+    else this.#writeLine(0x2c, text); // ','
   }
 
   boolean(value: boolean): void {
     if (this.version === 2) this.integer(Number(value));
-    else this.#writeLine(0x23, value ? 't' : 'f');
+    else this.#writeLine(0x23, value ? 't' : 'f'); // '#'
   }
 
   bigNumber(digits: string): void {
     if (this.version === 2) this.bulk(digits);
-    else this.#writeLine(0x28, digits);
+    else this.#writeLine(0x28, digits); // '('
   }
 
   bulk(value: string): void {
     // 24 bytes are enough for the type byte, the length and the line endings.
     if (!this.#reserve(value.length + 24)) return;
-    this.#writeNumber(0x24, value.length);
+    this.#writeNumber(0x24, value.length); // '$'
     this.#writeText(value);
     this.#endLine();
   }
@@ -94,7 +94,7 @@ export class ReplyWriter implements ReplySink {
   verbatim(text: string): void {
     if (this.version === 2) return this.bulk(text);
     if (!this.#reserve(text.length + 32)) return;
-    this.#writeNumber(0x3d, text.length + 4);
+    this.#writeNumber(0x3d, text.length + 4); // '='
     this.#writeText('txt:');
     this.#writeText(text);
     this.#endLine();
@@ -109,16 +109,17 @@ export class ReplyWriter implements ReplySink {
   }
 
   array(items: number): void {
-    this.#writeHeader(0x2a, items);
+    this.#writeHeader(0x2a, items); // '*'
   }
 
   map(pairs: number): void {
-    if (this.version === 2) this.#writeHeader(0x2a, 2 * pairs);
-    else this.#writeHeader(0x25, pairs);
+    if (this.version === 2)
+      this.#writeHeader(0x2a, 2 * pairs); // '*'
+    else this.#writeHeader(0x25, pairs); // '%'
   }
 
   set(items: number): void {
-    this.#writeHeader(this.version === 2 ? 0x2a : 0x7e, items);
+    this.#writeHeader(this.version === 2 ? 0x2a : 0x7e, items); // '*' or '~'
   }
 
   appendEncoded(bytes: Uint8Array): void {

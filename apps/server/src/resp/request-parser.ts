@@ -207,7 +207,7 @@ export class RequestParser {
     }
   }
 
-  /** Prevents an idle connection from retaining the input buffer. */
+  /** Drops the input buffer, so that an idle connection does not retain it. */
   #releaseBuffer(): void {
     this.#commandStart = this.#offset = this.#end = this.#searchOffset = 0;
     this.#bytes = noBytes;

@@ -44,7 +44,7 @@ export class ServerSecurity {
   }
 
   /** Returns an acceptor that also admits clients without a certificate. Undefined without TLS. */
-  createOpenAcceptor(
+  createAcceptorWithOptionalCerts(
     options: Pick<TlsAcceptorOptions, 'formatRefusal' | 'handshakesMax'>,
   ): TlsAcceptor | undefined {
     if (this.tls === undefined) return undefined;

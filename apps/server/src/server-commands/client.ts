@@ -26,7 +26,7 @@ const subcommands: Readonly<Record<string, Entry>> = {
   INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
   LIST: ['admin', 0, listClients],
   KILL: ['admin', 2, killClients],
-  UNBLOCK: ['admin', 1, unblockClient, Infinity],
+  UNBLOCK: ['admin', 1, unblockClient, Infinity], // The handler rejects extra arguments itself.
   'NO-EVICT': ['read-only', 1, acceptOnOrOff],
   'NO-TOUCH': ['read-only', 1, acceptOnOrOff],
   'RSL-READ': ['read-only', 1, setReadLevel, 1],
@@ -136,6 +136,7 @@ const userOf = ({ principal }: ClientContext): string =>
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
   const { counts, isSubscribed } = client.subscriber;
+  // The flags are P (subscribed), b (blocked), r (reads may be stale), or N for none of these.
   const flags = `${isSubscribed ? 'P' : ''}${client.blocked ? 'b' : ''}`;
   const fields = {
     id: client.id,

@@ -5,7 +5,7 @@ const keyFollowsSubcommand = (name: string): boolean => name === 'object' || nam
 
 /**
  * Whether the command has key arguments. Sharded pub/sub commands do not: they declare the channel
- * as a key only so that Redis Cluster clients can route them.
+ * as a key only for routing by Redis Cluster clients. `keys[0]` is the position of the first key.
  */
 export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
   (keys[0] > 0 && group !== 'pubsub') ||

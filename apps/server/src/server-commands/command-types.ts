@@ -140,7 +140,7 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** The number of open connections, excluding unauthenticated ones. */
+  /** The number of open connections that count toward `connectionsMax`. */
   connections: number;
   /** Totals since startup: connections accepted, connections rejected, and commands. */
   accepted: number;

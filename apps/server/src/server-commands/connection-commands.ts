@@ -71,6 +71,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
       'Never waits, because a majority has every acknowledged write. Returns the size of a ' +
       'majority minus one. Not allowed in a transaction.',
     run({ server }, args, reply) {
+      // Both arguments are only validated, since this command never waits.
       requireInteger(args.text(0));
       const timeoutMs = parseInteger(args.text(1));
       if (timeoutMs === undefined) {

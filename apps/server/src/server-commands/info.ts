@@ -52,7 +52,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     ...commonSpec,
     name: 'rsl.status',
     arity: 1,
-    role: 'member',
+    role: 'member', // Allows any client role, and also a member's certificate.
     summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
       const { counters, address, machine, refusals, snapshots, tls } = server;

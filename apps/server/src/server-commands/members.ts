@@ -95,8 +95,8 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // Succeed if the member already has the requested address. A member that restarts at a new
-    // address usually updates the configuration itself.
+    // The rule `is-change` rejects an edit that changes nothing. For a move, treat that as success,
+    // because a member that restarts at a new address usually updates the configuration itself.
     const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };

@@ -51,6 +51,7 @@ async function parseFile(path: string): Promise<unknown> {
     // This schema keeps values as strings, as on a command line: `group: 007` is not the number 7.
     return parse(text, { schema: 'failsafe', customTags: ['null'], logLevel: 'error' });
   } catch (error) {
+    // The parser reports a bad alias (`*name`) with an error that is not a YAMLError.
     const problem =
       error instanceof YAMLError ? `${error.code} in line ${error.linePos?.[0].line}` : 'BAD_ALIAS';
     const advice = 'write each key once, and quote a value that starts with [ or *';

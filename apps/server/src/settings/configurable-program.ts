@@ -157,6 +157,6 @@ function formatHelp(command: Command): string {
     `commands.${name}.foo-bar in the file.`,
     ...(perCommandFlags.length === 0
       ? []
-      : [`Only that form can set ${perCommandFlags.join(', ')}.`]),
+      : [`Only the per-command form can set ${perCommandFlags.join(', ')}.`]),
   ].join('\n');
 }

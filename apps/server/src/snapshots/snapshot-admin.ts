@@ -13,7 +13,7 @@ interface OpenSnapshot {
   /** Settles after the last queued read. Reads are queued because a reader allows one at a time. */
   lastRead: Promise<unknown>;
   lastUsedMs: number;
-  /** True once a client has read to the end, so this reader may be evicted at `readersMax`. */
+  /** True once a client has read to the end. The reader may then be closed to make room. */
   isFullyRead: boolean;
 }
 

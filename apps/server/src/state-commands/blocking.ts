@@ -83,6 +83,7 @@ function parseSeconds(text: string): number | undefined {
   return (text.startsWith('-') ? -1 : 1) * (isTiny ? Number.MIN_VALUE : Number.MAX_VALUE);
 }
 
+/** Returns a parser for a list of keys followed by a timeout. */
 const parseKeys =
   (end: ListEnd) =>
   (args: Args): PopRequest => ({ keys: args.texts(0).slice(0, -1), end, count: 1 });

@@ -96,6 +96,7 @@ export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: numbe
 /** Estimates memory growth, assuming that all keys are new and all non-key arguments are stored. */
 export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
   const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
+  // `keys` is [first, last, step]. A negative `last` counts from the end of the arguments.
   const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
   // Add 20 bytes, because the number that a command like INCR stores can outgrow its arguments.
   const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);

@@ -14,7 +14,7 @@ import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
 
-/** The number of fields that can be moved for one step, the unit of a command's cost. */
+/** A command's cost is measured in steps. Moving this many fields costs one step. */
 const movesPerStep = 3;
 
 // `keys` gives the positions of the key arguments: [first, last, step].
@@ -237,7 +237,8 @@ function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
   if (!(fields instanceof HashValue)) return;
   const smallSize = Math.min(fields.size, smallItemsMax);
   const sizeAfter = Math.max(0, fields.size - (args.count - 1));
-  work.itemSteps += Math.floor((Math.max(0, smallSize - sizeAfter) * smallSize) / movesPerStep);
+  const deletionsWhileSmall = Math.max(0, smallSize - sizeAfter);
+  work.itemSteps += Math.floor((deletionsWhileSmall * smallSize) / movesPerStep);
 }
 
 /** Sets the field-value pairs in `args`, and returns the number of new fields. */

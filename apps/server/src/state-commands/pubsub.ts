@@ -96,7 +96,7 @@ export const eventFlagsCommand: StateCommand = {
   arity: 2,
   summary: 'Sets notify-keyspace-events to a bit set.',
   execute({ pubsub }, args, reply) {
-    pubsub.eventFlags = requireNatural(args, 0);
+    pubsub.eventFlags = requireUnsigned(args, 0);
     reply.simple('OK');
   },
 };
@@ -180,9 +180,9 @@ function inspect({ pubsub: { counts } }: Keyspace, args: Args, reply: ReplySink)
 function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): void {
   const { counts } = pubsub;
   const { lifetimeMs, registrationsMax, weightMax } = subscriptionLimits;
-  const member = requireNatural(args, 0);
+  const member = requireUnsigned(args, 0);
   const token = args.text(1);
-  const sequence = requireNatural(args, 2);
+  const sequence = requireUnsigned(args, 2);
   const changes = parseChanges(args);
   const existing = counts.registrations.get(member);
   const current = existing?.token === token ? existing : undefined;
@@ -190,7 +190,8 @@ function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): v
     throw new CommandError('ERR the subscriptions of this server have expired');
   }
   if (current && sequence <= current.sequence) return reply.integer(current.counts.size);
-  // The weight measures what the member's topics cost to store and to match.
+  // Compute the member's new total weight, a measure of what its topics cost to store and match. A
+  // topic contributes once if it has any subscribers.
   let weight = current?.weight ?? 0;
   for (const [id, count] of changes) {
     weight += (Math.sign(count) - Math.sign(current?.counts.get(id) ?? 0)) * weightOf(id);
@@ -211,13 +212,13 @@ function parseChanges(args: Args): Map<TopicId, number> {
   for (let i = 4; i < args.count; i += 2) {
     const id = args.text(i);
     if (!isTopicId(id) || i + 1 === args.count) throw new CommandError(syntaxError);
-    changes.set(id, requireNatural(args, i + 1));
+    changes.set(id, requireUnsigned(args, i + 1));
   }
   return changes;
 }
 
 /** Parses a non-negative integer. The limit of 13 digits keeps sums over all members exact. */
-function requireNatural(args: Args, index: number): number {
+function requireUnsigned(args: Args, index: number): number {
   const text = args.text(index);
   if (!/^\d{1,13}$/.test(text)) throw new CommandError(notAnInteger);
   return Number(text);

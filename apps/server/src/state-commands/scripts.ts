@@ -61,6 +61,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
+      // `keyspace.timeMs` never decreases, so subtract how far operators have set the time back.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));
@@ -76,9 +77,8 @@ function createEval(
   variant: (typeof evalVariants)[number],
   findCommand: FindCommand,
 ): StateCommand {
-  const [isCached, isReadOnly] = [variant.name.includes('sha'), variant.name.endsWith('_ro')];
-  const shaOf = (args: Args): string =>
-    isCached ? args.text(0).toLowerCase() : sha1OfArg(args, 0);
+  const [isBySha, isReadOnly] = [variant.name.includes('sha'), variant.name.endsWith('_ro')];
+  const shaOf = (args: Args): string => (isBySha ? args.text(0).toLowerCase() : sha1OfArg(args, 0));
   return {
     ...defaults,
     ...variant,
@@ -93,7 +93,7 @@ function createEval(
       const sha = shaOf(args);
       if (sha.length !== 40) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
-      const source = isCached ? keyspace.scripts.find(sha)?.source : args.text(0);
+      const source = isBySha ? keyspace.scripts.find(sha)?.source : args.text(0);
       if (source === undefined) throw new CommandError(noScript);
       const words = args.texts(2);
       runScript(keyspace, { sha, source, words, keyCount, isReadOnly, findCommand }, reply);

@@ -82,6 +82,7 @@ export function setString(
   if (expireAtMs === 0) return;
   keyspace.notify('generic', 'expire', key);
   if (expireAtMs > keyspace.timeMs) return;
+  // The expiry time has already passed.
   keyspace.remove(entry);
   keyspace.notify('expired', 'expired', key);
 }

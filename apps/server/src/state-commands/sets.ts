@@ -11,7 +11,8 @@ import { planRandom, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
 import { checkItemLimit, checkKeyLimit, estimateAllItems, setOf } from './values.ts';
 
-// `keys` gives the positions of the key arguments: [first, last, step].
+// `keys` gives the positions of the key arguments: [first, last, step]. An `estimate` of
+// `'arguments'` means that the command's cost depends only on the size of its arguments.
 const read = { kind: 'read', keys: [1, 1, 1], group: 'set' } as const;
 const write = { ...read, kind: 'write' } as const;
 

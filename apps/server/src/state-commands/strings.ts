@@ -1,4 +1,4 @@
-/** The string commands. SET is in set-string.ts. */
+/** The string commands. SET is in set-string.ts, and command.ts explains the fields. */
 import type { Args } from '../args.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { stateLimits } from '../state/state-limits.ts';

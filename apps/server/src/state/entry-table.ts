@@ -66,8 +66,8 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // Reuse the shard only if no view was opened since its last copy. Otherwise copy it, even if
-    // that view has been closed. A copy takes only microseconds.
+    // Copy the shard if a view was opened since its last copy. Closed views are not tracked,
+    // because an unnecessary copy takes only microseconds.
     if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
     const copy = shard?.slice() ?? [];
     this.#shards[index] = copy;

@@ -2,7 +2,7 @@
 import type { HashValue, SetValue } from './collections/item-table.ts';
 import type { SortedSet } from './collections/sorted-set.ts';
 import { List } from './list.ts';
-import { fitsFragments, itemBytesByType, memoryModel, withSlack } from './memory-model.ts';
+import { fragmentsFitEstimate, itemBytesByType, memoryModel, withSlack } from './memory-model.ts';
 
 export type ListEnd = 'left' | 'right';
 
@@ -69,7 +69,7 @@ export class Entry implements ReadonlyEntry {
 
   append(text: string): void {
     let value = (this.value as string) + text;
-    if (!fitsFragments(value.length, ++this.fragmentCount)) {
+    if (!fragmentsFitEstimate(value.length, ++this.fragmentCount)) {
       // V8 keeps a concatenated string as a tree of fragments. Flatten it to limit the overhead.
       value = Buffer.from(value, 'latin1').toString('latin1');
       this.fragmentCount = 0;
@@ -132,6 +132,7 @@ export class Entry implements ReadonlyEntry {
     return this.withValue(copyValue(this.value), generation);
   }
 
+  /** Returns a new entry with the same key and metadata, but with `value`. */
   withValue(value: Value, generation: number): Entry {
     const copy = new Entry(this.key, value, generation);
     copy.version = this.version;

@@ -201,6 +201,7 @@ export class Keyspace {
   }
 
   clear(): void {
+    // Record the removals for WATCH. List the keys only if `removedKeys` can remember them all.
     if (this.size > removedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
@@ -239,6 +240,7 @@ export class Keyspace {
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
     const elapsedMs = this.timeMs - previousMs;
     const { cheapStepsPerMs, stepsPerMs, stepsPerSlot } = workLimits;
+    // Draining the meter of work done refills the budget.
     this.workMeter.drain(
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,

@@ -34,7 +34,7 @@ export async function loadKeyspace(
     if (buffer.length + pendingBytes < neededBytes) continue;
     buffer = Buffer.concat([buffer, ...pendingChunks.splice(0)]);
     pendingBytes = 0;
-    while (buffer.length >= (neededBytes = blockEnd(buffer))) {
+    while (buffer.length >= (neededBytes = firstBlockEnd(buffer))) {
       loader.readBlock(buffer, 4, neededBytes);
       buffer = buffer.subarray(neededBytes);
     }
@@ -44,7 +44,7 @@ export async function loadKeyspace(
 }
 
 /** Returns the offset where the first block ends, or 4 if the length prefix is incomplete. */
-function blockEnd(buffer: Buffer): number {
+function firstBlockEnd(buffer: Buffer): number {
   if (buffer.length < 4) return 4;
   const length = buffer.readUInt32LE(0);
   if (length === 0 || length > blockBytesMax) {

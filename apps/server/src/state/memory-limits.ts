@@ -4,7 +4,7 @@
  * to the log, and all replicas enforce the lowest limit.
  */
 
-/** The write that crosses the limit may exceed it by 12.5% or this much, whichever is more. */
+/** A write may overshoot the limit by 12.5% or by this many bytes, whichever is more. */
 const overshootBytesMin = 1024 * 1024;
 
 /** The members' limits. Immutable, so that a snapshot in progress can share the object. */
@@ -28,8 +28,8 @@ export class MemoryLimits {
   }
 
   /**
-   * Returns a copy in which the limit of `member` is `bytes`. Drops the limits of other replicas
-   * that are not in `members`.
+   * Returns a copy in which the limit of `member` is `bytes`. Keeps any other replica's limit only
+   * if that replica is in `members`.
    */
   with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => members.includes(id));

@@ -43,5 +43,5 @@ const fragmentBytes = 32 + stringHeaderBytes;
  * Returns whether a string with this many fragments still fits in its estimated size. If not, the
  * caller must copy the string into one piece.
  */
-export const fitsFragments = (length: number, fragmentCount: number): boolean =>
+export const fragmentsFitEstimate = (length: number, fragmentCount: number): boolean =>
   length + fragmentCount * fragmentBytes <= withSlack(length);

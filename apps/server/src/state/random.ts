@@ -8,10 +8,11 @@ function mix(value: number): number {
 }
 
 /**
- * A generator that is reseeded for each logged command, from the command's position in the log and
- * its slot's time. Snapshots therefore need not store the generator, and reads that only some
- * replicas execute cannot affect a logged command. A read that bypasses the log continues the
- * latest command's sequence.
+ * A generator that is reseeded for each command in the log, from the command's position and its
+ * slot's time. Snapshots therefore need not store the generator.
+ *
+ * A read that bypasses the log draws further numbers from the latest command's sequence. Only some
+ * replicas execute such a read, but it cannot affect the next command, which reseeds.
  */
 export class ReplicatedRandom {
   #slotSeed = 0;

@@ -27,7 +27,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
  *
  *     header  application version, expiry clock, its offset from replicated time, number of
- *             changes so far, key count, used memory, steps and cheap steps in the work meter,
+ *             changes so far, key count, used memory, the two levels of the `WorkMeter`,
  *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (change count at its last write), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash, member and

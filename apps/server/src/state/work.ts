@@ -19,17 +19,17 @@ export const workLimits = {
    * still fits.
    */
   replyBytesMax: 40 * 1024 * 1024,
-  /** The sustained rate of work that is allowed for commands in the log. */
+  /** The sustained rate of work that is allowed for replicated commands. */
   stepsPerMs: 2_000,
   /**
-   * An extra allowance for each slot, so that commands can run while the replicated clock is paused
-   * and `stepsPerMs` adds nothing. That clock pauses whenever it is ahead of real time.
+   * An extra allowance for each slot. The replicated clock pauses whenever it is ahead of real
+   * time, and `stepsPerMs` then adds nothing. This allowance lets commands run during such a pause.
    */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,
   /**
-   * The burst size and rate of the separate budget for cheap commands in the log. The rate exceeds
+   * The burst size and rate of the separate budget for cheap replicated commands. The rate exceeds
    * what a server can execute, so a steady load is slowed by flow control instead of being refused.
    */
   cheapBurstStepsMax: 400_000,
@@ -52,8 +52,8 @@ export class Work {
   replyBytes = 0;
   /** The most that the keyspace can grow, in bytes as counted by `memoryModel`. */
   growthBytes = 0;
-  /** The number of list items that were visited to compute the estimate. */
-  scannedItems = 0;
+  /** The steps spent on computing the estimate. Refused work is charged only these steps. */
+  estimationSteps = 0;
   /** In a transaction, how many of `steps` come from its write commands. */
   writeSteps = 0;
   /** True if the work includes a script that cannot start yet because of a rate limit. */
@@ -74,7 +74,12 @@ export class Work {
    * may stop counting at that point.
    */
   reset(stepsAvailable: number): this {
-    this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;
+    this.itemSteps =
+      this.replyBytes =
+      this.growthBytes =
+      this.estimationSteps =
+      this.writeSteps =
+        0;
     this.isScriptThrottled = false;
     this.#stepsAvailable = stepsAvailable;
     return this;
@@ -100,7 +105,7 @@ export class Work {
   addListItems(list: List, first: number, count: number): void {
     this.itemSteps += count;
     if (this.steps > this.#stepsAvailable) return;
-    this.scannedItems += count;
+    this.estimationSteps += count;
     for (let i = first; i < first + count; i++) this.replyBytes += list.at(i).length + framingBytes;
   }
 }

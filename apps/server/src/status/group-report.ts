@@ -22,7 +22,10 @@ export interface GroupReport {
   readonly shown: Answer | undefined;
   readonly endpoints: readonly EndpointResult[];
   readonly disagreements: readonly string[];
-  /** 0 if all is healthy, 1 if the group is unavailable or the groups differ, otherwise 3. */
+  /**
+   * 0 if all is healthy. 1 if the group is unavailable or the servers are in different groups. 3
+   * for any lesser problem.
+   */
   readonly exitCode: 0 | 1 | 3;
 }
 

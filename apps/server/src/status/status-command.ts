@@ -7,7 +7,7 @@ import { parseBoundedInteger, parseHostPort, ServerOption } from '../cli-common/
 export interface StatusOptions {
   readonly client: readonly ServerAddress[];
   readonly json: boolean;
-  /** In seconds. */
+  /** How long to wait for the servers, in seconds. */
   readonly timeout: number;
 }
 

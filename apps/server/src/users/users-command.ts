@@ -7,19 +7,22 @@ export function addUsersCommands(root: Command): void {
   const users = root
     .command('users')
     .description('Edits a file of users and password hashes; see docs/guide/security.md.');
-  const add = (name: string, description: string): Command =>
+  const define = (name: string, description: string): Command =>
     users
       .command(name)
       .description(description)
       .requiredOption('--users-file <path>', 'the file of users');
-  add('add', 'Adds a user, and creates the file if missing. Prompts for a password or reads stdin.')
+  define(
+    'add',
+    'Adds a user, and creates the file if missing. Prompts for a password or reads stdin.',
+  )
     .argument('<name>', '`default` is the user of AUTH without a name', parseUsername)
     .addOption(roleOption())
     .option('--password-file <path>', 'read the password from this file')
     .option('--replace', 'change the password and role of an existing user', false)
     .action(addUser);
-  add('remove', 'Removes a user.').argument('<name>', '', parseUsername).action(removeUser);
-  add('list', 'Prints the name and role of each user as JSON.').action(listUsers);
+  define('remove', 'Removes a user.').argument('<name>', '', parseUsername).action(removeUser);
+  define('list', 'Prints the name and role of each user as JSON.').action(listUsers);
 }
 
 function parseUsername(text: string): string {

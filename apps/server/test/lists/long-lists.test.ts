@@ -46,5 +46,5 @@ test.each([
   const { keyspace } = createDatabase().machine;
   estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
   expect(work.steps).toBe(steps);
-  expect(work.scannedItems).toBeLessThanOrEqual(101);
+  expect(work.estimationSteps).toBeLessThanOrEqual(101);
 });

@@ -1,7 +1,7 @@
 /** The V8 settings that the server applies by itself, unless the operator has chosen them. */
 import { setFlagsFromString } from 'node:v8';
 import { afterEach, expect, test, vi } from 'vitest';
-import { spaceOutFullCollections } from '../../src/memory/heap-growth.ts';
+import { reduceFullGcFrequency } from '../../src/memory/heap-growth.ts';
 import { raiseHeapLimit } from '../../src/memory/heap-limit.ts';
 
 const GiB = 2 ** 30;
@@ -47,9 +47,9 @@ test.for([
 
 test('sets the growth of the heap only if the operator has not', () => {
   vi.useFakeTimers();
-  runWith({ execArgv: ['--heap-growing-percent=10'] }, spaceOutFullCollections);
+  runWith({ execArgv: ['--heap-growing-percent=10'] }, reduceFullGcFrequency);
   expect(setFlagsFromString).not.toHaveBeenCalled();
-  runWith({}, spaceOutFullCollections);
+  runWith({}, reduceFullGcFrequency);
   expect(setFlagsFromString).toHaveBeenCalledWith('--heap-growing-percent=200');
 });
 

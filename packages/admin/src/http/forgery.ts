@@ -27,7 +27,7 @@ export function findForgery(
   }
   if (method === 'GET' || method === 'HEAD') return undefined;
   const { origin, 'sec-fetch-site': site } = headers;
-  // Prefer `Sec-Fetch-Site`. Comparing `Origin` with Host fails if a proxy has rewritten Host.
+  // Prefer `Sec-Fetch-Site`, because `Origin` does not match a Host that a proxy has rewritten.
   const isSameOrigin =
     site === undefined
       ? origin === undefined || origin.replace(/^https?:\/\//, '') === authority.toLowerCase()

@@ -31,7 +31,7 @@ const readTimeoutMs = 900;
 const unansweredMsMax = 2_000;
 /** An announcement is stale if the peer's replies have repeated it for this long. */
 const unchangedMsMax = 4_000;
-/** A member is catching up if it lacks a slot that was already decided this many samples ago. */
+/** A member is catching up if it has not executed a slot decided this many samples ago. */
 const catchUpSamples = 3;
 
 /** The latest information about one replica, local or remote. */
@@ -168,6 +168,7 @@ export class GroupMonitor {
     const isReachable = this.#isReachable(member);
     const reportAgeMs =
       record?.announcement && Math.round(performance.now() - record.announcedAtMs);
+    // The time between the first and the latest reply that carried this announcement.
     const unchangedMs = (reportAgeMs ?? 0) - (record?.ageMs ?? 0);
     return {
       id,
@@ -200,10 +201,8 @@ export class GroupMonitor {
     // and only if it lags by more than `slotsInFlightMax`.
     const { id: self, limits } = this.#target.replica;
     const startupThresholdSlot = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
-    if (
-      canJudgeLag &&
-      executedThrough < (this.#recentlyDecided.at(-catchUpSamples) ?? startupThresholdSlot)
-    ) {
+    const thresholdSlot = this.#recentlyDecided.at(-catchUpSamples) ?? startupThresholdSlot;
+    if (canJudgeLag && executedThrough < thresholdSlot) {
       const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
       return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
     }

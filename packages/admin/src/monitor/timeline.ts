@@ -72,12 +72,13 @@ export class Timeline {
     this.#wasReachable = new Map(known.map(({ id, isReachable }) => [id, isReachable]));
   }
 
-  /** Adds the events that are new in a peer's latest announcement. */
+  /** Adds the events that are new in a peer's latest announcement, which is `ageMs` old. */
   onAnnouncement(latest: Announcement, previous: Announcement | undefined, ageMs: number): void {
     const isSameRun = previous?.report.startedAtMs === latest.report.startedAtMs;
-    const knownThrough = (isSameRun ? previous.events.at(-1)?.number : undefined) ?? 0;
+    const lastKnownNumber = (isSameRun ? previous.events.at(-1)?.number : undefined) ?? 0;
     for (const { number, uptimeMs, ...entry } of latest.events)
-      if (number > knownThrough) this.#add(entry, ageMs + Math.max(0, latest.uptimeMs - uptimeMs));
+      if (number > lastKnownNumber)
+        this.#add(entry, ageMs + Math.max(0, latest.uptimeMs - uptimeMs));
   }
 
   #onLeader(leader: ReplicaId | undefined): void {

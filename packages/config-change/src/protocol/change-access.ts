@@ -38,8 +38,7 @@ export function sendersOf(
   sender: PeerIdentity,
   current: Membership,
 ): PeerClasses {
-  // A peer may report only its own store ID (the random ID of its log) or the placeholder
-  // `anyStore`.
+  // A peer may report only its own store ID (its log's random ID) or the placeholder `anyStore`.
   if ('store' in message && message.store !== sender.store && message.store !== anyStore) return [];
   // Only `sources` may claim that a later configuration exists.
   if (message.kind === 'announce' && message.membership.number > current.number) return sources;

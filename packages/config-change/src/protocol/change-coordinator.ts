@@ -220,7 +220,7 @@ export class ChangeCoordinator {
     const target = applyEdit(current, { renew: [member.id] }, this.#context.membersMax);
     if (isRefusal(target) || checkCompatibility(current, target, this.#context)) return;
     this.#change = new MembershipChange({ target, isForced: false, isAutomatic: true });
-    this.#change.addRequester(self, 0, nowMs);
+    this.#change.addRequester(self, 0, nowMs); // There is no caller, and thus no request ID.
   }
 
   #changeContext(view: ReplicaView, nowMs: number): ChangeContext {

@@ -1,7 +1,7 @@
 /**
  * Announces a configuration until each member confirms that it has all *earlier slots* (those of
  * past configurations) on disk. Until then, the previous members must stay up to serve those slots.
- * A replica resumes announcing after a restart, in case no other replica is still doing so.
+ * A replica resumes announcing after a restart, because it may be the only announcer left.
  */
 import { ensures } from '@rsl/contracts';
 import { Quorum } from '@rsl/core/internal';

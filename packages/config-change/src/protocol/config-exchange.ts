@@ -227,7 +227,7 @@ export class ConfigExchange {
       const through = next.firstSlot - 1;
       context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
     }
-    // Reply only after switching to `next`, or the peer would just announce it again.
+    // Reply only if this replica has reached `next`. Otherwise the peer would announce it again.
     if (next.number <= this.#membership.number) this.#sendStatus(from);
   }
 
@@ -280,8 +280,8 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    // Send our status to ourselves too, so that we count as caught up only once our writes are
-    // durable.
+    // Send our status to ourselves too. It is delivered once our writes are durable, and only then
+    // do we count as caught up.
     if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
@@ -313,7 +313,8 @@ export class ConfigExchange {
     const active = this.#coordinator.activeChange;
     if (active?.target !== this.#lastBroadcastTarget) {
       // Broadcast only while leading. A deposed leader must not report that the change has ended,
-      // because the next leader may continue it.
+      // because the next leader may continue it. A target equal to the current membership means
+      // that the change has ended.
       if (role === 'phase2')
         this.#broadcast(active ?? { target: this.#membership, lagging: [] }, nowMs);
       this.#lastBroadcastTarget = active?.target;
@@ -329,9 +330,9 @@ export class ConfigExchange {
   }
 
   /**
-   * Tells the removed replicas that all members have caught up. A removed replica cannot always
-   * find this out by asking, because a member that skipped configurations may not know the replica,
-   * and then ignores it.
+   * Tells the removed replicas that all members have caught up. A removed replica cannot rely on
+   * asking each member: a member that skipped configurations may not know the removed replica, and
+   * would ignore its messages.
    */
   #reportHandOver(): void {
     if (!this.#areAllMembersCaughtUp || !this.#isMember) return;

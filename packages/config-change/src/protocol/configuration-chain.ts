@@ -57,7 +57,9 @@ export class ConfigurationChain implements Protocol {
   readonly #options: ConfigurationChainOptions;
   readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
   readonly #earlyMessages = new EarlyMessageBuffer();
+  /** The inputs to replay into the next configuration's protocol instance. */
   readonly #carriedInputs = new CarriedInputs();
+  /** Exchanges change requests, announcements and progress reports with peers. */
   readonly #exchange: ConfigExchange;
   /** The protocol instance of the current configuration. */
   #inner: Protocol;
@@ -182,9 +184,8 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#startConfiguration(next, slot, nowMs);
-    // The stop's `nextLeader` campaigns at once, so that commands resume quickly. If it reached the
-    // stop late, it does not campaign, because another leader may have been elected in the
-    // meantime.
+    // The stop's `nextLeader` campaigns at once, so that commands resume quickly. It skips the
+    // campaign if it reached the stop late, because another leader may have been elected by then.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
@@ -203,9 +204,9 @@ export class ConfigurationChain implements Protocol {
     );
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
     // configuration discards votes, so record those slots as decided. After a snapshot install, the
-    // log may hold none of those slots, so do not record them as decided.
+    // log may hold none of those slots, so pass 0 to record nothing.
     this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
-    // Votes for slots after the stop are discarded.
+    // Keep only the promise. Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
     // A new voter with an existing log waits to vote until its peers confirm that the log has not
@@ -225,8 +226,8 @@ export class ConfigurationChain implements Protocol {
   }
 
   /**
-   * Writes `next` to the log. Log writes are ordered, so `next` is durable before any promise or
-   * vote made in that configuration.
+   * Writes `next` to the log, and records the slots up to `through` as decided. Log writes are
+   * ordered, so `next` is durable before any promise or vote made in that configuration.
    */
   #persistConfiguration(next: Membership, through: Slot): void {
     const decided = through === 0 ? [] : [{ kind: 'decided-through', slot: through } as const];

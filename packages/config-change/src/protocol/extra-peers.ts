@@ -67,8 +67,8 @@ export class ExtraPeers {
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;
     const isLingerOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
-    // Drop a disconnected member early. It needs access to complete its pending commands, but a
-    // stopped process has lost those commands, even if it restarts.
+    // Drop a disconnected member early. It kept access only to complete its pending commands, and
+    // if its process has stopped, those commands are gone.
     const kept = this.#leaving.filter(({ id }) => !isLingerOver && peers.isConnected(id));
     if (kept.length < this.#leaving.length) this.#set(this.#joiners, kept);
   }
@@ -84,6 +84,6 @@ export class ExtraPeers {
   }
 }
 
-function toExtraPeer({ addresses, id, store }: Member, name: ExtraPeer['class']): ExtraPeer {
-  return { id, addresses, class: name, store: store === anyStore ? undefined : store };
+function toExtraPeer({ addresses, id, store }: Member, peerClass: ExtraPeer['class']): ExtraPeer {
+  return { id, addresses, class: peerClass, store: store === anyStore ? undefined : store };
 }

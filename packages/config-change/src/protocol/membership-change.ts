@@ -84,6 +84,7 @@ export class MembershipChange {
     return { rule: 'quorum-is-up', reason };
   }
 
+  /** Returns the members that the change must wait for. */
   laggingMembers(context: ChangeContext): readonly LaggingMember[] {
     const { decidedThrough, peers } = context;
     // Existing voters may lag, as long as a quorum of the next configuration is caught up.
@@ -125,7 +126,7 @@ export class MembershipChange {
     return this.#isCaughtUp(id, context);
   }
 
-  /** True if the replica is up. A peer must also have the store ID in the target, if any. */
+  /** True if the replica is up. If the target lists a store ID for a peer, the ID must match. */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);

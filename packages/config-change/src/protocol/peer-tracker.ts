@@ -83,7 +83,7 @@ export class PeerTracker {
     this.#nonMembers.add(id);
   }
 
-  /** Removes the replicas that have just become members from `nonMembers`. */
+  /** Updates `nonMembers` by removing the replicas that have just become members. */
   onConfigurationStarted({ members }: Membership): void {
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);

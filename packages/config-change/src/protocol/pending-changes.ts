@@ -42,8 +42,8 @@ interface PendingChange {
 }
 
 /**
- * Returns the configuration that was actually decided with the target's number, which may differ
- * from the target. Returns undefined if it cannot be derived from `latest`.
+ * Returns the configuration that was decided as number `target.number`, which may come from a
+ * competing change. Returns undefined if that configuration cannot be derived from `latest`.
  */
 function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
   if (latest.number === target.number) return latest;

@@ -75,6 +75,7 @@ export class ApplicationLayers implements SnapshotSource {
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
+        // `setDivergence` also stops a diverged replica, but first records the verdict in the log.
         fail: (error) =>
           error instanceof DivergedError && error.verdict === 'this-replica'
             ? options.setDivergence(error, channel)

@@ -44,8 +44,8 @@ export async function* streamExecutedSlots<C>(
 }
 
 /**
- * Decodes the commands of a slot that executed. `positions` holds their indexes in the batch, or is
- * undefined if all commands executed.
+ * Decodes those commands in a slot that were executed. `positions` holds their indexes in the
+ * batch, or is undefined if all were executed.
  */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,

@@ -50,8 +50,8 @@ export interface LocalApplicationOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   /**
-   * An unresolved divergence from another member, recorded in the log before the restart. Reads and
-   * commands are rejected until the engine clears it with `setDivergence`.
+   * A mismatch with another member's state or results that was unresolved before the restart. Reads
+   * and commands are rejected until the engine clears it with `setDivergence`.
    */
   readonly difference?: RecordedDifference | undefined;
   /** True if a layer truncates the log. */
@@ -159,6 +159,7 @@ export class LocalApplication implements Application, ProposalSink {
     firstSessionSequence?: number,
   ): number {
     this.throwIfClosed();
+    // The library's own control commands are allowed even after a divergence.
     if (session !== controlMarker) this.throwIfDiverged();
     if (this.#engine()?.refusesCommands === true)
       throw logFullError(this.#options.truncatesLog === true);

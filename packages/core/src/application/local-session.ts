@@ -21,8 +21,8 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
   /**
-   * The sequence numbers of finished commands. Acknowledgements are cumulative, so these must wait
-   * for an earlier command to finish.
+   * The sequence numbers of commands that finished out of order. Acknowledgements are cumulative,
+   * so these commands cannot be acknowledged until all earlier commands have finished.
    */
   readonly #finished = new Set<number>();
   #nextSequence = 1;
@@ -137,9 +137,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     return first;
   }
 
-  /**
-   * Records that the caller has this command's outcome, so that the group can discard the result.
-   */
+  /** Records that the caller has the command's outcome, so the group can discard the result. */
   #finish(sequence: number): void {
     this.#finished.add(sequence);
     while (this.#finished.delete(this.#session.acknowledged + 1)) this.#session.acknowledged += 1;

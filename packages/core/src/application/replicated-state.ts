@@ -47,6 +47,7 @@ export class LocalReplicatedState implements ReplicatedState {
     const session = this.#runner.sessions.find(id);
     if (session !== undefined) return { owner: session.owner };
     const openedAt = parseSessionId(id)?.slot ?? 0;
+    // A missing session has ended, unless this replica has yet to execute the slot that opened it.
     return this.isLoading || openedAt > this.executedThrough ? 'unknown' : 'ended';
   }
 
@@ -59,8 +60,8 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   /**
-   * True if other replicas would save the same bytes. Sessions cache command results, so this is
-   * false while this replica lacks a result that should be cached.
+   * True if other replicas would save the same bytes. An image includes the command results that
+   * sessions cache, so this is false while this replica lacks one of those results.
    */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;

@@ -47,7 +47,7 @@ export class ResultDispatcher implements BatchResults {
   resultCount = 0;
   /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
   outcomesHash = 0;
-  /** Receives each unexpected exception that the state machine has turned into an error. */
+  /** Called for each unexpected exception that the state machine reports through `recordError`. */
   onException: (exception: unknown, code: string) => void = () => {};
 
   constructor(
@@ -102,6 +102,10 @@ export class ResultDispatcher implements BatchResults {
     if (error !== undefined) this.#errors.set(this.#plan.positionOf(i), error);
   }
 
+  /**
+   * Hashes the error `code` instead of the next result. If only one `part` of the command has
+   * failed, the result is hashed as well.
+   */
   recordError(code: string, exception?: unknown, part?: number): void {
     let hash = mixHash(this.outcomesHash, ~this.resultCount);
     if (part === undefined) this.#lastFailed = this.resultCount;
@@ -111,6 +115,7 @@ export class ResultDispatcher implements BatchResults {
     if (exception !== undefined) this.onException(exception, code);
   }
 
+  /** Hashes `summary` instead of the next result. */
   summarize(summary: number): void {
     this.#lastSummarized = this.resultCount;
     this.outcomesHash = mixHash(mixHash(this.outcomesHash, this.resultCount), summary);

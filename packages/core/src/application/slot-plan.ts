@@ -62,7 +62,8 @@ export class SlotPlan implements Batch {
   #runs: Run[] = [];
   /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
   #runNumbers = new Uint32Array(16);
-  #executesAll = true; // True if no session, control command or version check excludes a command.
+  /** True if the slot has no session or control commands, and none that need a higher version. */
+  #executesAll = true;
   closedSessions: SessionState[] = []; // The sessions closed in this slot, in order.
   slot: Slot = 0;
   timeMs = 0;
@@ -289,6 +290,7 @@ export class SlotPlan implements Batch {
     // The session did not retain the result. Copy it from the original, if that is in this slot.
     const isOriginal = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
+    // If the original is not in this slot, `find` returns a duplicate, which has no result.
     const run = this.#runs.find(isOriginal) as Run;
     const original = run.position + sequence - run.sequence;
     return this.hasResult(original) ? this.results.copy(original) : 'gone';

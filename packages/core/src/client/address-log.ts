@@ -22,7 +22,7 @@ export interface AddressAnswer {
   readonly error?: Error | undefined;
 }
 
-/** Replicas can redirect to any number of addresses, so only the most recent ones are kept. */
+/** The number of recent redirect addresses to remember. */
 const redirectsMax = 4;
 
 export class AddressLog {
@@ -42,6 +42,7 @@ export class AddressLog {
   }
 
   record(address: string, answer: AddressAnswer): void {
+    // Delete the entry first, so that setting it makes it the newest in the map.
     this.#redirects.delete(address);
     this.#answersFor(address).set(address, answer);
     const [oldest = ''] = this.#redirects.keys();
@@ -71,9 +72,9 @@ export class AddressLog {
   }
 
   /** The error for a call that timed out. `mayExecute` is true for a command that was sent. */
-  timeoutError(mayExecute: boolean, isReached: boolean): RslError {
+  timeoutError(mayExecute: boolean, hasReachedReplica: boolean): RslError {
     if (mayExecute) return this.#outcomeUnknownError('the command timed out');
-    if (isReached) {
+    if (hasReachedReplica) {
       const problem = `no leader of group ${this.#group} answered before the timeout`;
       return new NotLeaderError(...this.#buildErrorArgs(problem, 'Try again'));
     }

@@ -93,6 +93,7 @@ export class BufferBudget {
     };
   }
 
+  /** The bytes in use, minus the exempt bytes of the largest connection. */
   get #countedBytes(): number {
     const largest = this.#largest;
     return this.#bytes - (largest ? Math.min(largest.bytes, largest.extraBytesMax) : 0);

@@ -66,7 +66,8 @@ export interface ClientResults {
 }
 
 /**
- * One command failed. `slot` and `offset` identify its session, by where the session was opened.
+ * One command failed. Its session is identified by `slot` and `offset`, the position in the log at
+ * which the session was opened.
  */
 export interface CommandFailed {
   readonly kind: 'failed';

@@ -24,7 +24,7 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /**
    * The maximum number of commands from the oldest pending command to the newest, including
-   * finished commands in between. Only the oldest 4,096 are sent; newer commands wait in a queue.
+   * finished commands in between. At most 4,096 are in flight; newer commands wait in a queue.
    */
   pendingCommandsMax: 65_536,
   pendingQueriesMax: 65_536,

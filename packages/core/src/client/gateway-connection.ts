@@ -89,13 +89,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** The logged-in user. While this is undefined, the client is sent nothing but a refusal. */
   #principal: Principal | undefined;
   #loginTicks = 0;
-  /**
-   * Incoming messages, held in order until this replica executes the slot that opened a session.
-   */
+  /** Incoming messages that wait until the replica knows their session. See `#holdUntil`. */
   #held: ClientMessage[] | undefined;
-  /**
-   * The last slot that `#holdUntil` waited for. Messages are never held twice for the same slot.
-   */
+  /** The last slot that `#holdUntil` waited for. No slot is awaited twice. */
   #awaitedSlot = 0;
   #isClosed = false;
   #isReadingPaused = false;
@@ -321,6 +317,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
     const id = sessionIdOf(session);
+    // Only an authenticated client has a name, and needs the session's owner to be checked.
     const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
     if (
       mayHold &&
@@ -474,18 +471,19 @@ export class GatewayConnection implements ClientConnectionEvents {
   #updatePending(delta: number): void {
     if (this.#isClosed) return;
     const { connection, commandsMax, share } = this.#context;
+    // A connection counts as busy while its pending count is above zero.
     share.busyCount += Math.sign(this.#pendingCount + delta) - Math.sign(this.#pendingCount);
     this.#pendingCount += delta;
     const hasPendingWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
-    const isFull =
+    const shouldPause =
       this.#pendingCount >= commandsMax * share.fraction ||
       (hasPendingWork && this.#account.isOverShare()) ||
       this.#held !== undefined ||
       this.#backlog.length > 0 ||
       this.#hasResultBacklog;
-    if (isFull === this.#isReadingPaused) return;
-    this.#isReadingPaused = isFull;
-    if (isFull) connection.pause();
+    if (shouldPause === this.#isReadingPaused) return;
+    this.#isReadingPaused = shouldPause;
+    if (shouldPause) connection.pause();
     else connection.resume();
   }
 

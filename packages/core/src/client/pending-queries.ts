@@ -56,10 +56,9 @@ export class PendingQueries {
   /** The highest slot reported in any response. */
   seenThrough: Slot = 0;
 
-  /** `nextNumber` returns an unused request number. */
-  constructor(limits: ClientLimits, nextNumber: () => number) {
+  constructor(limits: ClientLimits, nextRequestNumber: () => number) {
     this.#limits = limits;
-    this.#nextRequestNumber = nextNumber;
+    this.#nextRequestNumber = nextRequestNumber;
   }
 
   get hasInFlight(): boolean {

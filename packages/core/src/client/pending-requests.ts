@@ -92,9 +92,7 @@ export class PendingRequests {
     this.#remove(response.number)?.resolve(response);
   }
 
-  /**
-   * Retries or fails a denied request. Returns true for a retry; the caller should then back off.
-   */
+  /** Retries or fails a denied request. Returns true for a retry, so the caller can back off. */
   onDenied({ number, error }: RequestDenied): boolean {
     const pending = this.#pending.get(number);
     if (pending === undefined) return false;

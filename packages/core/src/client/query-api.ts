@@ -14,9 +14,9 @@ import type { Consistency, PendingQuery } from './pending-queries.ts';
 type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
 
 export interface QueryApiOptions {
-  /** `reserveQueries` throws unless the client is open and has space for the queries. */
+  /** `checkRoomForQueries` throws unless the client is open and has space for the queries. */
   readonly target: {
-    reserveQueries(count: number, bytes: number): void;
+    checkRoomForQueries(count: number, bytes: number): void;
     addQuery(query: PendingQuery): void;
   };
   readonly codec: QueryCodec;
@@ -37,7 +37,7 @@ export class QueryApi {
       const consistency = checkQueryOptions(options);
       const deadlineMs = computeDeadline(options?.timeoutMs);
       const bytes = checkBytes(codec.encodeQuery === undefined ? query : codec.encodeQuery(query));
-      target.reserveQueries(1, bytes.length);
+      target.checkRoomForQueries(1, bytes.length);
       const signal = options?.signal;
       target.addQuery(
         new AwaitedQuery(bytes, consistency, deadlineMs, signal, codec, resolve, reject),
@@ -51,7 +51,7 @@ export class QueryApi {
     const deadlineMs = computeDeadline(options.timeoutMs);
     let bytes = 0;
     for (const query of queries) bytes += checkBytes(query).length;
-    target.reserveQueries(queries.length, bytes);
+    target.checkRoomForQueries(queries.length, bytes);
     const listener = new GuardedResultListener(results, undefined, logger);
     for (let i = 0; i < queries.length; i += 1) {
       const query = queries[i] as Uint8Array;

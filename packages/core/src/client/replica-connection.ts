@@ -43,7 +43,7 @@ export interface ReplicaConnectionOptions extends CredentialOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
-/** True if the error shows that the other side does not speak this client's protocol or TLS. */
+/** True if the error shows a protocol or TLS mismatch between this client and the other side. */
 const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
     ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
@@ -67,7 +67,7 @@ export class ReplicaConnection {
   readonly #addressLog: AddressLog;
   /** The ID of the connected replica. */
   #replicaId = 0;
-  /** The replica's last description of itself, which completes "replica 1, which …". */
+  /** The replica's last reported state, worded to follow "replica 1, which" in an error message. */
   #condition = '';
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
@@ -110,7 +110,7 @@ export class ReplicaConnection {
     return this.#addressLog.refusalError(mayExecute);
   }
 
-  /** Forgets earlier refusals and redials soon, so that they do not fail a new call. */
+  /** Forgets earlier refusals, so that they do not fail a new call, and redials soon. */
   recheckRefusals(): void {
     if (this.#isUp || (this.#loginError === undefined && !this.#addressLog.isRefusedEverywhere))
       return;

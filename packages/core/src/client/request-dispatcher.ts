@@ -157,7 +157,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
-  reserveQueries(count: number, bytes: number): void {
+  checkRoomForQueries(count: number, bytes: number): void {
     if (!this.#isAcceptingCalls) throw closedError(false);
     this.#queries.checkSpace(count, bytes);
   }
@@ -219,6 +219,7 @@ export class RequestDispatcher implements ProposalSink {
     const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
     this.#proposals.expire(nowMs, errorFor);
     this.#requests.expire(nowMs, () => errorFor(false));
+    // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
       typeof consistency === 'number' && this.#connection.hasReachedReplica
         ? new SlotNotReachedError(consistency)
@@ -265,7 +266,7 @@ export class RequestDispatcher implements ProposalSink {
         this.#responseTimeout.onResponse();
         this.#requests.onResponse(message);
         this.#queries.onResponse(message);
-        // Resend any queries whose results did not fit in the response.
+        // Send again if queries remain, for example because their results did not fit.
         return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
       case 'denied':
         return this.#onDenied(message);
@@ -279,6 +280,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   #onDenied(message: RequestDenied): void {
+    // `onDenied` returns true if the call will be retried.
     if (this.#requests.onDenied(message) || this.#queries.onDenied(message)) {
       this.#connection.onRetryableError(fromWireError(message.error));
       this.#backOff();
@@ -292,8 +294,8 @@ export class RequestDispatcher implements ProposalSink {
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
-    // Postpone the next keep-alive, because a result proves that the session was renewed. Sending a
-    // command is no proof: the replica may reject the command before it enters the log.
+    // Postpone the next keep-alive, because a result proves that the session was renewed. Merely
+    // sending a command does not: the replica may reject the command before it enters the log.
     this.#sessionUsedAtMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
@@ -348,8 +350,8 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // Record only errors that came from the replica. A local timeout (RSL_NOT_LEADER) would
-        // just repeat what is already recorded about the connection.
+        // Record only errors that came from the replica. RSL_NOT_LEADER here is a local timeout,
+        // whose message only repeats the connection errors that are already recorded.
         const isFromReplica = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
         if (isFromReplica) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.

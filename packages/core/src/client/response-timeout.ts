@@ -29,7 +29,7 @@ export class ResponseTimeout {
 
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
-    // If several responses arrive together, only the first needs to update the timeout.
+    // Skip the update if an earlier response since the last tick has already made it.
     if (this.#waitingSinceMs !== Infinity || this.#waitedMs === 0) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
       const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);

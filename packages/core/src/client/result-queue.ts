@@ -27,8 +27,7 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results reuse the encoding of a list of commands (a segment). `origin` and `runId` are
-    // unused.
+    // Results are encoded like a list of commands (a segment). `origin` and `runId` are unused.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }

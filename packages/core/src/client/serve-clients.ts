@@ -150,7 +150,7 @@ class Gateway<C, R> implements ClientServer {
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {
       for (const connection of this.#connections) connection.onTick();
-      this.#sendStatusToSubscribers();
+      this.#sendStatusToWatchers();
       this.#dropClientsIfNotAdmitted();
     });
     this.#unsubscribe = () => {
@@ -212,11 +212,11 @@ class Gateway<C, R> implements ClientServer {
     for (const connection of this.#connections) if (!connection.isWatching) connection.end();
   }
 
-  #sendStatusToSubscribers(): void {
-    const subscribers = [...this.#connections].filter(({ isWatching }) => isWatching);
-    if (subscribers.length === 0) return;
+  #sendStatusToWatchers(): void {
+    const watchers = [...this.#connections].filter(({ isWatching }) => isWatching);
+    if (watchers.length === 0) return;
     const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
-    for (const connection of subscribers) connection.sendStatus(bytes);
+    for (const connection of watchers) connection.sendStatus(bytes);
   }
 }
 

@@ -14,9 +14,7 @@ export class WorkShare {
   /** The number of connections with pending work. The connections update this count themselves. */
   busyCount = 0;
 
-  /**
-   * The fraction of the per-connection limits on pending commands that each connection may use now.
-   */
+  /** The fraction of its limits on pending commands that each connection may use now. */
   get fraction(): number {
     const { busyCount } = this;
     return busyCount <= fullSharesMax ? 1 : Math.max(fractionMin, fullSharesMax / busyCount);

@@ -107,6 +107,8 @@ export class ChecksumHistory {
     for (const [slot, offset] of this.#entriesSharedWith(other)) {
       const valuesGap = this.#gapAt(offset, other);
       const outcomesGap = this.#gapAt(offset + 4, other);
+      // If either history is incomplete, the gap between the sums at the first shared slot is the
+      // baseline. Only a change in that gap is a difference.
       if (after === undefined) {
         [after, expectedValuesGap, expectedOutcomesGap] = [slot, valuesGap, outcomesGap];
       }

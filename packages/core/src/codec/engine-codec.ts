@@ -21,9 +21,7 @@ import {
 export interface ForwardMessage {
   readonly kind: 'forward';
   readonly ballot: Ballot;
-  /**
-   * The message's sequence number. It restarts at 1 when the ballot changes or the sender restarts.
-   */
+  /** The message's sequence number. It restarts at 1 in each ballot and each run of the sender. */
   readonly number: number;
   /** One or more concatenated runs of commands (see segment.ts), all with the same `runId`. */
   readonly segments: Uint8Array;
@@ -166,9 +164,7 @@ const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
  */
 export type ProbeRoute = (typeof probeRoutes)[number];
 
-/**
- * Measures a round trip. The recipient of a `link-probe` returns the same fields in a `link-echo`.
- */
+/** Measures a round trip. A `link-probe` is answered by a `link-echo` with the same fields. */
 export interface LinkProbe {
   readonly kind: 'link-probe' | 'link-echo';
   readonly route: ProbeRoute;

@@ -175,6 +175,7 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       const fromSlot = fields.slot();
       const firstSlot = fields.slot();
       const decidedThrough = fields.slot();
+      // Each value has 8 bytes of fields: its length and its checksum.
       const list = new Array(readCount(fields, 8)).fill(undefined).map(() => values.next(fields));
       return { kind, fromSlot, firstSlot, decidedThrough, values: list };
     }
@@ -293,6 +294,7 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   const nextSlot = next === 0 ? undefined : next;
   const firstSlot = fields.slot();
   const decidedThrough = fields.slot();
+  // The shortest slot report has 17 bytes of fields.
   const reports = new Array(readCount(fields, 17))
     .fill(undefined)
     .map((): SlotReport => readSlotReport(fields, values));

@@ -235,7 +235,7 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
   const firstSequence = reader.u64();
   const acknowledged = reader.u64();
   const offset = reader.u32();
-  reader.u32();
+  reader.u32(); // Reserved.
   if (firstSequence === 0 || !Number.isSafeInteger(firstSequence + count)) {
     throw new FrameError('session sequence numbers must be from 1 to 2^53 − 1');
   }

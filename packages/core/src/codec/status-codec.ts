@@ -50,7 +50,7 @@ export interface StatusReply extends Capabilities {
   readonly firstSlot: Slot;
   /**
    * The sender's last executed slot. Observers report this field and `votePayload` only here.
-   * Voters also report them in heartbeat replies.
+   * Voters also report them in their Paxos messages.
    */
   readonly executedThrough: Slot;
   /** An application-defined number that the leader shows in its status. */
@@ -102,7 +102,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
 }
 
 function readMetadata(reader: ByteReader): Uint8Array | undefined {
-  // The reply of an earlier version ends before this field.
+  // In a reply from an earlier version, this field is missing.
   const length = reader.remaining === 0 ? 0 : reader.u16();
   if (length > metadataBytesMax) throw new FrameError(`a peer's metadata has ${length} bytes`);
   // The bytes are copied, because the reply outlives its frame.

@@ -31,7 +31,7 @@ async function sendUntilBlocked(
   for (let sent = 0; sent * frameBytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
     const { drainCount: drainsBefore } = from;
-    // The send was refused. If `drain` follows, the sender is not blocked yet, so retry the frame.
+    // The send was refused. If `drain` follows, the sender is not blocked yet.
     await fixture.runRoundTrips(20);
     if (from.drainCount === drainsBefore) {
       // A transport may delay `drain` until much of its queue is free, so the queue may have some
@@ -40,7 +40,7 @@ async function sendUntilBlocked(
         sent += 1;
       return sent;
     }
-    sent -= 1;
+    sent -= 1; // Retry the refused frame.
   }
   assert.fail(`sent ${bytesMax} bytes to a paused receiver without backpressure`);
 }

@@ -154,7 +154,7 @@ export class ClientTransportFixture {
   }
 }
 
-/** Sends `frame` repeatedly until the connection refuses it. Returns how many were accepted. */
+/** Sends copies of `frame` until the connection refuses one. Returns how many were accepted. */
 export function fillSendQueue(sender: ConnectionProbe, frame: Uint8Array): number {
   const framesMax = 100_000;
   for (let sent = 0; sent < framesMax; sent++) {

@@ -1,6 +1,9 @@
 /**
  * LogStore conformance cases for the store ID (a random ID that a log gets when it is created), the
  * `position` write counter, and the records that must survive truncation.
+ *
+ * A truncation need not be durable until the next append, so each case follows its last `truncate`
+ * with an empty append.
  */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -90,7 +93,8 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
   {
     name: 'retains the longest lease after truncation (Q2)',
     async run(open) {
-      // The longest lease is not the latest. The large votes force the store to reclaim space.
+      // Write the longest lease in the middle, to catch a store that keeps only the latest. The
+      // large votes force the store to reclaim space.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'lease', leaseMs: 100 },

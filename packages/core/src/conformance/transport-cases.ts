@@ -311,8 +311,9 @@ const guestCases: readonly TransportCase[] = [
     assert.deepEqual(framesOf(one).map(textOf), ['small']);
   }),
   defineCase('disconnects a guest, even if another group lists its process', async (fixture) => {
-    const local = await fixture.openTransport({}, 200);
-    const remote = await fixture.openTransport({}, 200);
+    const guestTimeoutMs = 200;
+    const local = await fixture.openTransport({}, guestTimeoutMs);
+    const remote = await fixture.openTransport({}, guestTimeoutMs);
     const one = await fixture.openPeer({ id: 1, group: 'listed' }, { opened: local });
     const two = await fixture.openPeer({ id: 2, group: 'listed' }, { opened: remote });
     const host = await fixture.openPeer({ id: 1 }, { opened: local });

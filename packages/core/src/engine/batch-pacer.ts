@@ -11,9 +11,7 @@ import type { Slot } from '../paxos/slot.ts';
  * latency.
  */
 const commandsMin = 8;
-/**
- * The leader does not wait if the batch in flight is this large, as slot overhead is then minor.
- */
+/** The leader does not wait behind a batch this large, for which the cost per slot is minor. */
 const largeBatchBytes = 64 * 1024;
 /**
  * Round trips count as short if any slot in the last `observationMs` was decided in less than this

@@ -1,8 +1,8 @@
 /**
  * On the leader, combines pending commands into batches; on a follower, forwards them to the
  * leader. A batch is built from the queued commands when a slot is free and `BatchPacer` allows it.
- * It consists of *segments*, which are encoded lists of commands. Most segments can share a batch,
- * but an *exclusive* segment must be alone in its batch.
+ * A batch consists of *segments*, which are encoded lists of commands. Most segments can share a
+ * batch, but an *exclusive* segment must be alone in its batch.
  *
  * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
  * batch carries the leader time that has elapsed since the previous batch.
@@ -64,7 +64,7 @@ const firstBatchWaitMsMax = 1_000;
 export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
-  readonly #forwarded: ForwardQueue;
+  readonly #forwardedToUs: ForwardQueue;
   readonly #pacer = new BatchPacer();
   /** Holds segments until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
@@ -96,7 +96,7 @@ export class Batcher {
       send,
       options.links,
     );
-    this.#forwarded = new ForwardQueue(limits);
+    this.#forwardedToUs = new ForwardQueue(limits);
   }
 
   /** Accumulates leader time, so that sessions age only while their clients can use them. */
@@ -111,7 +111,8 @@ export class Batcher {
     const { clock, execution, group, proposals } = this.#options;
     let { view } = protocol;
     const { leader, role, ballot } = view;
-    // After a batch executes, commands sent in lower ballots can never execute, so resend them.
+    // Once a batch has executed, later batches from lower ballots are skipped. Commands that are
+    // still pending from those ballots can therefore never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
     // will resend them, so proposing these copies could execute a command twice.
@@ -119,12 +120,12 @@ export class Batcher {
       this.#deferred = [];
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
-      this.#forwarded.setBallot(undefined);
+      this.#forwardedToUs.setBallot(undefined);
       if (leader === undefined || !group.hasStatusOf(leader.id)) return;
       this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
     }
-    this.#forwarded.setBallot(ballot);
+    this.#forwardedToUs.setBallot(ballot);
     const nowMs = clock.nowMs();
     this.#pacer.onDecided(view.dispatchedThrough, nowMs);
     if (this.#pacer.shouldWait(nowMs)) return;
@@ -132,7 +133,8 @@ export class Batcher {
       const size = this.#proposeBatch(view, propose);
       if (size === undefined) return;
       view = protocol.view;
-      this.#pacer.onProposed(view.proposedThrough, size, count === 1 && view.freeSlots > 0, nowMs);
+      const isOnlyBatch = count === 1 && view.freeSlots > 0;
+      this.#pacer.onProposed(view.proposedThrough, size, isOnlyBatch, nowMs);
     }
   }
 
@@ -141,13 +143,13 @@ export class Batcher {
    * malformed or did not originate on `from`.
    */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
-    if (message.kind === 'forward') this.#forwarded.onForward(from, message);
+    if (message.kind === 'forward') this.#forwardedToUs.onForward(from, message);
     else this.#forwarder.onAck(message, this.#options.clock.nowMs());
   }
 
   /** True if no forwarded commands are queued or unacknowledged. */
   get isIdle(): boolean {
-    return this.#forwarded.isEmpty && this.#forwarder.isIdle && this.#deferred.length === 0;
+    return this.#forwardedToUs.isEmpty && this.#forwarder.isIdle && this.#deferred.length === 0;
   }
 
   /**
@@ -167,7 +169,7 @@ export class Batcher {
 
   /** Acknowledges the forwarded commands received since the last call. */
   sendAcks(): void {
-    this.#forwarded.sendAcks(this.#options.send);
+    this.#forwardedToUs.sendAcks(this.#options.send);
   }
 
   /** Proposes one batch and returns its size, or returns undefined if no batch is ready. */
@@ -222,7 +224,7 @@ export class Batcher {
     const settings = group.targetSettings(execution.settings);
     if (settings === execution.settings || execution.executedThrough < this.#settingsSlot) return;
     if (segments.length >= segmentsMax) return;
-    // An exclusive command may need the new settings, so it waits for the next slot.
+    // An exclusive segment cannot share the batch, and may need the new settings, so defer it.
     if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));
     this.#settingsSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
@@ -240,10 +242,10 @@ export class Batcher {
     const { batchCommandsMax } = this.#options.limits;
     const batchBytesMax = this.#batchBytesMax;
     this.#preferForwarded = !this.#preferForwarded;
-    if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwarded.isEmpty) {
-      return this.#forwarded.take(1, batchBytesMax);
+    if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwardedToUs.isEmpty) {
+      return this.#forwardedToUs.take(1, batchBytesMax);
     }
-    const sourceCount = this.#forwarded.isEmpty ? 1 : 2;
+    const sourceCount = this.#forwardedToUs.isEmpty ? 1 : 2;
     this.#scratch.clear();
     const local = this.#options.proposals.takeSegments(
       ballot,
@@ -251,12 +253,12 @@ export class Batcher {
       Math.floor(batchBytesMax / sourceCount),
       this.#scratch,
     );
-    if (local.length === 0) return this.#forwarded.take(batchCommandsMax, batchBytesMax);
+    if (local.length === 0) return this.#forwardedToUs.take(batchCommandsMax, batchBytesMax);
     const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
     if (batchCommandsMax === 1 || bytesLeft <= 0) return local;
     return [
       ...local,
-      ...this.#forwarded.take(Math.floor(batchCommandsMax / sourceCount), bytesLeft),
+      ...this.#forwardedToUs.take(Math.floor(batchCommandsMax / sourceCount), bytesLeft),
     ];
   }
 

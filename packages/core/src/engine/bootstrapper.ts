@@ -212,6 +212,8 @@ export class Bootstrapper {
   onTick(nowMs: number, intervalMs: number): void {
     const context = this.#context;
     const attempt = this.#attempt;
+    // Send `discover` until the replica has a configuration, its peers have confirmed that its log
+    // was not rolled back, and no `bootstrap` call is pending.
     if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
       return;
     if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
@@ -350,10 +352,10 @@ export class Bootstrapper {
   }
 
   /**
-   * Tries to settle a conflict, using the configuration that a replica has reported. The caller's
-   * members differ from the first configuration, but that is an error only if the first
-   * configuration is still current. `bootstrap` therefore succeeds if any replica reports a later
-   * configuration, and fails if a quorum reports the first configuration.
+   * Tries to settle a conflict between the caller's member list and the group's first
+   * configuration. The mismatch is an error only if that configuration is still current.
+   * `bootstrap` therefore succeeds if any replica reports a later configuration, and fails if a
+   * quorum reports the first one.
    */
   #settleConflict({ id, store }: Identity, reported: Membership): void {
     const attempt = this.#attempt;
@@ -428,9 +430,9 @@ export class Bootstrapper {
   }
 
   /**
-   * True if this replica may propose a new group now. If a group already exists, its members refuse
-   * the proposal. However, the proposal goes only to the members that the caller listed, so any
-   * other peers first get two discovery intervals to report an existing group.
+   * True if this replica may propose a new group now. The members of an existing group would refuse
+   * the proposal, but it is sent only to the replicas that the caller listed. If there are unlisted
+   * peers, they first get two discovery intervals to report an existing group.
    */
   #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
     const isListed = ({ id }: { readonly id: number }): boolean =>

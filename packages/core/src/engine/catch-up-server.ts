@@ -1,7 +1,7 @@
 /**
  * Answers the `learn-request` messages of lagging replicas with decided values from the log. A
- * replica also uses this server to read back its own decided slots, if it could not execute them
- * earlier because it was waiting for a snapshot or a missing slot.
+ * replica also uses this server to read back the decided slots that it stored while waiting for a
+ * snapshot or a missing slot.
  */
 import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';

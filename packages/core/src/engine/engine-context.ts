@@ -28,9 +28,7 @@ export interface EngineContext extends Instrumentation {
   readonly versionAtStart: StoreVersion;
   /** The current store version. Its position counts only durable writes. */
   currentVersion(): StoreVersion;
-  /**
-   * Returns the protocol, or undefined if the replica has not joined or has detected a rollback.
-   */
+  /** Returns the protocol, or undefined before the replica joins and after a detected rollback. */
   protocol(): Protocol | undefined;
   /** The connected peers that may read the log. */
   connectedReaders(): Iterable<PeerIdentity>;

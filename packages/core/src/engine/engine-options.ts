@@ -32,9 +32,7 @@ export interface LocalEngineOptions extends Instrumentation {
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   readonly support: Support;
-  /**
-   * Values that the application sets. The engine updates them in place for the protocol to read.
-   */
+  /** Values that the application sets. The engine updates them in place for the protocol. */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
   readonly election: ElectionState;
 }

@@ -27,9 +27,9 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
 /**
- * Returns the size of the largest segment that may join a batch. The batch must still fit in a
- * frame, whose limit is `2 * payloadBytesMax + frameOverheadBytes`. The other half of the frame is
- * enough for the headers and the rest of the batch, which is smaller than `payloadBytesMax`.
+ * Returns the size of the largest segment that may join a batch: half of a frame. The frame limit
+ * is `2 * payloadBytesMax + frameOverheadBytes`, and the rest of the batch is smaller than
+ * `payloadBytesMax`, so the whole batch and its headers still fit in one frame.
  */
 const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
@@ -129,7 +129,7 @@ export class Forwarder {
   }
 
   /**
-   * Creates a window of half the send queue. The other half is headroom for the last frame, whose
+   * Creates a window of half the send queue. The remainder is headroom for the last frame, whose
    * size is not known until it is built.
    */
   #createWindow(): SendWindow {
@@ -143,6 +143,7 @@ export class Forwarder {
   onAck({ ballot, runId, received, roomBytes }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
+    // Ignore an acknowledgment that a later one has overtaken.
     if (received < this.#lastFrameNumber - countBefore) return;
     this.#roomBytes = roomBytes;
     this.#roomAtMs = nowMs;
@@ -213,7 +214,7 @@ export class ForwardQueue {
     this.#bytes = 0;
   }
 
-  /** Throws FrameError if a segment is malformed or did not originate from the sender. */
+  /** Queues a frame's segments. Throws FrameError if one is malformed or not the sender's own. */
   onForward(from: ReplicaId, { ballot, number, segments }: ForwardMessage): void {
     if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;
     const headers = checkSegments(segments);
@@ -227,15 +228,15 @@ export class ForwardQueue {
     const source = this.#getOrAddSource(from, first.runId);
     if (source === undefined) return;
     source.needsAck = true;
-    // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
+    // Drop a duplicate or out-of-order frame. The sender resends all unacknowledged frames.
     if (number !== source.received + 1) return;
     const { forwardedBytesMax, frameBytesMax } = this.#limits;
     // Drop a frame with a segment that is too large to propose, but count the frame as received.
     // Otherwise it would block all later frames forever.
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
     const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
-    // An empty queue accepts a frame even above `forwardedBytesMax`, because the sender may have
-    // higher limits and may not know the group's limits yet.
+    // A full queue drops the frame. An empty queue accepts even a frame above `forwardedBytesMax`,
+    // because the sender may have higher limits and may not know the group's limits yet.
     const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
     if (!isOversized && isFull) return;
     source.received = number;
@@ -279,8 +280,8 @@ export class ForwardQueue {
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
-    // Divide half of the queue among the senders. The other half absorbs frames that are larger
-    // than their sender's room.
+    // Divide half of the queue among the senders. The remainder is headroom for frames that are
+    // larger than their sender's room.
     const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);
     const roomBytes = Math.ceil(freeBytes / this.#sourceIds.size);
     for (const source of this.#sources.values()) {

@@ -49,7 +49,7 @@ export class GroupCommit {
   /** `#completedAppends` and `#hasFailed` are used only by assertions. */
   #completedAppends = 0;
   #hasFailed = false;
-  appends = 0;
+  appends = 0; // The number of appends started.
   #appendsInFlight = 0;
   /** Bytes that were added and are not yet durable. Grows while the disk is stalled. */
   pendingBytes = 0;
@@ -85,7 +85,7 @@ export class GroupCommit {
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     let bytes = 0;
     for (const record of records) bytes += valueBytesOf(record) + recordOverheadBytes;
-    const write = this.#writeWithRoomFor(bytes);
+    const write = this.#findOrAddWrite(bytes);
     for (const record of records) write.records.push(record);
     write.bytes += bytes;
     this.pendingBytes += bytes;
@@ -100,7 +100,7 @@ export class GroupCommit {
   /** Appends as many writes as the log has room for. The rest follow as earlier ones complete. */
   flush(): void {
     if (this.#callbacks.length > 0) {
-      const { callbacks } = this.#writeWithRoomFor(0);
+      const { callbacks } = this.#findOrAddWrite(0);
       for (const run of this.#callbacks.splice(0)) callbacks.push(run);
     }
     for (let write = this.#waiting[0]; write !== undefined; write = this.#waiting[0]) {
@@ -116,7 +116,7 @@ export class GroupCommit {
     this.#isClosed = true;
   }
 
-  #writeWithRoomFor(bytes: number): Write {
+  #findOrAddWrite(bytes: number): Write {
     const last = this.#waiting.at(-1);
     if (last !== undefined) {
       const isFull = bytes > 0 && last.bytes > 0 && last.bytes + bytes > this.#appendBytesMax;

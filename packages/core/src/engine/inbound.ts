@@ -57,8 +57,8 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // `otherGroup` raises an alarm that lasts until the peer disconnects. Set it only for a peer that
-  // may read the log, because disconnections are reported only for those peers.
+  // `otherGroup` raises an alarm that the peer's disconnection clears. Disconnections are reported
+  // only for peers that may read the log, so drop any other peer's frame without an alarm.
   if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
@@ -85,7 +85,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
   if (message.kind !== 'learn-reply' || classes.has('member') || classes.has('successor'))
     return { to: 'protocol', message };
-  // A former member is trusted only for the slots from before the current configuration.
+  // The sender is a former member, so trust it only for slots before the current configuration.
   const earlierSlots = withEarlierSlotsOnly(message, membership);
   return earlierSlots === undefined ? denied : { to: 'protocol', message: earlierSlots };
 }

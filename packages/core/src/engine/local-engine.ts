@@ -342,8 +342,9 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // No ticks run during a sleep, so update leader time (the clock for session expiry) here.
-    // Otherwise the sleep would count toward the age of a session that is renewed in this turn.
+    // An idle replica sleeps instead of ticking, so update leader time (the clock for session
+    // expiry) here. Otherwise the sleep would count toward the age of a session that is renewed in
+    // this turn.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });

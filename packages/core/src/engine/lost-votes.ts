@@ -10,9 +10,9 @@ import type { Slot } from '../paxos/slot.ts';
 import type { OpenContext } from '../ports/factory.ts';
 
 /**
- * Checks whether this replica is the only voter and has a lost vote, which prevents it from ever
- * becoming leader. If so, throws RSL_LOG_CORRUPT. If the group has non-voting members, logs the
- * error instead, because they may have the decided values.
+ * Reports RSL_LOG_CORRUPT if this replica is the only voter and has a lost vote, which prevents it
+ * from becoming leader. The error is thrown if the replica is the only member. Otherwise it is only
+ * logged, because a non-voting member may have the decided values.
  */
 export function checkLostVotes(
   membership: Membership,

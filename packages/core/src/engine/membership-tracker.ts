@@ -26,9 +26,9 @@ export class MembershipTracker {
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs that are no longer trusted as seeds, because an operator's list usually still includes
-   * members after their removal. The set holds removed members, and every replica that was a member
-   * while this replica was in contact with the group.
+   * The IDs that are no longer trusted as seeds: removed members, and every replica that was a
+   * member while this replica was in contact with the group. Operators rarely update their lists,
+   * so a removed member would otherwise keep access as a seed.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**
@@ -142,10 +142,12 @@ export class MembershipTracker {
     return this.#extraPeers.filter((peer) => peer.class === 'joiner' && peer.id !== this.#self);
   }
 
+  /** The previous configuration's members, while this replica still needs slots from them. */
   get #predecessors(): readonly Member[] {
     return this.lacksEarlierSlots ? this.#membersHandingOverTo(this.#membership) : [];
   }
 
+  /** The members of `#laterMembership`, and the members that are still handing over to them. */
   get #successors(): readonly Member[] {
     const later = this.#laterMembership;
     return later === undefined ? [] : [...this.#membersHandingOverTo(later), ...later.members];

@@ -84,10 +84,10 @@ async function openLog(
     if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
-    const { size: slots } = recovered.restored.lost;
-    if (slots > 0) {
+    const lostVoteCount = recovered.restored.lost.size;
+    if (lostVoteCount > 0) {
       const message = 'the log has lost votes; abstaining in their slots until peers repair them';
-      context.logger.warn({ store, slots }, message);
+      context.logger.warn({ store, slots: lostVoteCount }, message);
     }
     if (copyStatus !== 'files') return { log, recovered };
     // The original files may still be in use, and two voters must never share a store ID.
@@ -98,6 +98,7 @@ async function openLog(
     await log.close().catch(() => undefined);
     throw error;
   }
+  // Reopen the log under its new store ID.
   return openLog(factory, context);
 }
 
@@ -105,7 +106,7 @@ export interface EngineOptions {
   readonly timings: Timings;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
-  /** A random 48-bit number that identifies this run of the replica. */
+  /** A random number that identifies this run of the replica. */
   readonly runId: number;
   readonly support: Support;
   readonly policy: ElectionPolicy;

@@ -104,7 +104,10 @@ export class Outbound {
   }
 }
 
-/** Selects the stream for a message. A probe uses `bulk` only in the direction it measures. */
+/**
+ * Selects the stream (lane) for a message. A probe and its echo measure the `bulk` lane in one
+ * direction, and use the `votes` lane in the other.
+ */
 function laneOf(message: EngineMessage): Lane {
   if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';
   if (message.kind === 'link-echo') return message.route === 'inbound' ? 'bulk' : 'votes';

@@ -129,7 +129,7 @@ export class Quiescence {
     return true;
   }
 
-  /** Handles a quiescence message. It counts as activity only if it wakes the leader. */
+  /** Handles a quiescence message. Only a `wake` message can count as activity. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':

@@ -40,12 +40,12 @@ type RollbackDetectorContext = Pick<
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** Persist the peers' versions every 10 s, if their log positions have grown by this much. */
+/** The peers' versions are persisted every 10 s if `#positionGrowth` is at least this much. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
 /**
- * Persist every 60 s if the positions have grown by only this much. Persisting is itself a log
- * write, but causes less growth than this, so idle replicas do not keep triggering each other.
+ * With only this much growth, the versions are persisted every 60 s. Persisting advances the local
+ * log position too, but by less than this, so idle replicas do not keep triggering each other.
  */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
@@ -57,6 +57,7 @@ export class RollbackDetector {
   readonly #versions = new Map<StoreId, StoreVersion>();
   readonly #confirmingVoters = new Set<ReplicaId>();
   #membership: Membership | undefined;
+  // `admitting` means that the check has passed, but the new start count is not durable yet.
   #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
   #reportedPosition = -1;
   #reportedAtMs = -Infinity;

@@ -33,9 +33,9 @@ export function planSkips(
   };
   // The last slot that the replica reached, including any slots lost from the end of the log.
   const lastSlot = Math.max(info.lastSlot, restored.decidedThrough, info.lostTail?.through ?? 0);
-  // A slot that is far past the end of the log was never reached, and may be a typo. Allow a
-  // margin, because a crash or `changeStoreId` discards the newest votes. The replica may therefore
-  // have already skipped a slot just past the end.
+  // A slot that is far past the end of the log was never reached, and may be a typo. A slot just
+  // past the end may have been reached and skipped, because a crash or `changeStoreId` discards the
+  // newest votes.
   const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;
   const isKept = (slot: Slot): boolean =>
     !unskip.has(slot) && (skip.has(slot) || !isFarAhead(slot));

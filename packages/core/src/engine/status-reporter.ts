@@ -85,6 +85,7 @@ export class StatusReporter {
     const applicationVersion = memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
     const election = memberMonitor.electionOf(id);
     const status = { ...this.peerStatus(member), store, role, applicationVersion, election };
+    // Only a leader (role `phase2`) reports the health of members.
     if (view?.role !== 'phase2' || this.#host.isStopped()) return status;
     const own = { executedThrough: this.#executedThrough, votePayload: userData.votePayload };
     const reported = id === self ? own : memberMonitor.lastReplyOf(id);

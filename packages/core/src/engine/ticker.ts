@@ -54,6 +54,7 @@ export class Ticker {
     if (!this.#isTicking || !(wasTick || this.isSleeping)) return;
     const nowMs = this.#context.clock.nowMs();
     const sleepMs = this.#sleepMsAt(nowMs);
+    // Keep the current timer unless the new deadline is more than one tick earlier.
     if (!wasTick && nowMs + sleepMs + this.#tickMs >= (this.#sleepsUntilMs as number)) return;
     if (sleepMs > this.#tickMs) {
       this.#tickEvery(sleepMs);
@@ -104,8 +105,8 @@ export class Ticker {
 
   /**
    * Wakes a quiescent leader when a session expires or a state machine timer is due. Polls instead
-   * of setting one long timer, because `Batcher` treats a long gap between `onTick` calls as a
-   * stall, which does not count toward session expiry.
+   * of setting one long timer: `Batcher` would treat a long gap between `onTick` calls as a stall,
+   * and would not count that time toward session expiry.
    */
   #pollLeaderTimers(): void {
     this.stop();

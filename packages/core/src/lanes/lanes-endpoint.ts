@@ -18,7 +18,7 @@ import type {
 } from '../ports/transport.ts';
 import { PeerRoutes } from './peer-routes.ts';
 
-/** A peer that only one transport reaches is reported as up after four ticks (one second). */
+/** If only one transport reaches a peer, the peer is reported as up after four ticks (1 s). */
 const tickMs = 250;
 const waitTicksMax = 4;
 /**

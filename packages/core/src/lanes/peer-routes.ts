@@ -12,7 +12,7 @@ export class PeerRoutes {
   };
   /** Which transport currently carries each lane. Undefined while the peer is down. */
   readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
-  /** The peer process that has been reported as up. Undefined while the peer is down. */
+  /** The peer process, once it has been reported to the replica as up. Undefined while down. */
   activePeer: ConnectedPeer | undefined;
   /** Timer ticks spent waiting for the second transport before the peer is reported as up. */
   ticksWaited = 0;

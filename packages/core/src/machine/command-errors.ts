@@ -44,18 +44,16 @@ export function pushException(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
-  // Leave the exception's message out of the result and of the recorded error, because it varies
-  // with the Node version and the bundler. Both must be the same on all replicas: sessions cache
-  // results in the replicated state, and replicas compare recorded errors.
+  // Leave the exception's message out of the result and of the recorded error, because the message
+  // varies with the Node version and the bundler. Results must match on all replicas because
+  // sessions cache them in the replicated state, and errors because replicas compare them.
   const error = new CommandExceptionError(slot, exception);
   const name = errorNameOf(exception);
   results.recordError(name ?? error.code, name === undefined ? error : exception);
   results.push(codec.encodeResult(resultKinds.exception, slot), error);
 }
 
-/**
- * Returns the name of an Error. Returns undefined for other values, or if reading the name throws.
- */
+/** Returns an Error's name, or undefined for other values and if reading the name throws. */
 function errorNameOf(exception: unknown): string | undefined {
   try {
     return exception instanceof Error ? String(exception.name) : undefined;

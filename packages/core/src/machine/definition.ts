@@ -114,9 +114,9 @@ export interface StoredPosition {
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**
-   * Creates the initial state. Every call must return a new object with the same data. Do not
-   * change that data once a group has run with it: it is the state at version 1, and `migrate`
-   * derives later versions from it.
+   * Creates the initial state. Every call must return a new object with the same data. Once a group
+   * has run, later releases must keep returning that data: it is the state at version 1, and
+   * `migrate` derives later versions from it.
    */
   readonly state: () => S;
   /**
@@ -168,7 +168,7 @@ export interface MachineDefinition<S, C, Q, V> {
    * slot on every replica, when the group moves to version n. A new group runs every migration.
    */
   readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
-  /** Runs before the commands of each slot, even if it has none. An exception stops the replica. */
+  /** Runs before a slot's commands, even in a slot with none. An exception stops the replica. */
   readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
   /** Runs last in each slot, after `sessionEnded`. An exception stops the replica. */
   readonly endSlot?: (state: S, context: MachineContext) => NotPromise;

@@ -5,7 +5,7 @@ import { firstTokenAt } from '../values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
 
-/** The maximum length of a handler's name. `findEncoded` needs the length to fit in one byte. */
+/** The maximum length of a handler's name. `findEncoded` assumes that it is below 256. */
 export const nameBytesMax = 64;
 
 export interface Handler {
@@ -29,11 +29,12 @@ function parameterCountOf(run: Handler['run']): number {
   const source = Function.prototype.toString.call(run);
   if (/\b(?:arguments|eval)\b|\[native code]/.test(source)) return Infinity;
   if (/^[\w$]+\s*=>/.test(source)) return 1;
+  // Match only parameter lists that consist of plain names and flat `{ a, b }` patterns.
   const [, list] = /^[\w$\s]*\(((?:[\w$\s,]|\{[\w$\s,:]*})*)\)/.exec(source) ?? [];
   return list === undefined ? Infinity : (list.match(/\{.*?}|[\w$]+/gs) ?? []).length;
 }
 
-/** Throws RSL_INVALID_OPTION for options that were passed in place of the argument. */
+/** Throws RSL_INVALID_OPTION if the caller passed call options where the argument belongs. */
 export function checkArgument({ ignoresArgument, name }: Handler, args: unknown): void {
   if (!ignoresArgument || typeof args !== 'object' || args === null) return;
   const option = Object.keys(queryOptionNames).find((key) => Object.hasOwn(args, key));

@@ -32,6 +32,7 @@ export function createPlainState(create: () => unknown, classes: ClassTable): ob
   const state = createState(create);
   // Serialize the state and discard the output, to check that the state can be saved.
   for (const _ of saveState({ state, version: 1 }, classes));
+  // Each pair holds the objects that the two states have at the same path.
   const { path: diffPath, pairs } = compareStates(state, createState(create));
   const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
   if (shared !== undefined) throw sharedObjectError(pathOf(shared));

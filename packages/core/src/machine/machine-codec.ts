@@ -185,6 +185,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       const reason = (cause as Error).message;
       if (kind !== resultKinds.applicationError || !(cause instanceof UnknownClassError))
         throw createError(reason, { cause });
+      // The error's `data` contains an unknown class. Decode again to get the code and message.
       const tokens = unpackTokens(bytes, start, end);
       value = withoutData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
@@ -239,10 +240,7 @@ class AnyClassTable extends ClassTable {
 
 const shownIssuesMax = 5;
 
-/**
- * Validates `args` and returns the schema's output, to be proposed in place of `args`. Throws
- * RSL_INVALID_ARGUMENT.
- */
+/** Returns the schema's output, to be proposed in place of `args`. Throws RSL_INVALID_ARGUMENT. */
 function validate({ name, schema }: Handler, args: unknown): unknown {
   let result;
   try {

@@ -86,7 +86,8 @@ export function compareStates(state: object, other: object): { path?: string; pa
     if (!isSameKind(pair.object, pair.other)) return { path: pathOf(pair), pairs };
     const [ours, theirs] = [entriesOf(pair.object), entriesOf(pair.other)];
     for (let i = 0; i < Math.max(ours.length, theirs.length); i += 1) {
-      const [a, b, key] = [ours[i], theirs[i], (i < ours.length ? ours : theirs)[i - (i % 2)]];
+      const [a, b] = [ours[i], theirs[i]];
+      const key = (i < ours.length ? ours : theirs)[i - (i % 2)]; // Keys are at even indexes.
       if (isObject(a) && isObject(b) && !partners.has(a) && !paired.has(b)) {
         partners.set(a, b);
         paired.add(b);

@@ -74,8 +74,8 @@ export class RunningMachine implements StateMachine {
   #commandCount = 0;
   #endedSessionCount = 0;
   /**
-   * True while commands, a hook or `load` change the state. It stays true if an exception from one
-   * of them stops the replica.
+   * True while commands, a hook or `load` change the state. It stays true if an exception
+   * interrupts the change and stops the replica.
    */
   #isMutatingState = false;
 
@@ -138,7 +138,7 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // A bundle needs no version check. A call is bundled only if the group already supports it.
+    // Report the lowest version for a bundle, as only calls that the group supports are bundled.
     if (isBundle(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
@@ -170,6 +170,7 @@ export class RunningMachine implements StateMachine {
     }
   }
 
+  /** Runs `hook` if it is defined. `index` distinguishes repeated calls within one slot. */
   #runHook(
     name: HookName,
     slot: SlotContext,
@@ -200,9 +201,7 @@ export class RunningMachine implements StateMachine {
     bundleResults.end();
   }
 
-  /**
-   * Executes one call. Command `i` of the batch is either this call or the bundle that holds it.
-   */
+  /** Executes one call. Command `i` of the batch is this call or the bundle that holds it. */
   #executeCall(call: Invocation, batch: Batch, i: number, results: BatchResults): void {
     const handler = this.#commands.find(call.name);
     if (handler === undefined) throw unknownCommandError(`no command is named ${call.name}`);
@@ -215,8 +214,8 @@ export class RunningMachine implements StateMachine {
       if (this.#definition.onException === 'stop') throw exception;
       return pushException(exception, batch.slot, this.codec, results);
     }
-    // If encoding the result fails, `recordError` is not called. Replicas compare recorded errors,
-    // and not every replica encodes the result.
+    // A failure to encode the result must not reach `results.recordError`. Replicas compare the
+    // recorded errors, but not every replica encodes the result.
     if (results instanceof BundleResults) return results.pushValue(result);
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);

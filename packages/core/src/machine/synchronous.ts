@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 
 /**
- * Returns whether `value` is a thenable. Also suppresses a promise's rejection, because an
+ * Returns whether `value` is a thenable. If it is a promise, also ignores its rejection, because an
  * unhandled rejection would end the process on every replica.
  */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {

@@ -25,9 +25,7 @@ export class CommitFile {
     });
   }
 
-  /**
-   * Durably switches from the source to the target. The caller must hold the locks of both logs.
-   */
+  /** Durably switches from the source to the target. The caller must have locked both logs. */
   commit(): Promise<void> {
     return this.#translateErrors(async () => {
       await fs.rename(`${this.#path}.source`, `${this.#path}.target`);

@@ -65,6 +65,7 @@ export async function findDifference(
   for await (const { values, from, through } of readBatches(source, 1)) {
     const copies: StoredValue[] = [];
     for (const { ballot, slot, value } of values) {
+      // Read more once `copies` is used up, because a read may return only part of the batch.
       if (slot - from === copies.length)
         copies.push(...(await target.log.read(slot, through, batchBytesMax)));
       const copy = copies[slot - from];

@@ -12,7 +12,7 @@ import { applyMigration } from './migrated-log.ts';
 export interface LogSummary {
   readonly log: LogStore;
   readonly location: string;
-  /** The log's info as a replica would see it, after `applyMigration`. */
+  /** The log's info as a replica would see it, that is, adjusted for any earlier migration. */
   readonly info: LogInfo;
   readonly migration: LogMigration | undefined;
   readonly isEmpty: boolean;
@@ -41,6 +41,7 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
     else if (record.kind === 'migration') migration = record.migration;
     else if (rankOf(record) >= rankOf(metadata.get(record.kind))) metadata.set(record.kind, record);
   });
+  // The rank of a `start` record is the number of times that the replica has started.
   const startCount = rankOf(metadata.get('start'));
   const info = applyMigration(rawInfo, migration, startCount);
   return { log, location, info, migration, startCount, slots, metadata, ...totals };

@@ -41,8 +41,8 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // Close and reopen both logs before committing. On closing, a store records where its log ends.
-  // If the record from step 2 is later damaged, the store therefore detects the loss.
+  // The logs are closed and reopened before the commit, because a store records where its log ends
+  // when it closes. A later loss of the source's `outgoing` mark is then detected.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
@@ -62,6 +62,7 @@ async function withLogs<T>(
     const source = await summarizeLog(sourceLog, from.location ?? 'the old store');
     if (source.isEmpty) throw refusal(source, `is empty; ${advice}`);
     checkIsOriginal(source);
+    // Do not create a new target if the source is unusable, for example after an earlier migration.
     if (isMissing(to)) await checkLogIsUsable(source.migration);
     const targetLog = await to.open(context);
     try {
@@ -92,6 +93,7 @@ async function prepare(
   target: LogSummary,
   settings: MigrationSettings,
 ): Promise<void> {
+  // If an earlier migration was interrupted, mark the source as `active` before starting over.
   if (source.migration !== undefined) await claimLog(source.log, source.migration);
   checkIsIntact(source);
   if (!target.isEmpty) await resetTarget(source, target);
@@ -159,8 +161,8 @@ async function finish(
   const commitFile = new CommitFile(incoming.commitFile);
   if (!(await isUsable(incoming))) {
     await verify(source, target, settings);
-    // Skip the rename if the commit file was deleted. Neither log has been usable since then, so it
-    // is safe to go straight to step 5.
+    // The commit file selects the source, unless someone has deleted the file. In that case no
+    // replica can have used either log since, so it is safe to go straight to step 5.
     if (await commitFile.selects('source')) await commitFile.commit();
   }
   if (outgoing.phase !== 'retired')

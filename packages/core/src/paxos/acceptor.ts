@@ -37,9 +37,9 @@ export interface AcceptorOptions {
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
-/** Cases 2 and 3 of `#slotMax` stop applying at this multiple of `voteAheadSlotsMax` votes. */
+/** Limits the votes in memory, as a multiple of `voteAheadSlotsMax`. See `#slotMax`. */
 const voteWindowsMax = 3;
-/** Votes moved to the backlog per 2a. A 2a adds only one vote, so memory use shrinks. */
+/** The most votes moved to the backlog per 2a. It must exceed the one vote that a 2a adds. */
 const backlogSlotsPer2a = 2;
 /** Decided votes just after a gap stay in memory, up to this multiple of `replyValueBytesMax`. */
 const nearBytesFactor = 16;
@@ -155,7 +155,7 @@ export class Acceptor {
 
   /**
    * Returns the highest slot to vote in, normally `voteAheadSlotsMax` past the last dispatched
-   * slot. So that a member can vote while it catches up, these slots are treated as dispatched too:
+   * slot. To let a member vote while it catches up, the window also starts after these slots:
    * 1. Slots of earlier configurations.
    * 2. Slots below the base.
    * 3. Slots that this 2a reports as decided, if this acceptor voted in them in the same ballot.
@@ -250,6 +250,7 @@ export class Acceptor {
   /** Drops the votes in dispatched slots, whose values are in the log and the learner's cache. */
   forgetDispatched(): void {
     const through = this.#learner.dispatchedThrough;
+    // Iterate over the newly dispatched slots or over the map, whichever is smaller.
     if (through - this.#forgottenThrough <= this.#votes.size) {
       for (let s = this.#forgottenThrough + 1; s <= through; s += 1) this.#votes.delete(s);
     } else {
@@ -384,8 +385,8 @@ export class Acceptor {
 }
 
 /**
- * The size assumed for a report without a value. It must not be zero: if the end of the log was
- * lost, reports without values could otherwise overflow a frame.
+ * The size assumed for a report without a value. It must not be zero, because a log that has lost
+ * its last records can produce enough `lost` reports to overflow a frame.
  */
 const emptyReportBytes = 64;
 

@@ -57,7 +57,7 @@ export type Effect =
   /** Accept these non-members as peers, and stay connected to them. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** Ask the log to leave `bytes` free on `volume`. See `LogStore.leaveFree`. */
+  /** Ask the log to leave `bytes` of disk space unused on `volume`. See `LogStore.leaveFree`. */
   | { readonly kind: 'leave-free'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }

@@ -128,7 +128,8 @@ export class FollowerProgress implements FollowerView {
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
-    // Do not resend a slot that the follower has executed. Its 2b is only waiting for a disk write.
+    // Do not resend a slot that the follower has executed. The follower already has the value, and
+    // will send the 2b when its disk write completes.
     if (this.executedThrough > this.acceptedThrough) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
     if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;

@@ -104,8 +104,8 @@ export class FollowerTracker {
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // If the follower is far behind, skip all decided slots. Otherwise skip only the decided
-      // slots that it has acknowledged, in case it has lost one of them in a restart.
+      // If the follower is far behind, move its base past all decided slots. Otherwise move it only
+      // past those that it has acknowledged, because it may have lost one of them in a restart.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);

@@ -32,7 +32,7 @@ export class IdleCheck {
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
     if (!proposer.isLeading) return true;
-    // With `nowMs` set to Infinity, the stall time is 0 only if no vote is being written.
+    // Measured at time Infinity, any vote that is still being written has a nonzero stall time.
     const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0

@@ -31,8 +31,9 @@ export type Input =
       readonly message: Message;
     }
   /**
-   * Replica `from` can serve all decided values up to `through`, whichever configuration decided
-   * them. `leader` is included for non-members, which cannot learn the leader from heartbeats.
+   * Replica `from` can serve all decided values up to slot `through`, whichever configuration
+   * decided them. `leader` is included for non-members, which cannot learn the leader from
+   * heartbeats.
    */
   | {
       readonly kind: 'decided-hint';
@@ -58,8 +59,8 @@ export type Input =
   /** The application changed this replica's election settings. */
   | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
   /**
-   * Lists the members whose wall clocks disagree with a quorum. The other members are preferred as
-   * leader.
+   * Lists the members whose wall clocks disagree with a quorum. Members that are not listed are
+   * preferred as leader.
    */
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
@@ -97,6 +98,7 @@ export type Input =
   | { readonly kind: 'loading'; readonly isLoading: boolean }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
+  /** Delete the slots below `before` from the log. */
   | { readonly kind: 'truncate'; readonly before: Slot }
   /**
    * A message for the layer that `channel` identifies. The sender's permission has been checked.

@@ -64,7 +64,7 @@ export class Learner {
     return this.#cache.firstSlot;
   }
 
-  /** The decided values above `dispatchedThrough`, which a 1b must report. */
+  /** The decided values in memory above `dispatchedThrough`, which a 1b must report. */
   get undispatched(): ReadonlyMap<Slot, Value> {
     return this.#decided;
   }

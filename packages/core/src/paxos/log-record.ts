@@ -55,9 +55,9 @@ export interface LogMigration {
   readonly from: string;
   readonly to: string;
   /**
-   * `store` is the ID by which peers know this replica's log, and `ownStore` is the ID that the log
-   * store itself reported. The replica uses `store` for as long as the log store reports
-   * `ownStore`.
+   * `store` is the ID by which peers know this replica's log, which a migration preserves.
+   * `ownStore` is the ID that the underlying log store reported during the migration. The replica
+   * presents `store` in place of `ownStore`, unless the log store's ID has changed since.
    */
   readonly store: StoreId;
   readonly ownStore: StoreId;

@@ -23,7 +23,7 @@ export type SlotReport =
   | { readonly slot: Slot; readonly state: 'decided'; readonly value: Value }
   /** The acceptor voted in `ballot`, but the value is corrupt in its log. */
   | { readonly slot: Slot; readonly state: 'lost'; readonly ballot: Ballot }
-  /** The slots from `slot` to `through` are decided. The acceptor serves them from its log. */
+  /** The slots from `slot` to `through` are decided. Their values must be fetched separately. */
   | { readonly slot: Slot; readonly state: 'logged'; readonly through: Slot };
 
 /** The last slot that `report` covers. */
@@ -36,7 +36,9 @@ export interface Phase1a {
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** If a leader gave up its lease to hand over to the sender, its ballot. Else `zeroBallot`. */
+  /**
+   * The ballot of the leader that gave up its lease to hand over to the sender, or `zeroBallot`.
+   */
   readonly releasedLeaseBallot: Ballot;
   /** Limits the total size of the values in one 1b. The first value may exceed the limit. */
   readonly bytesMax: number;
@@ -56,7 +58,10 @@ export interface Phase1b {
   readonly firstSlot: Slot;
   /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
-  /** The slots that the acceptor has, from max(fromSlot, decidedThrough + 1) to `nextSlot` - 1. */
+  /**
+   * A report for each slot in which the acceptor has a vote or decision, from max(fromSlot,
+   * decidedThrough + 1) to `nextSlot` - 1.
+   */
   readonly reports: readonly SlotReport[];
 }
 

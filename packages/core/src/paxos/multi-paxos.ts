@@ -44,6 +44,7 @@ export class MultiPaxos implements Protocol {
   readonly proposer: Proposer;
   readonly executor: Executor;
   readonly election: Election;
+  /** Decides whether and how soon this replica campaigns, and which members it votes for. */
   readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
@@ -53,10 +54,13 @@ export class MultiPaxos implements Protocol {
   readonly #decidedThroughWriter: DecidedThroughWriter;
   readonly #logCatchUp: LogCatchUp;
   readonly #transfer: LeadershipTransfer;
+  /** Decides when this leader should hand over or step down. */
   readonly #succession: Succession;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
+  /** Postpones elections while messages are delayed by a slow link. */
   readonly #electionHold: ElectionHold;
+  /** Lets a follower ask the leader to announce decisions without delay. */
   readonly #subscription = new NoticeSubscription();
   readonly #out = new Outbox();
   #isVoter: boolean;
@@ -64,6 +68,7 @@ export class MultiPaxos implements Protocol {
   #maxRound: number;
   #leader: LeaderView | undefined;
   #isDiskFull = false;
+  /** The members whose wall clocks disagree with a quorum. */
   #skewedMembers: readonly ReplicaId[] = [];
   /** The last ballot for which `#emitIfRecovered` emitted an effect. */
   #recoveredBallot = zeroBallot;
@@ -288,7 +293,8 @@ export class MultiPaxos implements Protocol {
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     if (this.proposer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
-    if (this.#succession.onTick(this.#isDiskFull, nowMs, this.#out)) return this.#stepDown(nowMs);
+    const mustStepDown = this.#succession.onTick(this.#isDiskFull, nowMs, this.#out);
+    if (mustStepDown) return this.#stepDown(nowMs);
     this.proposer.onTick(nowMs, this.#out);
   }
 
@@ -314,6 +320,7 @@ export class MultiPaxos implements Protocol {
     this.#follow(undefined);
     const { number: configuration } = this.membership;
     const ballot = { configuration, round: this.#maxRound, proposer: this.#settings.self };
+    // `start` returns true if this replica is a quorum by itself.
     if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);
   }
 
@@ -322,8 +329,8 @@ export class MultiPaxos implements Protocol {
    */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
     if (!this.willingness.canLead) {
-      // A leader campaigns only when it cannot continue in its current ballot, so it must step
-      // down.
+      // A leader gets here only if it cannot continue in its current ballot. Since it may not start
+      // a new ballot either, it steps down.
       if (this.proposer.isLeading) this.#stepDown(nowMs);
       return;
     }
@@ -491,8 +498,8 @@ export class MultiPaxos implements Protocol {
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
-    // Move decided votes from memory to the log. This needs log space, so it is done only on a 2a,
-    // which the engine does not deliver while the log is full.
+    // Move decided votes that cannot be dispatched yet from memory to the log. This needs log
+    // space, so it is done only on a 2a, which the engine does not deliver while the log is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 

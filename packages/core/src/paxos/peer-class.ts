@@ -7,14 +7,13 @@ import type { PeerAddress, StoreId } from './membership.ts';
  *
  * - `member`: the current configuration lists the peer's replica ID and store ID.
  * - `successor`: a later configuration, reported by a trusted peer, lists the peer.
+ * - `former`: the latest membership change removed the peer.
  * - `predecessor`: a `former` member, while this replica lacks slots from before the removal.
  * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.
  * - `joiner`: a pending membership change adds the peer.
  * - `leaving`: the peer was removed, but is still handing over or completing its clients' commands.
- * - `former`: the latest membership change removed the peer.
- * - `seed`: a peer to contact while this replica has no group or cannot reach its group. The
- *   operator supplied the peer's ID, either in a list of peers or in a membership change whose
- *   outcome this replica has missed.
+ * - `seed`: a peer to contact while this replica has no group or cannot reach its group. Either
+ *   the operator listed the peer, or the peer was a `joiner` when this replica lost contact.
  */
 export type PeerClass =
   | 'member'

@@ -35,6 +35,7 @@ export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
   readonly #peers: readonly ReplicaId[];
   readonly #followers: FollowerTracker;
+  /** Decides when each follower is told of new decisions. */
   readonly #notices: NoticeSchedule;
   /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
@@ -82,8 +83,9 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * True if phase 1 reported a range of decided slots without their values, which are only in an
-   * acceptor's log. The leader then proposes only the slots before that range, and campaigns again.
+   * True if the leader could adopt only some of the slots reported in phase 1, because an acceptor
+   * reported a range of decided slots without sending their values. The leader then proposes only
+   * the slots before that range, and runs phase 1 again for the remaining slots.
    */
   get isAdoptionPartial(): boolean {
     return this.#isAdoptionPartial;
@@ -197,7 +199,8 @@ export class Proposer implements LeaderState {
   #isOutdated({ base, reportedThrough, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
       const value = values[slot - base];
-      if (value === undefined && reportedThrough !== undefined) continue; // Not proposed.
+      // After a partial adoption, the leader proposes nothing beyond `values`.
+      if (value === undefined && reportedThrough !== undefined) continue;
       if (slot >= base && (value === undefined || !sameValue(value, decided))) return true;
     }
     return false;
@@ -319,6 +322,7 @@ export class Proposer implements LeaderState {
     if (!this.isLeading) return;
     this.#notices.flush(this.#options.learner.dispatchedThrough);
     this.#followers.onTick(nowMs, out);
+    // If progress has stalled, let followers that are far behind vote before they catch up.
     this.#followers.raiseBasesIfStalled(nowMs);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
       this.sendHeartbeat(nowMs, out);

@@ -21,9 +21,7 @@ export class Quorum {
     return this.voters.length > 0 && count >= this.size;
   }
 
-  /**
-   * Returns the highest `progressOf` value that a quorum has reached, or -Infinity if no voters.
-   */
+  /** Returns the highest `progressOf` value that a quorum has reached; -Infinity without voters. */
   highestReached(progressOf: (voter: ReplicaId) => number): number {
     // Insertion sort, descending: this is a hot path and there are few voters.
     const values: number[] = [];

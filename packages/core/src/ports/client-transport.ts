@@ -39,7 +39,7 @@ export interface ClientConnection {
   readonly remote: string;
   /** Set on the replica's end if the client presented a certificate. It never changes. */
   readonly identity?: ClientIdentity | undefined;
-  /** On the replica's end: true for TLS. A TLS client needs a certificate or a password. */
+  /** On the replica's end: true for TLS. A TLS client must present a certificate or a password. */
   readonly isEncrypted?: boolean;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.

@@ -2,9 +2,7 @@
 
 /** A replica's clocks and timers. Tests use a simulated implementation. */
 export interface Clock {
-  /**
-   * Monotonic time in fractional milliseconds since an arbitrary past moment. Used for timeouts.
-   */
+  /** Monotonic time in fractional milliseconds, from an arbitrary origin. Used for timeouts. */
   nowMs(): number;
   /** Unix time in milliseconds, which may jump in either direction. Used to timestamp batches. */
   wallMs(): number;

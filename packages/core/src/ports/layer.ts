@@ -27,10 +27,7 @@ export interface Layer {
   readonly channel: number;
   /** If true, the layer must be last in `layers`, where it also sees inputs from other layers. */
   readonly isLast?: boolean;
-  /**
-   * True if the layer removes old slots from the log. If no layer does, a large log causes a
-   * warning.
-   */
+  /** True if the layer truncates the log. If no layer does, a large log causes a warning. */
   readonly truncatesLog?: boolean;
   /** Provides `OpenContext.findSnapshotSlot`. Called before either side of the layer is opened. */
   findSnapshotSlot?(context: OpenContext, group: GroupId): Promise<Slot>;
@@ -164,7 +161,7 @@ export interface ApplicationLayer {
    * Called at startup, before any slot is executed. `firstSlot` is the first slot in the log, so
    * this method must restore the state through at least `firstSlot - 1`. If no local snapshot is
    * recent enough, resolves to `awaiting-snapshot`. The engine side must then fetch a snapshot from
-   * other replicas, and create the inner protocol only after that snapshot is loaded.
+   * other replicas, and let no slot execute until that snapshot is loaded.
    */
   start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** Handles a request from the engine side. Requests arrive in the order they were sent. */

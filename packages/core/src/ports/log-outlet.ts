@@ -35,8 +35,8 @@ export function openLogOutlet(fd: number): LogOutlet {
   // `bigint` avoids a Node bug: after a plain stat of a pipe, the next import does not resolve
   // symbolic links.
   const stats = fs.fstatSync(fd, { bigint: true });
-  // Write directly: Windows has no non-blocking descriptors, and a device such as /dev/null never
-  // blocks.
+  // Write directly on Windows, which has no non-blocking descriptors, and to a device such as
+  // /dev/null, which never blocks.
   if (process.platform === 'win32' || (stats.isCharacterDevice() && !isatty(fd)))
     return { write: (line, offset) => writeNow(fd, line, offset) };
   const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;

@@ -70,6 +70,7 @@ export class LogSink {
   #encode(text: string, reportedDrops: number): Line {
     const prefix = this.#isMidLine ? '\n' : '';
     this.#isMidLine = false;
+    // Replace NUL, because the outlet may use it to mark the end of a line.
     // Avoid `Buffer`: a small one keeps its whole pool alive, so memory could exceed the limit.
     const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
     return { bytes, reportedDrops };
@@ -116,6 +117,7 @@ export class LogSink {
       }
       this.#offset = 0;
       this.#unsent.shift();
+      // An outlet with `takeOutcomes` reports later whether the line was really written.
       if (isWritten && this.#outlet?.takeOutcomes !== undefined) this.#sent.push(line);
       else this.#finish(line, isWritten);
     }
@@ -142,6 +144,7 @@ export class LogSink {
   }
 
   #countDropped({ reportedDrops }: Line): void {
+    // A dropped notice is not a lost line, but the drops that it reported must be reported again.
     if (reportedDrops === 0) this.#droppedLines += 1;
     this.#unreportedDrops += Math.max(1, reportedDrops);
   }

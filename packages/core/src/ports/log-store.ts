@@ -43,8 +43,8 @@ export interface LogInfo {
   readonly damaged: ReadonlyMap<Slot, Ballot>;
   /**
    * Upper bounds on the votes that may be missing. Set if the log has ever lost its tail (its
-   * newest durable records) under this store ID. The replica abstains in each affected slot until
-   * the log has either the slot's decided value or a vote at or above `lostTail.ballot`.
+   * newest durable records) under this store ID. In phase 1, the replica abstains in each affected
+   * slot until the log has the slot's decided value, or a vote at or above `lostTail.ballot`.
    */
   readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
@@ -111,9 +111,10 @@ export interface LogStore {
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
    * `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`, `divergence` and
-   * `migration` records. The truncation must become durable before or with the next append.
-   * Otherwise a crash could leave a `decided-through` record that covers slots that are neither
-   * stored nor truncated.
+   * `migration` records.
+   *
+   * The truncation must become durable before or with the next append. Otherwise, after a crash, a
+   * `decided-through` record could refer to slots that are neither stored nor truncated.
    */
   truncate(before: Slot): void;
   /**

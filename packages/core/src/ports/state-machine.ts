@@ -87,9 +87,10 @@ export interface StateMachine {
    */
   readonly lastBatchCommands?: number;
   /**
-   * True while local clients wait for the effects of other clients' commands, as subscribers do. A
-   * follower then executes each slot as soon as possible. Otherwise, it may execute the last slot
-   * of a burst up to `tickMs` late, unless a local command, read or stream waits. Default: false.
+   * Set this to true while local clients, such as subscribers, wait for the effects of other
+   * clients' commands. A follower then executes each slot as soon as possible. Otherwise, it may
+   * execute the last slot of a burst up to `tickMs` late, unless a local command, read or stream is
+   * waiting. Default: false.
    */
   readonly hasWaitingClients?: boolean;
   /**

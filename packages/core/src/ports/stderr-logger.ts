@@ -12,7 +12,7 @@ const lineLengthMax = 2_000;
 const causesMax = 4;
 
 const sink = new LogSink({
-  destination: 2,
+  destination: 2, // The file descriptor of stderr.
   formatNotice: (count) =>
     `${new Date().toISOString()} rsl warning: ${count} log lines were dropped, because stderr ` +
     'was blocked or failed',

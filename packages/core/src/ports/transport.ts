@@ -105,8 +105,9 @@ export interface Endpoint {
    */
   lastError?(peer: ReplicaId): string | undefined;
   /**
-   * Counts the lost connections and failed attempts since a peer was last up, and gives the time
-   * since the last one. Returns undefined if there are none. A transport may omit this method.
+   * Returns the number of lost connections and failed attempts since a peer was last up, and the
+   * time since the latest failure. Returns undefined if there are none. A transport may omit this
+   * method.
    */
   connectionFailures?(peer: ReplicaId): { count: number; lastAgeMs: number } | undefined;
   /** Closes this endpoint. No event follows. The transport keeps serving its other groups. */

@@ -44,9 +44,7 @@ export interface ProposalSink {
     session?: SessionRef | typeof controlMarker,
     firstSessionSequence?: number,
   ): number;
-  /**
-   * Gives a command a slot of its own. `sequence` is the number that `propose` has just returned.
-   */
+  /** Gives the command that was just proposed as `sequence` a slot of its own. */
   place(sequence: number, placement: Placement): void;
   cancel(sequence: number, reason: unknown): void;
 }
@@ -172,7 +170,7 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: SessionTag,
   ): number {
-    if (this.#flush !== undefined) this.beforeNextProposal(undefined);
+    if (this.#flush !== undefined) this.beforeNextProposal(undefined); // Runs `#flush`.
     const firstSequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }

@@ -1,11 +1,12 @@
 /**
  * Holds each local command until its result arrives, with no object, promise or closure per
  * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
- * some ballot in a *segment* (an encoded run of commands).
+ * some ballot in a *segment* (an encoded run of commands). A *call* is the commands of one `add`.
  *
- * After a leader change, a command without a session is queued again only once a batch created in a
- * higher ballot has executed. From then on, replicas skip batches created in lower ballots (see
- * `StateMachineRunner.execute`), so the first copy can no longer execute.
+ * A command without a session is not deduplicated. After a leader change, it is therefore queued
+ * again only when a batch created in a higher ballot has executed. From then on, replicas skip
+ * batches created in lower ballots (see `StateMachineRunner.execute`), so the first copy can no
+ * longer execute.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, PackedCommands, ResultListener } from '../api.ts';
@@ -60,7 +61,7 @@ export interface ProposalQueueOptions {
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
   /** If true, the queue holds back large commands until `setGroupLimit` has been called. */
   readonly awaitsGroupLimit?: boolean;
-  /** Called by `add` with the size of the largest command that it accepts, and the size limit. */
+  /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
 
@@ -83,7 +84,7 @@ export class ProposalQueue {
    * still execute.
    */
   readonly #possiblyExecuted = new Set<number>();
-  /** The placement of each pending command that must be alone in its slot. */
+  /** The pending commands that must be alone in their slots, each marked `exclusive` or `last`. */
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
@@ -129,6 +130,8 @@ export class ProposalQueue {
   /**
    * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
    * RSL_COMMAND_TOO_LARGE. `firstSessionSequence` is the first command's number in its session.
+   * `controlMarker` marks the library's own commands, which are exempt from the command size
+   * limits.
    */
   add(
     commands: CommandList,
@@ -205,9 +208,10 @@ export class ProposalQueue {
   }
 
   /**
-   * Sets the command size that every member can handle, and fails the unsent commands that exceed
-   * it. Commands of up to `alwaysFitsBytes` are kept regardless. Every replica can handle that
-   * size, and such a command may be a bundle of smaller commands that are each within the limit.
+   * Sets the maximum command size that every member can handle, and fails the unsent commands that
+   * exceed it. Commands of up to `alwaysFitsBytes` never fail here: any replica handles that size
+   * whatever its limits, and such a command may bundle smaller commands that are each within the
+   * limit.
    */
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
@@ -421,7 +425,10 @@ export class ProposalQueue {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateQueued);
   }
 
-  /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
+  /**
+   * Requeues commands sent in lower ballots, as not executed. Call only after a batch of `ballot`
+   * has executed.
+   */
   requeueFromOlderBallots(ballot: Ballot): void {
     this.#requeueSentBefore(ballot, stateQueued);
   }

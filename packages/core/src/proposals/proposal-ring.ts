@@ -25,7 +25,7 @@ export interface Call {
   readonly listener: ResultListener;
   readonly deadlineMs: number;
   readonly session: SessionRef | typeof controlMarker | undefined;
-  /** Add this to a command's sequence number to get its number in the session. */
+  /** Add this to a command's sequence number in the ring to get its number in the session. */
   readonly sessionShift: number;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
@@ -45,7 +45,7 @@ export class ProposalRing {
   #starts = new Uint32Array(0);
   #ends = new Uint32Array(0);
   /**
-   * The calls, each stored at the index of its last command, which the ring overwrites last.
+   * The calls, each stored at the index of its last command, because that index is reused last.
    * `#distancesToLast` holds each command's distance to that index.
    */
   #calls: (Call | undefined)[] = [];

@@ -32,8 +32,8 @@ export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
 /** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
 const shrinkAboveCapacity = 256;
 /**
- * To shrink, the ring buffer's capacity must also exceed this multiple of the number of commands
- * that just arrived. Otherwise it would soon have to grow again.
+ * The ring buffer also shrinks only if it has more than this many entries per command that just
+ * arrived. A busy session would otherwise have to grow it again soon.
  */
 const shrinkAboveCapacityPerCommand = 64;
 const stateNew = 0;
@@ -91,9 +91,9 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If it is
-   * the highest sequence number so far, marks up to `countMax` consecutive numbers. Returns how
-   * many numbers were marked.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If
+   * `sequence` is the highest so far, also marks the numbers that follow it, up to `countMax` in
+   * total. Returns the count marked.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
@@ -115,8 +115,8 @@ export class SessionState implements SessionKey {
 
   /**
    * Stores bytes `start` to `end` of `result`, and returns the size retained. `result` is undefined
-   * if this replica does not know the result. That is safe, because results do not affect which
-   * commands execute later.
+   * if this replica does not know the result. A missing result cannot make replicas diverge,
+   * because stored results do not affect which commands execute later.
    */
   finish(
     sequence: number,

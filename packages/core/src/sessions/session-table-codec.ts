@@ -122,8 +122,8 @@ function readSession(
   session.acknowledge(reader.u64());
   for (let left = readCount(reader, executedEntryBytesMin); left > 0; left -= 1) {
     const sequence = reader.u64();
-    const length = reader.u32();
-    const result = length === 0 ? undefined : reader.copy(length - 1);
+    const lengthPlusOne = reader.u32();
+    const result = lengthPlusOne === 0 ? undefined : reader.copy(lengthPlusOne - 1);
     session.restore(sequence, result);
   }
   return session;

@@ -252,9 +252,7 @@ export class ClientTurn {
     return process.isUp && process.startCount === this.#startCountAtTurnStart;
   }
 
-  /**
-   * Calls `run`, and has the checkers report it if it hangs. Rejects if the process exits first.
-   */
+  /** Calls `run`, and lets the checkers detect a hang. Rejects if the process exits first. */
   async #trackCall<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
     const { process, checkers, world } = this.#options;
     const { calls } = checkers;

@@ -5,7 +5,7 @@ import { RslError } from '../errors/errors.ts';
 import { MemoryClientNetwork } from '../testing/memory-client-network.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 import { callDeadlineMs } from './client-turn.ts';
-import { shouldTakeTurn } from './random-config.ts';
+import { shouldClientAct } from './random-config.ts';
 import type { SimProcess } from './process.ts';
 import { ProcessClock, type SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
@@ -98,7 +98,7 @@ export class ExternalClients {
     this.#acknowledgedCounts.set(index, 0);
     const loop = (): void => {
       const onFailure = (error: unknown): void => this.#options.onFailure(error);
-      if (shouldTakeTurn(this, random))
+      if (shouldClientAct(this, random))
         void this.#makeRandomCall(index, client, random).catch(onFailure);
       world.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
@@ -141,6 +141,7 @@ export class ExternalClients {
     const response = await client.query(new Uint8Array(0), { timeoutMs }).catch(ignoreRslError);
     if (response === undefined) return;
     const slot = Number(Buffer.from(response).toString());
+    // The client does not know which replica answered, so report replica ID 0.
     this.#options.checkers.runGuarded(() => reads.onRead(0, highestAcknowledgedSlot, slot, slot));
   }
 

@@ -2,7 +2,7 @@
 import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 import type { SimProcess } from './process.ts';
-import { shouldTakeTurn } from './random-config.ts';
+import { shouldClientAct } from './random-config.ts';
 import { SimSession } from './session.ts';
 import type { SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
@@ -45,7 +45,7 @@ export class LocalClients {
     const scheduleNext = (): void => world.schedule(5 + random.nextInt(pauseMsMax), loop);
     const loop = (): void => {
       const process = random.pick(processes);
-      if (process.replica === undefined || !shouldTakeTurn(this, random)) return scheduleNext();
+      if (process.replica === undefined || !shouldClientAct(this, random)) return scheduleNext();
       const done = this.#takeTurn(client, random, process, session);
       if (isClosedLoop) void done.then(scheduleNext);
       else scheduleNext();

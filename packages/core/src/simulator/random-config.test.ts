@@ -1,12 +1,12 @@
 /** Tests of how often simulated clients take a turn. */
 import { expect, test } from 'vitest';
 import { SeededRandom } from '../testing/seeded-random.ts';
-import { shouldTakeTurn } from './random-config.ts';
+import { shouldClientAct } from './random-config.ts';
 
 test('a client takes one in loadDivisor turns, and none while paused', () => {
   const random = new SeededRandom(1);
   const countTurns = (loadDivisor: number, isPaused = false): number =>
-    Array.from({ length: 1_000 }, () => shouldTakeTurn({ isPaused, loadDivisor }, random)).filter(
+    Array.from({ length: 1_000 }, () => shouldClientAct({ isPaused, loadDivisor }, random)).filter(
       Boolean,
     ).length;
   expect([countTurns(1), countTurns(1, true), countTurns(10, true)]).toEqual([1_000, 0, 0]);

@@ -51,7 +51,7 @@ export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<T
 }
 
 /** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */
-export function shouldTakeTurn(
+export function shouldClientAct(
   { isPaused, loadDivisor }: { readonly isPaused: boolean; readonly loadDivisor: number },
   random: SeededRandom,
 ): boolean {

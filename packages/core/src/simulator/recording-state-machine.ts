@@ -161,7 +161,7 @@ function* withHeader(
   const pendingHeader = [header];
   let sum = 0;
   for (const chunk of chunks) {
-    yield* pendingHeader.splice(0);
+    yield* pendingHeader.splice(0); // Empty after the first iteration.
     sum = crc32(chunk, sum);
     yield chunk;
   }

@@ -17,15 +17,15 @@ export type Instruction =
   /** Throws an exception, or cannot be decoded, on every replica. */
   | { readonly kind: 'throw' | 'undecodable' }
   | { readonly kind: 'version'; readonly version: number }
-  /** Produces a different result or error on each victim. Replica `origin` proposes the command. */
+  /** Produces a wrong result or error on each replica in `victims`. `origin` is the proposer. */
   | {
       readonly kind: 'other-result' | 'other-error';
       readonly victims: readonly ReplicaId[];
       readonly origin: ReplicaId;
     }
   /**
-   * Is proposed with `copy` set to 0, and then has no effect. To simulate a corrupt decided value,
-   * a fault injector sets `copy` in one replica's log to a number that identifies that replica.
+   * Simulates a corrupt decided value. The command is proposed with `copy: 0`, which has no effect.
+   * A fault injector then edits one replica's log, setting `copy` to identify that replica.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 

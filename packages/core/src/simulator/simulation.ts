@@ -205,6 +205,7 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
+    // The labels passed to `fork` are arbitrary. They only seed independent random streams.
     const groupRandom = this.#random.fork('group');
     this.#resources = new ResourcePlan(options, hasBuiltInMachine(options), this.#random);
     this.faultProfile = faultProfileOf(options, this.#resources, this.#random.fork('mix'));
@@ -385,6 +386,7 @@ export class Simulation {
       onFailure: (error) => this.fail(error),
     });
     bootstrap.start();
+    // Try for 10 s while faults may occur. Bootstrap is required to complete only after they end.
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, 10_000);
     this.#endFaults();
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone);
@@ -404,7 +406,7 @@ export class Simulation {
   }
 
   /**
-   * Ends all faults. Waits until clients make progress, replicas catch up and overdue calls end.
+   * Ends all faults. Waits for clients to progress, replicas to catch up and overdue calls to end.
    */
   async #recover(): Promise<void> {
     this.#endFaults();
@@ -455,6 +457,7 @@ export class Simulation {
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
+  /** Runs until `isDone`. A timeout fails the simulation, unless `giveUpMs` is given. */
   readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
     if (isDone()) return;
     const waitMs = giveUpMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();

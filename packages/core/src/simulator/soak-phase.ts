@@ -8,7 +8,10 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** The phase ends with the first burst after a random 25% to 100% of this time. 0 disables it. */
+  /**
+   * The phase lasts a random 25% to 100% of this time, plus the rest of its last cycle of quiet and
+   * faults. 0 disables the phase.
+   */
   readonly soakMsMax: number;
   /** Setting `loadDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { loadDivisor: number }[];

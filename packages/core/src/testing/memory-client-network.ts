@@ -22,7 +22,8 @@ export interface MemoryClientNetworkOptions {
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /**
    * Returns a frame's latency in milliseconds (default 0). Ignored unless `schedule` is set. Frames
-   * are never reordered within a connection. Opening or closing takes as long as an empty frame.
+   * are never reordered within a connection. Opening or closing a connection has the latency of an
+   * empty frame.
    */
   readonly delayMs?: (direction: ClientDirection, frame: Uint8Array) => number;
 }

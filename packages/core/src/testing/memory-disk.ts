@@ -26,9 +26,7 @@ export interface PendingAppend {
  * partial writes; the real log stores have their own tests for those.
  */
 export class MemoryDisk {
-  /**
-   * The store ID: a random ID that identifies this log. Undefined until the disk is first opened.
-   */
+  /** The log's random ID. Undefined until the disk is first opened. */
   store: string | undefined;
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
@@ -200,8 +198,8 @@ export class MemoryDisk {
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Lose only values above `decidedThrough`. A value in a lower slot was written to repair a
-      // corrupt value. Losing the repair would bring the corruption back, which is not modeled.
+      // Keep values at or below `decidedThrough`. Such a value was appended to repair a corrupt
+      // one, and losing it would bring back the corruption, which this class does not model.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }

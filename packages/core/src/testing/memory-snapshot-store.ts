@@ -86,7 +86,8 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isAlive) return;
-    // If the removal fails, tests must tolerate an extra snapshot. `remove` resets this allowance.
+    // Tell the simulator's checks to tolerate an extra snapshot, in case the removal fails. A
+    // successful `remove` resets this allowance.
     this.#disk.extraSnapshotsAllowed += 1;
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
@@ -233,6 +234,7 @@ class MemoryWriter implements SnapshotWriter {
   #consumeSpace(bytes: number): void {
     const disk = this.#disk;
     checkWritable(disk, this.#operation);
+    // `disk.bytes` includes a partial copy, but not an unfinished local save.
     const uncommittedBytes = this.#source === undefined ? this.#bytes : 0;
     if (bytes > Math.min(disk.bytesFree, disk.capacityBytes - disk.bytes - uncommittedBytes)) {
       disk.on.faultHit('full', this.#operation);

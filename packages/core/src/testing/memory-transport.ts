@@ -217,6 +217,7 @@ export class MemoryEndpoint implements Endpoint {
       const wasGuest = this.#guestTimers.has(peer.local.id);
       this.#updateGuest(peer);
       if (!wasGuest || this.#guestTimers.has(peer.local.id)) continue;
+      // The peer is no longer a guest, so both sides can retry the frames that were too large.
       this.#scheduleDrain(peer.local.id);
       peer.#scheduleDrain(this.local.id);
     }

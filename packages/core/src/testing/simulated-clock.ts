@@ -84,6 +84,7 @@ export class SimulatedClock implements Clock {
       };
       this.#conditionChecks.add(check);
       check();
+      // Add an empty timer, so that the clock keeps running until the deadline.
       if (this.#conditionChecks.has(check)) this.schedule(timeoutMs, () => {});
     });
   }

@@ -226,6 +226,7 @@ function shareBandwidth({ flows, bytesPerSecond, bytesPerSecondByPeer }: Sender)
   if (bytesPerSecond === Infinity) return;
   let bytesPerMsLeft = bytesPerSecond / 1_000;
   let flowsLeft = flows.length;
+  // `|| 0` replaces the NaN that results if both rates are Infinity.
   const slowestFirst = flows.toSorted((a, b) => Math.sign(a.bytesPerMs - b.bytesPerMs) || 0);
   for (const flow of slowestFirst) {
     flow.bytesPerMs = Math.min(flow.bytesPerMs, bytesPerMsLeft / flowsLeft);

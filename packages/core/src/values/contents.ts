@@ -161,8 +161,8 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 
 /**
  * The maximum length of an array whose properties are inspected one by one. Inspection is slow, so
- * a longer array is compared with a copy of itself instead. The comparison misses only problems
- * caused by `Object.defineProperty`.
+ * a longer array is instead compared with its `slice()`, which drops any extra properties. The
+ * comparison misses only problems caused by `Object.defineProperty`.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
@@ -189,7 +189,7 @@ function readElements(array: unknown[], contents: Contents, isState: boolean): s
   if (isState && integrity < 3 && descriptorOf(array, 'length').writable !== true)
     return `.length${hiddenOrReadOnly}`;
   const hasOnlyElements = isInspected
-    ? Reflect.ownKeys(array).length === length - holes + 1
+    ? Reflect.ownKeys(array).length === length - holes + 1 // The extra key is `length`.
     : isDeepStrictEqual(array, array.slice());
   return hasOnlyElements ? undefined : extraPropertyProblem(array, 'Array');
 }
@@ -203,10 +203,10 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
   if (isState && types.isSharedArrayBuffer(buffer)) return ' is in shared memory; use a copy';
   const bufferBytes = buffer.byteLength;
   if (bufferBytes === 0 && isDetached(buffer)) return ' has a detached buffer';
-  const hasNoProperties = types.isTypedArray(binary)
+  const hasNoExtraProperties = types.isTypedArray(binary)
     ? isDeepStrictEqual(binary, binary.subarray())
     : Reflect.ownKeys(binary).length === 0;
-  if (!hasNoProperties) return extraPropertyProblem(binary, contents.name);
+  if (!hasNoExtraProperties) return extraPropertyProblem(binary, contents.name);
   const start = view?.byteOffset ?? 0;
   const length = view?.byteLength ?? bufferBytes;
   contents.memory = { buffer, bufferBytes, start, length };
@@ -220,7 +220,7 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
  */
 function isDetached(buffer: ArrayBuffer): boolean {
   try {
-    return new Uint8Array(buffer).length < 0;
+    return new Uint8Array(buffer).length < 0; // Always false, unless it throws.
   } catch {
     return true;
   }

@@ -25,7 +25,8 @@ function writeProperties(tokens: unknown[], object: object): boolean {
   tokens.push(null, tags.object, 2 * keys.length);
   for (const key of keys) {
     const descriptor = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
-    if (descriptor.writable === undefined || descriptor.enumerable !== true) return false;
+    const isAccessor = descriptor.writable === undefined;
+    if (isAccessor || descriptor.enumerable !== true) return false;
     writePrimitive(tokens, key);
     if (!writePrimitive(tokens, descriptor.value)) return false;
   }

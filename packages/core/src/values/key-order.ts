@@ -46,6 +46,7 @@ export function sortedPositions(keys: readonly Key[]): number[] {
   packed.sort();
   const hashAt = (i: number): number => Math.floor((packed[i] as number) / positionsMax);
   const positions = keys.map((_, i) => (packed[i] as number) & (positionsMax - 1));
+  // Sort each run of equal hashes by key.
   for (let from = 0, to = 1; to <= keys.length; to += 1) {
     if (to < keys.length && hashAt(to) === hashAt(from)) continue;
     if (to - from > 1) {

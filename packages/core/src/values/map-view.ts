@@ -21,7 +21,7 @@ export interface ValueObserver {
 }
 
 export interface ViewHooks {
-  /** Present if the view is used to save a machine from `defineMachine`. */
+  /** Present if the view is used to save a state machine created by `defineMachine`. */
   readonly observer: ValueObserver | undefined;
   /** Called before the iterator hands out `value`. */
   readonly onRead: (value: unknown) => void;

@@ -18,9 +18,7 @@ const ReturnsArgument = function (object: object) {
 
 function createField() {
   return class Field extends ReturnsArgument {
-    /**
-     * The offset added to each mark. Lower stored values were left by earlier users of the field.
-     */
+    /** Added to each stored mark. A value below `base` is stale, left by a released instance. */
     static base = 0;
     #value = 0;
 

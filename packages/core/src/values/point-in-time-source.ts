@@ -25,7 +25,10 @@ import type { ObjectSource } from './value-writer.ts';
 
 /** Each known object has an integer *mark*. This mark means "stored after the save began". */
 const newMark = 0;
-/** Other marks are odd for a captured object, and even for one that has been written. */
+/**
+ * An odd mark encodes an index into `#captured`. An even mark encodes the number under which the
+ * object was written.
+ */
 const capturedMark = (index: number): number => 2 * index + 1;
 const writtenMark = (number: number): number => 2 * number + 2;
 
@@ -64,11 +67,13 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     }
   }
 
+  /** Returns the number under which `object` was written, or undefined if it is not written yet. */
   numberOf(object: object): number | undefined {
     const mark = this.#marks.get(object) ?? newMark;
     return mark === newMark || mark % 2 === 1 ? undefined : mark / 2 - 1;
   }
 
+  /** Marks `object` as written under `number`, and returns its contents as of the save's start. */
   take(object: object, number: number): Contents {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;

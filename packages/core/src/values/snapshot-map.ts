@@ -287,6 +287,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
       const length = 1 << (this.#depth - shard.depth);
       const start = (hash >>> (hashBits - shard.depth)) * length;
       this.#directory.fill(shard, start, start + length);
+      // Halve the directory once no shard uses its full depth.
       if (depth < this.#depth || this.#directory.some((other) => other.depth === depth)) continue;
       this.#directory = this.#directory.filter((_, i) => i % 2 === 0);
       this.#depth -= 1;

@@ -50,8 +50,8 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Copy the unwritten items now. Commands execute during the `yield`, and could change these
-      // items without going through a `SnapshotMap`, which would report the access.
+      // Make `source` copy the unwritten items now, because commands may change them during the
+      // `yield`. Only values inside a `SnapshotMap` can be copied later, when a command reads them.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;

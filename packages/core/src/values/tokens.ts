@@ -104,7 +104,7 @@ export function unpackTokens(bytes: Uint8Array, start: number, end: number): unk
   checkScalarArray(bytes, start, end);
   const length = end - start;
   if (length > smallInput.length) {
-    // Pass a new view, so that msgpackr does not cache its DataView on the caller's array.
+    // Pass a new view, because msgpackr adds a `dataView` property to the array that it is given.
     const view = new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
     return unpackr.unpack(view) as unknown[];
   }

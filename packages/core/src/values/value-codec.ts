@@ -1,6 +1,5 @@
 /**
  * Converts the arguments and results of calls to and from lists of scalar tokens (see tokens.ts).
- * Each value is converted synchronously, whereas a snapshot of the state is converted in pieces.
  */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
@@ -73,6 +72,7 @@ export function readValue(
   depthMax?: number,
 ): unknown {
   const first = tokens[position];
+  // Fast path: a single scalar token is its own value. NaN is valid only in its tagged form.
   if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
     return first;
   const flatObject = readFlatObject(tokens, position);

@@ -50,6 +50,7 @@ export class ValueReader {
     if (this.#names.length > 0) this.#names = [];
     while (this.#position < tokens.length) {
       const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
+      // Keys and values alternate, so an even count means that a property name comes next.
       if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
         parent.key = this.#nameOf(this.#readItem());
         parent.remaining -= 1;

@@ -32,7 +32,7 @@ interface Frame {
  * length.
  */
 const itemWeight = 8;
-/** The weight of an object, excluding its items. An object takes as long as several items. */
+/** The weight of an object, excluding its items. Writing it takes as long as several items. */
 const objectWeight = 32;
 
 export class ValueWriter {
@@ -105,6 +105,7 @@ export class ValueWriter {
   visitUnwritten(visit: (item: unknown) => void): void {
     for (let depth = this.#stack.length - 1; depth >= 0; depth -= 1) {
       const frame = this.#stack[depth] as Frame;
+      // The call that visited this frame also visited all the frames below it.
       if (frame.isVisited) return;
       frame.isVisited = true;
       const { items, view } = frame.contents;
@@ -141,6 +142,7 @@ export class ValueWriter {
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
     if (tag === tags.binary) return this.#writeBinary(contents);
     if (tag === tags.instance) this.#writeName(name);
+    // Write the item count. Each entry of a `SnapshotMap` view is two items: key and value.
     tokens.push(view === undefined ? items.length : 2 * view.size);
     if (items.length > 0 || view !== undefined)
       this.#stack.push({ contents, next: 0, isVisited: false });
@@ -153,10 +155,11 @@ export class ValueWriter {
       this.#fail(' shares memory with another value; use a copy');
   }
 
+  /** Throws an error whose message is the path to the current value, followed by `problem`. */
   #fail(problem: string): never {
     const steps = this.#stack.map(pathStepOf);
-    if (steps.length > 2 * pathEndSteps)
-      steps.splice(pathEndSteps, steps.length - 2 * pathEndSteps, '…');
+    if (steps.length > 2 * shownStepsPerEnd)
+      steps.splice(shownStepsPerEnd, steps.length - 2 * shownStepsPerEnd, '…');
     throw new UnsupportedValueError(`${this.#rootName}${steps.join('')}${problem}`);
   }
 }
@@ -190,7 +193,7 @@ function readMoreItems(frame: Frame): boolean {
 }
 
 /** An error message shows only this many steps from each end of a long path. */
-const pathEndSteps = 10;
+const shownStepsPerEnd = 10;
 
 /** Returns the accessor for the container's current item, such as `[3]` or `.name`. */
 function pathStepOf({ contents: { items, tag }, next }: Frame): string {

@@ -66,8 +66,8 @@ export class ApplicationProxy implements Application {
     checksums: new ChecksumHistory(),
   };
   /**
-   * Always false, because this thread cannot see whether calls are pending. As a result, the
-   * replica never suspends heartbeats for being idle.
+   * This thread cannot see whether calls are pending, so `isIdle` and `awaitsDecisions` assume that
+   * some are. As a result, the replica never suspends heartbeats for being idle.
    */
   readonly isIdle = false;
   readonly awaitsDecisions = true;

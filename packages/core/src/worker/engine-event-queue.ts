@@ -61,10 +61,11 @@ export class EngineEventQueue {
 }
 
 /**
- * Drops obsolete events, so that the application still ends up with the same leader, peers and
- * configuration. It drops:
+ * Drops obsolete events, without changing the leader, peers and configuration that the application
+ * ends up with. It drops:
  * - all log lines;
- * - all but the latest `divergence`, `alarms` and `following` events, and each peer's older events;
+ * - all but the latest `divergence`, `alarms` and `following` events;
+ * - all but the latest `peer` event of each peer;
  * - leadership events before the last `leadership-ended`.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {

@@ -175,7 +175,7 @@ export class EngineProxy implements Engine {
   }
 
   /**
-   * Stops the application if the shared status shows a failure. This can happen before the
+   * Stops the application if the shared status shows a failure. The status may show it before the
    * `stopped` message arrives, and calls must fail as soon as the failure is visible.
    */
   #endIfFailed(update: StatusUpdate | undefined): void {

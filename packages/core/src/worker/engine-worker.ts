@@ -169,6 +169,7 @@ export class EngineWorker {
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
+        // Take a snapshot only for its side effect: `true` resets the metrics.
         this.#instrumentation.metrics.snapshot({}, true);
         return;
       case 'close':

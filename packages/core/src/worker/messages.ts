@@ -121,7 +121,7 @@ export type WorkerRequest =
   | { readonly kind: 'wake' }
   /** Answers `find-snapshot-slot`. */
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
-  /** The state machine is restored up to `executedThrough`. The engine may send later slots. */
+  /** The state is restored through `executedThrough`, so the engine may send the later slots. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
   /**
    * Sent before `begin` with the last slot that the restored state includes. That slot can be above

@@ -76,8 +76,9 @@ export class RingWriter extends Ring {
   }
 
   /**
-   * Writes a record, or returns false if the ring is full. An oversized record is copied, and then
-   * written in fragments as space allows. Later calls return false until all fragments are written.
+   * Writes a record, or returns false if the ring is full. An oversized record is accepted and
+   * copied, and `flush` writes it in fragments as space allows. No other record is accepted until
+   * the last fragment is written.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
     requires(

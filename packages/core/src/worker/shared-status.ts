@@ -55,7 +55,7 @@ const memberBytesMax = 64 * KiB;
 const membersAllocatedMax = 256;
 const readAttemptsMax = 1_000;
 
-/** Allocates space for the status of `membersMax` members, or of 256 members if that is fewer. */
+/** Allocates space for the status of `membersMax` members, capped at `membersAllocatedMax`. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
   const bytes = 64 * KiB + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);

@@ -102,8 +102,7 @@ export class SlotFeed {
         if (this.#abandonIfSkipped(skipCount)) return;
         if (stored.length === 0) return this.#fail(missingSlotError(from));
         this.#isReading = false;
-        // If a slot does not fit, leave the retry to a later `sendBacklog` call instead of
-        // spinning.
+        // Continue only if every slot fit in the ring. Otherwise a later `sendBacklog` retries.
         if (stored.every(({ slot, value }) => this.#send(slot, value))) this.sendBacklog();
       },
       (error: unknown) => {

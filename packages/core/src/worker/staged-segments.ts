@@ -22,7 +22,7 @@ export class StagedSegments implements CommandSource {
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
-  /** True if the segments may have different ballots. Otherwise only the first is checked. */
+  /** True if the segments may have different ballots. If false, checking one ballot is enough. */
   #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
   droppedCount = 0;

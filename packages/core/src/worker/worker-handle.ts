@@ -34,10 +34,7 @@ export class WorkerHandle {
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
-  /**
-   * Looks up the slot of the newest verified snapshot. The engine asks for it if the log is
-   * corrupt.
-   */
+  /** Finds the slot of the newest verified snapshot, which is needed to repair a corrupt log. */
   findSnapshotSlot: OpenContext['findSnapshotSlot'];
 
   constructor(connection: WorkerConnection, logger: Logger) {
@@ -83,6 +80,7 @@ export class WorkerHandle {
     if (response.kind === 'stopped' && response.error !== undefined)
       this.#onFailed(asRslError(deserializeError(response.error)));
     if (this.#engine !== undefined) return this.#engine.onMessage(response);
+    // Until an engine is attached, only log lines need handling.
     if (response.kind !== 'events') return;
     for (const event of response.events)
       if (event.kind === 'log') writeLogEvent(this.#logger, event);
@@ -113,7 +111,7 @@ export class WorkerHandle {
 
   onExit(): void {
     this.#hasExited = true;
-    this.onError(new Error('it exited unexpectedly'));
+    this.onError(new Error('it exited unexpectedly')); // Ignored after `close`.
     this.#onExited();
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The layout of a log directory. A *store ID* is a log's random ID. A copied log gets a new ID.
+ * The layout of a log directory:
  *
- *   identity            format version, group name, replica ID and store ID, as checksummed JSON
+ *   identity            checksummed JSON: format version, group, replica ID and random store ID
  *   0000000001.log …    the log's data files (segments), numbered without gaps
  *   end.0, end.1        two copies of the end marker, which records where the log ends
  *   spare-<n>           preallocated files, ready to become segments

@@ -26,7 +26,7 @@ import { decodeOwner, ownerKind } from './shared-record.ts';
 const magic = 0x65_4c_53_52;
 const headerBytes = 128;
 
-/** Records by owner ID. The ID identifies a replica in a shared log, and is 0 otherwise. */
+/** Records by owner ID: a replica's number within a shared log, or 0 if the log is not shared. */
 export type RecordsByOwner = ReadonlyMap<number, readonly FileRecord[]>;
 
 export interface EndMarker {

@@ -122,7 +122,7 @@ type FileOperation =
       readonly kind: 'retire';
       readonly file: string;
       readonly spare: string | undefined;
-      /** The space is needed now, so deletions must not be throttled. */
+      /** True if the space is needed now, in which case deletions are not throttled. */
       readonly isUrgent?: boolean;
     };
 

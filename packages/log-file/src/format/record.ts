@@ -75,9 +75,7 @@ export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
 
-/**
- * True for the kinds of `LogRecord`. False for the log's internal kinds, `owner` to `lost-tail`.
- */
+/** True for the kinds of `LogRecord`; false for the internal kinds, `owner` to `lost-tail`. */
 export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
 
 export interface WriteGroupFields {

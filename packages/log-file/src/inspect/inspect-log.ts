@@ -32,7 +32,8 @@ const optionNames: OptionNames<InspectLogOptions> = { visit: true, onProgress: t
 
 /**
  * Reports which replica and group a log belongs to, its segment files, each replica's stored state,
- * and any damage. The scan holds only one append and a list of the corrupt slots in memory.
+ * and any damage. The scan keeps little in memory: the records of one append at a time, and a list
+ * of the corrupt slots.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
  * denied, or `RSL_WRONG_STORE` if the format version is unsupported.

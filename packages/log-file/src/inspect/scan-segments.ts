@@ -131,9 +131,10 @@ class ScanPass {
     const firstBlock = this.#tryReadFirstBlock(file);
     if (firstBlock === 'gone') return [];
     if (firstBlock === undefined)
-      return [{ sequence, file, bytes: 0, copied: 'no', segment: firstBlock }];
+      return [{ sequence, file, bytes: 0, copied: 'no', segment: undefined }];
     const { block, size: bytes, fileId } = firstBlock;
     const header = readSegmentHeader(block);
+    // A string describes why the header is invalid.
     if (typeof header === 'string') {
       this.#damage.add(file, 0, header);
       return [{ sequence, file, bytes, copied: 'no', segment: undefined }];
@@ -147,6 +148,7 @@ class ScanPass {
     const size = Math.min(header.size, bytes);
     const segment =
       mismatch?.isReadable === false ? undefined : new Segment(file, { ...header, size });
+    // Inspection does not need the segment's index of slots.
     if (segment !== undefined) segment.table = undefined;
     return [{ sequence, file, bytes, copied, segment }];
   }

@@ -100,6 +100,7 @@ class SegmentWalker {
   async #scan(reader: SegmentReader): Promise<WriteGroupScan> {
     const visit: WriteGroupVisitor = (memory, at, header, lost) => {
       this.offset = header.offset + header.length;
+      // `lost` holds the records with corrupt values. If there are any, read the group again.
       if (lost.size === 0 || this.#damage.isFull) return this.#visit(memory, at, header, lost);
       const reread = this.#readAgain(header);
       return this.#visit(reread.memory, reread.at, reread.header, reread.lost);

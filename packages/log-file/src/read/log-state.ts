@@ -29,7 +29,9 @@ export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
+  /**
+   * Votes cast under an earlier store ID stay valid up to this slot, as those slots are decided.
+   */
   oldVotesValidThrough: Slot = 0;
   readonly lost = new LostValues(); // The slots whose values are corrupt.
   readonly votes = new VoteTracker();
@@ -112,6 +114,10 @@ export class LogState extends SegmentCatalog {
     return { store, position, firstSlot, oldestNeededSegment: this.oldestNeededSegment(), records };
   }
 
+  /**
+   * Returns the metadata records to rewrite after the end of the log was lost. `marker` holds a
+   * copy of the metadata, which is stored apart from the log.
+   */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     // If the store ID has changed since the marker was written, drop the marker's promise and its
     // record of lost votes. They belong to the previous acceptor.
@@ -127,8 +133,8 @@ export class LogState extends SegmentCatalog {
     return undefined;
   }
 
-  hasPendingTruncation(firstSlot: Slot): boolean {
-    return firstSlot < this.firstSlot;
+  hasPendingTruncation(writtenFirstSlot: Slot): boolean {
+    return writtenFirstSlot < this.firstSlot;
   }
 
   applyWriteGroup(

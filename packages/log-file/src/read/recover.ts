@@ -33,8 +33,8 @@ export interface SegmentRecoveryResult {
   /** False if the log ends in a sync marker: an empty write group written after an fsync. */
   readonly isSyncMarkerNeeded: boolean;
   /**
-   * The segments that appear to be copied files and have the log's current store ID (its identity
-   * as an acceptor).
+   * The segments whose files appear to be copies. Excludes those written under a former store ID
+   * (the log's identity as an acceptor).
    */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
   /** True if the log has lost its tail. The caller must then repair the log. */
@@ -225,8 +225,8 @@ async function readSegment(
     else {
       await checkTailIsTorn(segment, scan, reader);
       // Check that no segment is missing from the start of the log. The last write group records
-      // the oldest segment that must exist. A missing segment is tolerated if the end marker shows
-      // that a later truncation deleted it. The record of that truncation was then in a lost tail.
+      // the oldest segment that must exist. However, a later truncation may have deleted that
+      // segment, and its record may be in a lost tail. The end marker shows whether that happened.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
@@ -273,7 +273,7 @@ function repairTail(segment: Segment, end: number, last: LastWriteGroup, files: 
     segment.end = roundUp(end, blockBytes);
     rewriteTail(segment, fd, end, last, files);
     const eraseTo = Math.min(segment.size, segment.end + segment.header.writeBytesMax);
-    for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo));
+    for (const _ of zeroFillSteps(files, fd, segment.end, eraseTo)); // Runs every step.
   } finally {
     files.close(fd);
   }

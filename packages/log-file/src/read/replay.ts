@@ -41,6 +41,7 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
   }
   // If the replay found corrupt ("lost") values, look for intact copies elsewhere in the log.
   if (state.lost.size > corruptCountBefore) await findIntactCopies(state);
+  // Replay the log's highest promise, unless a replayed record already had that ballot.
   tracker.finish(state.promise);
 }
 
@@ -55,7 +56,7 @@ function replayRecord(
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
     if (stored.slot < state.firstSlot || !state.isValueValid(segment, stored.slot, ballot)) return;
-    // Record a checksum failure, because the value may have been intact when the log was opened.
+    // Mark a corrupt value as lost. The damage may have occurred since the log was opened.
     if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);

@@ -67,9 +67,9 @@ export class SegmentReader {
 
   /**
    * Visits the write groups from offset `start` up to the first invalid one. A write group in which
-   * only slot values are corrupt is still visited, provided that it was synced. `knownSyncedEnd` is
-   * the offset up to which the segment was synced, and defaults to the result of
-   * `findSyncedExtent`.
+   * only slot values are corrupt is still visited if it was synced, because it cannot then be a
+   * torn write. `knownSyncedEnd` is the offset up to which the segment was synced, and defaults to
+   * the result of `findSyncedExtent`.
    */
   async scan(
     start: number,
@@ -96,6 +96,7 @@ export class SegmentReader {
         const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
         if (damage.corruptRecords === undefined || syncedEnd <= end)
           return stop(damage.problem, end + damage.offset);
+        // Load the write group again if `findSyncedExtent` has reused the buffer.
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
       const at = end - this.#from;

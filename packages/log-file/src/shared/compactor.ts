@@ -47,7 +47,7 @@ interface RecordCopy {
   /** The replica that the record belongs to. */
   readonly owner: RecordOwner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** The original's location. Undefined if `record` only notes that a value is corrupt. */
+  /** Where the original record is. Undefined if `record` only notes that a value is corrupt. */
   readonly from: SourceLocation | undefined;
 }
 
@@ -91,7 +91,8 @@ export class Compactor {
     const [oldest] = state.segments;
     if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
-    // If this segment is mostly dead, the next one may be compacted without further activity.
+    // Clear the activity flag, unless this segment is mostly dead. In that case, compaction is
+    // freeing space and may continue with the next segment.
     this.#hasActivity = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
@@ -110,6 +111,8 @@ export class Compactor {
     const { liveBytes, segments, current, carryOverBytes } = state;
     if (liveBytes.bytesIn(oldest.sequence) === 0)
       return state.segmentsWithLostValues.has(oldest.sequence);
+    // All segments but `current` are closed. Each starts with a header block and repeated metadata
+    // (the carry-over), which do not count as dead bytes.
     const overheadBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
     const closedBytes = state.bytesUsed - current.size - overheadBytes;
     const closedLiveBytes = liveBytes.totalBytes - liveBytes.bytesIn(current.sequence);
@@ -126,7 +129,8 @@ export class Compactor {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
       if (!this.#hasSkippedRecord) state.segmentsWithLostValues.delete(segment.sequence);
-      // Trigger a write, because the segment is reclaimed only once a write marks it as unneeded.
+      // Trigger a write, as a truncation does. The segment is reclaimed only once a write marks it
+      // as unneeded.
       appender.onTruncate();
     } catch (error) {
       const { code } = error as RslError;

@@ -158,6 +158,7 @@ export class GroupLog implements LogStore {
     return owner.store;
   }
 
+  /** Asks the shared log to leave `bytes` of `volume` free for this replica's snapshots. */
   leaveFree(volume: string, bytes: number): void {
     if (this.#closing === undefined) this.#storage.leaveFree(this.#owner, volume, bytes);
   }

@@ -133,6 +133,7 @@ export class RecordOwner {
       () => !relocated || mayRelocateOver(previous?.ballot, ballot) || previous === undefined,
       'file-10 only the live value of a slot is copied forward',
     );
+    // A vote never replaces a decided value, which has no ballot.
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;
     if (previous !== undefined) this.#subtractBytes(previous);
     this.index.put(value);

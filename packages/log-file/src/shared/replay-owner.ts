@@ -34,7 +34,8 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
-    // The appends may lack metadata that recovery restored after the end of the log was lost.
+    // If recovery restored metadata after the end of the log was lost, replay that metadata too,
+    // because the appends may not contain it.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
   finish(owner.metadata.promise);
@@ -101,7 +102,7 @@ function replayAppend(
       if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesValidThrough)
         return true;
       if (lost.has(stored.at)) {
-        // Record the checksum failure. The value may have been intact when the log was opened.
+        // Mark the value as lost. The damage may have occurred since the log was opened.
         const valueAt = header.offset + stored.valueAt - at;
         owner.markLost(slot, ballot, { segment: sequence, offset: valueAt });
         return true;

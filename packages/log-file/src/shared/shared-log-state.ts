@@ -102,6 +102,7 @@ export class SharedLogState extends SegmentCatalog {
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
+  /** Returns the records that restore each owner's metadata after a lost tail. */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     const records = new Map<number, FileRecord[]>();
     for (const [id, restored] of marker.records) {
@@ -109,7 +110,7 @@ export class SharedLogState extends SegmentCatalog {
       const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
       // An owner whose log position still matches the marker has lost no records. Omit the marker's
-      // `lost-tail` record for that owner, because the record would make it abstain.
+      // `lost-tail` record for that owner, or the owner would act as if it had lost votes.
       const isIntact =
         first?.kind === 'owner' &&
         first.owner.position === owner?.position &&
@@ -137,6 +138,10 @@ export class SharedLogState extends SegmentCatalog {
     return this.#pendingTruncations.size > 0;
   }
 
+  /**
+   * Applies a write group, and returns false if one of its records is invalid. `lostOffsets`
+   * identifies the records whose values are corrupt.
+   */
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
@@ -169,6 +174,7 @@ export class SharedLogState extends SegmentCatalog {
     header: WriteGroupHeader,
     isLost: boolean,
   ): boolean {
+    // A `relocated` record is a copy that compaction made, not a new append.
     const { kind, slot, relocated } = record;
     if (kind === ownerKind) return this.#applyOwnerRecord(segment, record, memory, header);
     const owner = this.owners.get(record.ownerId);

@@ -122,12 +122,15 @@ export class SharedStorage {
     });
   }
 
-  /** Returns an error if an append must be rejected. One segment is reserved for compaction. */
+  /**
+   * Returns an error if an append of `bytes` must be rejected, for example because it would use the
+   * space reserved for compaction.
+   */
   checkCapacity(bytes: number): RslError | undefined {
     const { waitingBytesMax } = this.options;
     const compactionBytes = this.#compactionBytes;
     const { appender, pool } = this.#components;
-    if (appender.failure !== undefined) return undefined;
+    if (appender.failure !== undefined) return undefined; // The append will report the failure.
     if (bytes > appendBytesMax) {
       return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`);
     }
@@ -135,7 +138,7 @@ export class SharedStorage {
     if (appender.waitingBytes > waitingBytesMax)
       return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
     // Fast path: the append fits in the current segment, and the pool's preallocated segments
-    // provide the space that compaction needs.
+    // (`pool.bytesUsed`) provide the space that compaction needs.
     if (pool.bytesUsed >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
     // Unlike `bytesFree`, the estimate ignores earlier allocation failures. This lets an append try
     // to allocate again, which is the only way to find out that space has been freed.

@@ -185,7 +185,7 @@ export class Appender {
     const { bytes } = writeGroup;
     const { waitingBytesMax } = this.#options;
     if (bytes > appendBytesMax || this.#waitingBytes + bytes > waitingBytesMax) {
-      this.#queue.push({ done });
+      this.#queue.push({ done }); // `fail` passes the error to every queued callback.
       this.fail(appendLimitError(bytes, this.#waitingBytes, waitingBytesMax));
       return;
     }
@@ -291,7 +291,8 @@ export class Appender {
 
   #onWritten(batch: WriteBuffer): void {
     if (this.#failure !== undefined) return;
-    // Preserve this counter: `applyWriteGroup` rewinds it, but later write groups may be buffered.
+    // `applyWriteGroup` resets `nextGroupNumber` to follow the write group that it applies. Restore
+    // the counter afterwards, because the other buffer may already use higher numbers.
     const { nextGroupNumber } = this.#catalog;
     for (const { at, header } of batch.writeGroups()) {
       this.#catalog.applyWriteGroup(batch.segment, batch.memory, at, header);

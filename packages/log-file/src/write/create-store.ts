@@ -69,6 +69,7 @@ export function removeUnfinishedStore(
     if (sequence === 1 && isEmptySegment(segmentFile(directory, sequence))) continue;
     throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   }
+  // An end marker records how far the log is durable. A position above 0 means that it held data.
   if ((newestEndMarker(readEndMarkers(directory))?.position ?? 0) > 0)
     throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   for (const file of listing.spares) files.remove(file);

@@ -58,9 +58,10 @@ export async function discardDamagedHead(
   const slots = new Set(runs.flatMap((run) => run.slots));
   for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
     if (!slots.has(slot)) return false;
-  // Give up if the end marker predates a discarded write group, as the marker could lack metadata.
+  // Give up if the end marker predates a discarded write group, which may hold newer metadata.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
+  // The marker's metadata cannot serve as the carry-over of a segment with another store ID.
   if (!first.isCarryOver && segment.header.store !== marker.store) return false;
   const fields = { directory, snapshotSlot, err: cause };
   logger.warn(fields, 'discarded a corrupt part of the log that a snapshot covers; check the disk');
@@ -96,6 +97,7 @@ async function findIntactRuns(
       const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
       if (run === undefined) break;
       runs.unshift(run);
+      // Stop if an earlier repair made this segment the first, or if the run starts mid-segment.
       if (run.segment.header.discardedThrough !== undefined) break;
       if (run.first.number !== header.firstGroupNumber) break;
     } catch (error) {

@@ -128,6 +128,8 @@ async function surveySegment(
     const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
     if (scan.end >= syncedEnd) return true;
     if (survey.hole !== undefined || last.header === undefined) return false;
+    // Exactly one write group may be missing, so the write group after the hole must have this
+    // number.
     const number = scan.nextGroupNumber + 1;
     const headerAfterHole = await reader.findNextHeader(scan.end, number);
     const endsSegment = next?.firstGroupNumber === number && !next.followsLostTail;

@@ -16,7 +16,7 @@ export interface DiskMonitorOptions {
   readonly clock: Clock;
   /** Returns the file that the log is currently appending to. */
   activeFile(this: void): ActiveFile;
-  /** Files being preallocated. Their space counts as free until `recordAllocation` is called. */
+  /** Returns the files being preallocated. Their space counts as free until `recordAllocation`. */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
   /** Called if the active file was deleted or replaced, so that further appends would be lost. */

@@ -16,10 +16,7 @@ import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
 
 const delayMsMin = 100;
-/**
- * Limits the write rate, so that the large marker of a log with hundreds of groups is written less
- * often.
- */
+/** Limits the write rate. A log with hundreds of groups has a large marker. */
 const bytesPerMsMax = 2_000;
 /** Each copy is allocated in advance, so that it can be updated on a full disk. */
 const preallocatedBytes = 32 * 1024;
@@ -69,7 +66,8 @@ export class EndMarkerWriter {
 
   constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
     this.#context = context;
-    this.#versions = stored.map((copy) => (copy?.copied === 'no' ? versionOf(copy) : undefined));
+    // Rewrite a marker file that is unusable, or that may have been copied from elsewhere.
+    this.#versions = stored.map((file) => (file?.copied === 'no' ? versionOf(file) : undefined));
     this.#nextCopy = newestEndMarker(stored) === stored[0] ? 1 : 0;
   }
 
@@ -86,9 +84,7 @@ export class EndMarkerWriter {
     });
   }
 
-  /**
-   * Waits for any write in progress. Then, if `shouldFlush` is set, brings both copies up to date.
-   */
+  /** Waits for any write in progress. Then updates both copies if `shouldFlush` is set. */
   async close({ shouldFlush }: { readonly shouldFlush: boolean }): Promise<void> {
     this.#isStopped = true;
     this.#cancelTimer();
@@ -103,7 +99,7 @@ export class EndMarkerWriter {
    */
   #isCurrent(): boolean {
     const version = versionOf(this.#context.state.buildEndMarker());
-    return this.#versions.every((other) => other === version);
+    return this.#versions.every((stored) => stored === version);
   }
 
   #cancelTimer(): void {

@@ -202,6 +202,7 @@ function resolveCopyStatus(
     recordFileIds(copiedSegments.keys(), files);
     return 'no';
   }
+  // 'files' (certainly a copy) takes precedence over 'device' (possibly a copy).
   const statuses = [...copiedSegments.values()];
   return statuses.includes('files') ? 'files' : (statuses[0] ?? 'no');
 }

@@ -49,6 +49,7 @@ export function restoreSegmentFiles({ directory, identity, files, logger }: Repa
     logger.warn({ file, bytes: size, expectedBytes: header.size }, 'a log file was cut short');
     const fd = files.open(file, 'existing');
     try {
+      // Run the generator to its end, which zero-fills the missing part of the file.
       for (const _ of zeroFillSteps(files, fd, size, header.size));
     } finally {
       files.close(fd);
@@ -81,8 +82,9 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A segment's header records the file's ID, so that a mismatch reveals a copied log. If this
-    // log is a copy, keep the original ID, because this segment may be the only one left.
+    // A segment's header records the ID of its file, so that a mismatch reveals a copied log. If
+    // this log is a copy, record the original's ID to preserve that mismatch: the other segments,
+    // which would also reveal the copy, may all be gone.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -105,7 +107,8 @@ function encodeRepairSegment(
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
     size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
-    // A carry-over (repeated metadata) numbered n sets the position to n - 1.
+    // The segment's only write group is a carry-over (repeated metadata), which does not count as
+    // an append. A carry-over numbered n therefore leaves the log at position n - 1.
     firstGroupNumber: marker.position + 1,
     previousEnd: previous?.end ?? 0,
     fileId: marker.fileId,

@@ -77,7 +77,6 @@ export class SegmentPool {
   #hasWarned = false;
   /** True if the last preallocation failed, even if the file system still reports free space. */
   #hasAllocationFailed = false;
-  /** The part of the volume that is left for snapshots. */
   #headroomBytes = 0;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
@@ -109,9 +108,9 @@ export class SegmentPool {
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const preallocatedBytes = segmentFreeBytes() + this.bytesUsed;
-    // Elections may use the headroom, but commands may not. Commands are refused while the free
-    // space is below the reserve, so let the headroom raise the result to at most 75% of the
-    // reserve.
+    // Elections may use the headroom, but commands may not. Cap the amount that includes the
+    // headroom at 75% of the reserve, because commands are refused while less than the reserve is
+    // free.
     const electionBytes = Math.min(
       preallocatedBytes + this.#allocatableBytes(0),
       0.75 * reserveBytes,
@@ -262,7 +261,7 @@ export class SegmentPool {
     if (!this.#needsSpare(otherSpareBytes)) return true;
     if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
-    // if the spare is so large that smaller spares can replace it.
+    // if the spare is far larger than the reserve requires.
     return (
       segmentFreeBytes() + otherSpareBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes
     );

@@ -46,9 +46,7 @@ export class SegmentSpace {
     return this.hasNewlyObsoleteSegments() ? 0 : blockBytes;
   }
 
-  /**
-   * True if some segments are obsolete, but cannot be freed until a write marks them as obsolete.
-   */
+  /** True if some segments are obsolete, but cannot be freed until a write records that fact. */
   hasNewlyObsoleteSegments(): boolean {
     const oldestNeeded = this.#catalog.oldestNeededSegment();
     const oldest = this.#catalog.segments[0]?.sequence ?? oldestNeeded;

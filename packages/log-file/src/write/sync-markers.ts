@@ -48,6 +48,7 @@ export class SyncMarkerScheduler {
       const dueAtMs = this.#dueAtMs;
       this.cancel();
       if (dueAtMs === undefined) return;
+      // A write may have postponed the marker. Treat a timer that fires early as being on time.
       const remainingMs = dueAtMs - Math.max(armedForMs, this.#clock.nowMs());
       if (remainingMs <= 0) return this.#writeMarker();
       this.#dueAtMs = dueAtMs;

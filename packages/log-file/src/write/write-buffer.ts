@@ -33,7 +33,8 @@ export class WriteBuffer {
   /** The part of `Appender.waitingBytes` (appended but not yet durable) that is in this buffer. */
   waitingBytes = 0;
   /**
-   * True if this write holds data, so that a later write (a *sync marker*) must record its fsync.
+   * True if this write holds data. A later write must then record that this one was synced. If no
+   * append follows, an empty write (a *sync marker*) does so.
    */
   needsSyncMarker = false;
   /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */

@@ -118,6 +118,8 @@ function* stepsOf(task: FileTask): Generator<void> {
   // much as the new file needs, so that disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(Infinity);
+  // A `retire` task recycles a log file as `spare`, or else deletes the file. Only a deletion that
+  // is not urgent goes through `deleter`.
   if (task.kind !== 'retire' || task.spare !== undefined || task.isUrgent)
     yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));

@@ -49,8 +49,8 @@ export class InlineWriter implements Writer {
   run(task: FileTask, done: IoCallback): void {
     if (task.kind !== 'preallocate')
       return tryIo(() => runTask(this.#files, task), deferCallback(done));
+    this.#finishPendingPreallocation();
     // Zero-fill one chunk per event loop iteration. A whole file would block for too long.
-    this.#finishPreallocation();
     this.#preallocation = { steps: taskSteps(this.#files, task), onFinished: done };
     this.#defer(() => this.#stepPreallocation());
   }
@@ -70,7 +70,7 @@ export class InlineWriter implements Writer {
     );
   }
 
-  #finishPreallocation(): void {
+  #finishPendingPreallocation(): void {
     const preallocation = this.#preallocation;
     if (preallocation === undefined) return;
     this.#preallocation = undefined;

@@ -121,7 +121,7 @@ test('rejects `tls` if a replaced part would stay unencrypted', async () => {
   const tls = await memberTls(1);
   const replaced = { log: memoryLog(), transport: memoryTransport(new MemoryNetwork(), 'a') };
   await expect(startNode({ ...group.options(1, [1]), ...replaced, tls })).rejects.toThrow(
-    /^tls: cannot encrypt the traffic of a replaced `transport`/,
+    /^tls: cannot encrypt the traffic of a custom `transport`/,
   );
   await expect(startNode({ ...group.options(1, [1]), transport: { tls } })).rejects.toThrow(
     /^transport.tls: pass tls directly/,

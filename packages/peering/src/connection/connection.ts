@@ -179,7 +179,7 @@ export class Connection<Hello = Handshake> {
     this.#scheduler.usesSmallSlabs = true;
   }
 
-  /** True if the other end is a listed peer or a logged-in client. It is then never evicted. */
+  /** True if the other end is a listed peer or a logged-in client, which is never evicted. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
@@ -475,6 +475,7 @@ export class Connection<Hello = Handshake> {
 
   readonly #onWritten = (): void => {
     this.#writesFinished += 1;
+    // Ignore the callback of a write that `#write` has already completed synchronously.
     if (this.#closed || this.#writesFinished !== this.#writesStarted || this.#writing === undefined)
       return;
     // The kernel's buffer was full and has drained, so the peer must be reading.

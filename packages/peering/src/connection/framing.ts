@@ -27,6 +27,7 @@ export const envelopeTypes = {
   frame: 1,
   ping: 2,
   pong: 3,
+  // The handshake `join`, `joined` (or `refused`), `opened` opens a channel. `leave` closes it.
   join: 4,
   joined: 5,
   refused: 6,
@@ -44,7 +45,7 @@ export const envelopeTypes = {
 } as const;
 /** Flow control messages. Each carries a byte offset in the stream of bulk data; see `Pacer`. */
 export type OffsetType = 'mark' | 'reached';
-/** Messages whose body is one u32. They belong to no channel. */
+/** Messages whose body is one u32. They are always sent on channel 0, which no group uses. */
 export type NumberType = 'ping' | 'pong' | OffsetType;
 /** Messages that manage a channel. */
 export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberType>;
@@ -144,7 +145,10 @@ export class FrameSplitter {
     this.#events = events;
   }
 
-  /** Throws WireViolation on invalid input, after which the splitter must not be used. */
+  /**
+   * Delivers each message that `chunk` completes. Throws WireViolation on invalid input, after
+   * which the splitter must not be used.
+   */
   push(chunk: Uint8Array): void {
     let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
     offset += this.#bytesToSkip;

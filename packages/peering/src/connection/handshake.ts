@@ -29,8 +29,9 @@ export interface Handshake {
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /**
-   * 16 hex digits that identify the sender's transport. They change when it restarts. A hello
-   * carries the secret from which `processIdOf` derives the ID, and a reply carries the ID itself.
+   * 16 hex digits that identify the sender's transport, and that change when it restarts. In a
+   * reply, this field is the ID. In a hello, it is the secret from which `processIdOf` derives the
+   * ID.
    */
   readonly processId: string;
 }
@@ -161,7 +162,7 @@ export class HandshakeReader {
     ]);
     // Compare the magic as it arrives, to reject another protocol at the first byte that differs.
     const magicLength = Math.min(4, this.#bytes.length);
-    const magicBytes = Buffer.from([0x52, 0x53, 0x4c, 0x54]);
+    const magicBytes = Buffer.from([0x52, 0x53, 0x4c, 0x54]); // 'RSLT'
     if (this.#bytes.compare(magicBytes, 0, magicLength, 0, magicLength) !== 0) {
       throw new ForeignProtocolError(this.#bytes);
     }

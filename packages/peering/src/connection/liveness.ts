@@ -11,6 +11,7 @@ export class LivenessMonitor {
   #lastActivityMs: number;
   #lastPingMs: number;
   #pingNumber = 0;
+  /** The pending *probe*: a ping with a deadline, sent when another connection is waiting. */
   #probe:
     | { readonly number: number; readonly startMs: number; readonly timeoutMs: number }
     | undefined;
@@ -29,8 +30,8 @@ export class LivenessMonitor {
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     const probe = this.#probe;
-    // Any activity extends a probe's deadline. Anyone can trigger a probe by connecting, so a probe
-    // must not close a busy connection whose pong is merely late.
+    // Any activity extends the probe's deadline. Otherwise anyone could close a busy connection
+    // whose pong is merely late, because an incoming connection is enough to trigger a probe.
     if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }
@@ -58,7 +59,7 @@ export class LivenessMonitor {
     return this.#pingNumber;
   }
 
-  /** Starts a probe (a ping with a deadline) and returns its number, unless a probe is pending. */
+  /** Starts a probe and returns its ping number. Returns undefined if one is already pending. */
   startProbe(nowMs: number, timeoutMs: number): number | undefined {
     if (this.#probe !== undefined) return undefined;
     const number = this.startPing(nowMs);

@@ -96,13 +96,12 @@ export class Pacer {
     this.#release(Infinity);
   }
 
-  /**
-   * Counts bytes that were read from the bulk lane, and answers the latest mark that they reach.
-   */
+  /** Counts bytes read from the bulk lane, and answers the latest mark that has been reached. */
   onReceived(bytes: number): void {
     this.#receivedOffset += bytes;
     const marks = this.#peerMarks;
     let reached: number | undefined;
+    // `| 0` compares the offsets modulo 2^32.
     while (marks.length > 0 && ((this.#receivedOffset - (marks[0] ?? 0)) | 0) >= 0)
       reached = marks.shift();
     if (reached !== undefined) this.#ports.sendOffset('reached', reached);
@@ -141,13 +140,16 @@ export class Pacer {
    * marks were answered at once.
    */
   #resizeWindow(mark: Mark, isBunched: boolean, nowMs: number): void {
-    const ms = Math.max(1, nowMs - mark.atMs);
-    this.#updateBaseRoundTrip(ms, nowMs);
-    const spareMs = this.#baseRoundTripMs + queueDelayMs - ms;
+    const roundTripMs = Math.max(1, nowMs - mark.atMs);
+    this.#updateBaseRoundTrip(roundTripMs, nowMs);
+    // The slack is negative if the mark's bytes queued for too long.
+    const slackMs = this.#baseRoundTripMs + queueDelayMs - roundTripMs;
+    // When growing, cap the divisor, so that the window can gain up to 50% per round trip even at
+    // high latency. Otherwise, reaching full throughput would take minutes.
+    const divisorMs = slackMs > 0 ? Math.min(roundTripMs, 2 * queueDelayMs) : roundTripMs;
     // At most double the window per round trip, because a slow network may pass a short burst at
-    // full speed. When growing, cap the divisor, so that the window can gain up to 50% per round
-    // trip even at high latency. Otherwise, reaching full throughput would take minutes.
-    const factor = Math.min(2, 1 + spareMs / (spareMs > 0 ? Math.min(ms, 2 * queueDelayMs) : ms));
+    // full speed.
+    const factor = Math.min(2, 1 + slackMs / divisorMs);
     if (nowMs - this.#periodStartMs >= queueDelayMs) {
       this.#periodStartMs = nowMs;
       this.#periodStartOffset = mark.offset;
@@ -162,15 +164,15 @@ export class Pacer {
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
   }
 
-  #updateBaseRoundTrip(ms: number, nowMs: number): void {
-    this.#baseRoundTripMs = Math.min(this.#baseRoundTripMs, ms);
+  #updateBaseRoundTrip(roundTripMs: number, nowMs: number): void {
+    this.#baseRoundTripMs = Math.min(this.#baseRoundTripMs, roundTripMs);
     const isSmallest = this.#windowBytes === windowBytesMin;
     this.#minWindowSinceMs = isSmallest ? Math.min(this.#minWindowSinceMs, nowMs) : Infinity;
     if (nowMs - this.#minWindowSinceMs < routeChangeMs) return;
-    // Raise the estimate only enough for the window to grow again. Otherwise, connections that
-    // share a network path would mistake each other's queueing for latency, and keep lengthening
-    // the queue.
-    this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, ms - 0.8 * queueDelayMs);
+    // Raise the estimate only enough for the window to grow again. If it rose to the measured time,
+    // connections that share a network path would mistake each other's queueing for latency, and
+    // keep lengthening the queue.
+    this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, roundTripMs - 0.8 * queueDelayMs);
     this.#minWindowSinceMs = Infinity;
   }
 
@@ -198,8 +200,8 @@ export class Pacer {
     // After the window shrinks, the unmarked bytes may far exceed it. Space the marks by the larger
     // of the two sizes, to avoid a flood of marks.
     const unmarkedBytes = this.#sentOffset - this.#markedOffset;
-    const shareBytes = Math.floor(Math.max(this.#windowBytes, unmarkedBytes) / marksPerWindow);
-    const spacingBytes = Math.min(shareBytes, markSpacingBytesMax);
+    const uncappedBytes = Math.floor(Math.max(this.#windowBytes, unmarkedBytes) / marksPerWindow);
+    const spacingBytes = Math.min(uncappedBytes, markSpacingBytesMax);
     while (this.#sentOffset - this.#markedOffset >= spacingBytes) {
       const offset = (this.#markedOffset += spacingBytes);
       this.#marks.push({

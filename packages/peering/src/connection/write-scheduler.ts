@@ -9,7 +9,7 @@ import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
 import { smallSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
-/** A soft limit on one write, so that blocked senders can resume before the backlog is all sent. */
+/** A soft limit on one write, so that blocked senders can resume before all queues are empty. */
 export const writeBytesMax = 1024 * 1024;
 /** How much one channel adds to a write before the next channel's turn. Frames are never split. */
 export const channelQuantumBytes = 64 * 1024;
@@ -58,6 +58,7 @@ export class SendQueue {
     this.#hasGuestLimits = this.#chunks.usesSmallSlabs = hasGuestLimits;
     if (hasGuestLimits || !this.#isBlockedByGuestLimits) return;
     this.#isBlockedByGuestLimits = false;
+    // Use at least 1, because `tryEmitDrain` takes 0 to mean that no sender is waiting.
     this.#neededBytes = Math.max(this.#neededBytes, 1);
     this.#scheduler.markNeedsDrain(this);
   }
@@ -260,7 +261,7 @@ export class WriteScheduler {
       nextWrite.pushNumber('reached', this.#pendingReachedOffset);
     this.#pendingReachedOffset = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
-    // Deleting and re-adding a queue moves it to the end of the set.
+    // Serve the queues round-robin: deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waitingQueues) {
       if (nextWrite.bytes >= writeBytesMax) break;
       this.#waitingQueues.delete(queue);

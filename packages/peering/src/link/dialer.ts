@@ -169,6 +169,7 @@ export class Dialer implements ConnectionOwner {
     const reasonName = refusalReasonOf(reason) ?? `reason ${reason}`;
     const { context } = this.#owner.linkDeps;
     reportRefusedByPeer(connection.remote, reasonName, context);
+    // The refusal `connected` means that the peer already has a link to this process.
     const link = reasonName === 'connected' ? this.#owner.linkTo(processId, connection) : undefined;
     if (link === undefined) {
       this.#failAttempt(describeRefusal(reasonName));

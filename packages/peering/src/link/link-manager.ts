@@ -81,7 +81,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     this.#processes.clear();
   }
 
-  // The methods below implement `DialerOwner` and `RemoteProcessOwner`.
+  // The callbacks of `DialerOwner` and `RemoteProcessOwner`.
 
   /** Takes over an outbound connection whose `hello` was answered with a valid `welcome`. */
   onWelcome(voteLane: Connection, welcome: Handshake, address: HostPort): Link {

@@ -45,7 +45,9 @@ export const controlBytesMax = 1024 * 1024;
 
 /** The most bytes that each lane may carry before the link is first admitted. */
 const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;
-/** The limit on guests' joins per link and `handshakeTimeoutMs`. A guest needs one per group. */
+/**
+ * How often guests may join per link in each `handshakeTimeoutMs`. A guest joins once per group.
+ */
 const guestJoinsMax = (groupCount: number): number => 8 + 2 * groupCount;
 
 export interface LinkOwner {
@@ -252,6 +254,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
     bulk.startFrames(reply.frameBytesMax, this.channelEvents);
     this.markUp();
+    // The dialer paused the votes lane while it waited for this handshake.
     this.votes.resume();
   }
 
@@ -352,6 +355,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   }
 
   #onJoin(number: number, body: Uint8Array): void {
+    // The peer's channel numbers must increase, and their parity must differ from ours.
     if (number % 2 === this.#nextChannelNumber % 2 || number <= this.#highestInboundChannel) {
       throw new WireViolation('channel', `join with invalid channel number ${number}`);
     }

@@ -46,9 +46,9 @@ export class PeerHandshakeHandler implements PeerHandler {
     else refuseConnection(connection, hello, reason, linkDeps);
   }
 
-  /** Evicts one connection if more than `spared` are evictable. Returns whether it did. */
-  evict(spared: number): boolean {
-    return [...this.#connections].filter(isEvictable).length > spared && this.#evictOne();
+  /** Evicts one connection if more than `keepCount` are evictable. Returns whether it did. */
+  evict(keepCount: number): boolean {
+    return [...this.#connections].filter(isEvictable).length > keepCount && this.#evictOne();
   }
 
   #evictOne(): boolean {

@@ -132,6 +132,7 @@ export class PeerTransport implements Transport {
       return;
     }
     const reason = refusal ?? 'no-such-group';
+    // For diagnostics, the refusal identifies a local replica, in the requested group if possible.
     const local = (endpoint ?? this.#endpoints.values().next().value)?.local;
     const responder = local && {
       groupCount: this.#endpoints.size,

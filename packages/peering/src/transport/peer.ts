@@ -387,6 +387,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #holdJoin(join: IncomingJoin): void {
     const held = this.#heldJoin?.join;
     if (held !== undefined) {
+      // Only one join can be held. A new join replaces it only if both come from the same run of
+      // the peer.
       const { store, instance } = held.peer;
       const isSameInstance = store === join.peer.store && instance === join.peer.instance;
       this.#refuse(isSameInstance ? held : join, 'busy');
@@ -443,6 +445,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     context.log[this.#isAdmitted ? 'info' : 'debug'](fields, 'peer is up');
     const held = this.#heldJoin?.join;
     this.#owner.onPeerUp(identity);
+    // Resolve any held join, unless `onPeerUp` has changed that join or the channel.
     if (held === undefined || held !== this.#heldJoin?.join) return;
     if (this.#channel !== channel) return;
     if (held.link !== channel.link) channel.link.probe(this);

@@ -52,6 +52,7 @@ export async function inspectSnapshots(
     const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.inspectCopy);
     const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.statDraft);
     const { count: damageCount, list: damage } = inspector.damageList;
+    // Use a second inspector, so that an error in reading the quarantined file is not reported.
     const [quarantined] = await new Inspector(directory, options).inspectAll(
       names.filter(isQuarantined),
       inspector.inspectQuarantined,

@@ -131,7 +131,8 @@ export async function rewriteSnapshot<S>(
 function editedStateOf<S>(options: object, alternative: string): EditedState<S> | undefined {
   const { edit, machine } = options as Partial<EditedState<S>>;
   const hasAlternative = Reflect.get(options, alternative) !== undefined;
-  if (hasAlternative === ((machine ?? edit) !== undefined))
+  const hasMachineOrEdit = (machine ?? edit) !== undefined;
+  if (hasAlternative === hasMachineOrEdit)
     throw new InvalidOptionError(alternative, `pass either ${alternative}, or machine and edit`);
   if (hasAlternative) return undefined;
   if (typeof machine?.create !== 'function')
@@ -141,7 +142,7 @@ function editedStateOf<S>(options: object, alternative: string): EditedState<S> 
 }
 
 /**
- * Yields a copy of each chunk: the snapshot store keeps it, and the source may reuse its buffer.
+ * Yields copies of the chunks, because the store keeps them and the source may reuse its buffer.
  */
 async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
   const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);

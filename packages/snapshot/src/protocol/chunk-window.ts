@@ -128,7 +128,7 @@ export class ChunkWindow {
     // as an overdue request, so that `retryOverdue` asks for them.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
-    else this.#congestionWindow.acknowledge(1, nowMs);
+    else this.#congestionWindow.acknowledge(1, nowMs); // One request is complete.
     this.#received.set(offset, bytes);
     return true;
   }

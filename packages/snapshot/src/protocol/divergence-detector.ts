@@ -1,6 +1,7 @@
 /**
  * Detects members whose states differ. All members compute a digest of their state at the same
- * slots and broadcast it. A quorum with equal digests determines which state is right.
+ * slots and broadcast it. A quorum with equal digests determines which state is right. The
+ * *verdict* says which replica is wrong, and is `unknown` until there is such a quorum.
  */
 import { Quorum } from '@rsl/core/internal';
 import type { Membership, ReplicaId, Slot } from '@rsl/core/protocol';
@@ -76,9 +77,9 @@ export class DivergenceDetector {
   }
 
   /**
-   * Returns the peer's digest for the disputed slot while the verdict is `unknown`. The caller
-   * keeps this digest. Otherwise a peer that restarts and forgets its digests would end the
-   * dispute, without any proof that this replica is correct.
+   * Returns the peer's earlier digest for the disputed slot, if the verdict is `unknown`. That
+   * digest must be kept: a peer forgets its digests when it restarts, which would otherwise end the
+   * dispute without any proof that this replica is correct.
    */
   #disputedDigestOf(peer: ReplicaId): StateDigest[] {
     const isDisputed = this.#difference?.verdict === 'unknown';
@@ -136,10 +137,11 @@ export class DivergenceDetector {
   }
 
   /**
-   * Returns the most recent difference between this replica's state and other members' states. An
-   * older mismatch with a member is ignored if that member was compared again at a later slot,
-   * unless it shows that this replica is wrong. If a quorum agrees with this replica at some slot,
-   * this replica is also considered correct at all earlier slots.
+   * Returns the most recent difference between this replica's state and other members' states.
+   * - Only the latest comparison with each member counts, unless an older comparison shows that
+   *   this replica is wrong.
+   * - If a quorum agrees with this replica at some slot, this replica is also considered correct at
+   *   all earlier slots.
    */
   #findDifference(): StateDifference | undefined {
     const quorum = new Quorum(this.#context.membership());
@@ -149,15 +151,15 @@ export class DivergenceDetector {
     for (const local of this.#localDigests.toReversed()) {
       const { slot } = local;
       const { agreeing, differing } = this.#partition(local);
-      const ids = differing.map(([id]) => id).sort((a, b) => a - b);
+      const differingIds = differing.map(([id]) => id).sort((a, b) => a - b);
       isConfirmed ||= quorum.isMetBy(agreeing);
       const verdict: DivergenceVerdict = isConfirmed
         ? 'other-replica'
         : verdictOf(differing, quorum);
-      if (verdict === 'this-replica') return { slot, verdict, others: ids };
-      const others = ids.filter((id) => !compared.has(id));
+      if (verdict === 'this-replica') return { slot, verdict, others: differingIds };
+      const others = differingIds.filter((id) => !compared.has(id));
       if (others.length > 0) latest ??= { slot, verdict, others };
-      for (const id of [...agreeing, ...ids]) compared.add(id);
+      for (const id of [...agreeing, ...differingIds]) compared.add(id);
     }
     return latest;
   }

@@ -56,8 +56,9 @@ export class FetchTarget {
 
   /**
    * Returns the offer to download, preferring the partially downloaded snapshot. If no peer offers
-   * that snapshot, returns undefined for up to `giveUpMs`, and then the best other offer. The wait
-   * ends early once all peers have responded, because it stalls the group if this replica leads.
+   * that snapshot, waits (returns undefined) for up to `giveUpMs`, and then returns the best other
+   * offer. The wait ends as soon as all peers have responded, because a waiting leader stalls its
+   * group.
    */
   chooseOffer(
     sources: SourceSelector,

@@ -49,6 +49,7 @@ export class InputBuffer {
     return inputs;
   }
 
+  /** Returns the input's key. An input replaces any buffered input with the same key. */
   #keyOf(input: Input): string {
     switch (input.kind) {
       case 'read':

@@ -27,7 +27,7 @@ export class LogSizeIndex {
     return this.#samples.at(-1)?.slot ?? 0;
   }
 
-  /** Call in slot order. `bytes` is the size of the values executed since the previous call. */
+  /** Adds `bytes`, the size of the values executed since the previous call. Call in slot order. */
   add(slot: Slot, bytes: number): void {
     const last = this.#samples.at(-1);
     requires(

@@ -30,7 +30,7 @@ export class MembershipNotifier {
     // executes slots that precede the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
-    // A `stop` ends a configuration. Forget the membership, so that the next slot is reported.
+    // A `stop` ends a configuration, so make sure that the next slot triggers a notification.
     this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
     return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }

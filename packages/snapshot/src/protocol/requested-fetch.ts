@@ -48,6 +48,8 @@ export class RequestedFetch {
     const haveAllAnswered = others.every((id) => this.#hasNewer.has(id) || !connected.has(id));
     if (isNoneOffered && haveAllAnswered) return { kind: 'none' };
     if (nowMs - this.#progressAtMs < this.#giveUpAfterMs) return undefined;
+    // `none`: no member that answered has a newer snapshot. `no-source`: no member answered, or an
+    // offered snapshot could not be downloaded.
     return { kind: isNoneOffered ? 'none' : 'no-source' };
   }
 }

@@ -73,7 +73,7 @@ export class SnapshotDownload {
    * Starts requesting chunks once the store has opened the file, which already holds `resumeOffset`
    * bytes from earlier attempts.
    */
-  rememberPartialCopy(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
+  onFileOpened(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, resumeOffset, this.#options);
     this.#lastProgressAtMs = nowMs;

@@ -90,10 +90,7 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
   }
 
-  /**
-   * The bytes that a `state` fetch has yet to write, even between attempts. 0 if there is no such
-   * fetch.
-   */
+  /** The bytes that a `state` fetch has yet to write, even between attempts. Otherwise 0. */
   get missingBytes(): number {
     return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }
@@ -119,7 +116,6 @@ export class SnapshotFetcher {
 
   #suspendCopy({ usedSources, meta }: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
     out.toApplication({ kind: 'suspend-copy' });
-    // Remember the partial copy, to resume it later.
     this.#target.rememberPartialCopy(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
     if (meta.slot > this.#context.dispatchedThrough()) return;
@@ -278,7 +274,7 @@ export class SnapshotFetcher {
       this.#missingBytes = state.copy.meta.bytes - response.bytes;
     switch (response.kind) {
       case 'copying':
-        return state.copy.rememberPartialCopy(response.bytes, nowMs, out);
+        return state.copy.onFileOpened(response.bytes, nowMs, out);
       case 'written':
         return state.copy.onWritten(response.bytes, nowMs, out);
       case 'copied':

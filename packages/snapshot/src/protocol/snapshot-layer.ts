@@ -81,6 +81,7 @@ export class SnapshotLayer implements Protocol {
   }
 
   get view(): ReplicaView {
+    // Report no free slots during an install, so that nothing is proposed.
     const { view } = this.#inner;
     return this.#fetcher.isInstalling ? { ...view, freeSlots: 0 } : view;
   }
@@ -176,8 +177,8 @@ export class SnapshotLayer implements Protocol {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
-      // If an effect requires a membership notification to `SnapshotService`, insert the
-      // notification just before that effect.
+      // If an effect changes the membership or whether this replica leads, notify `SnapshotService`
+      // just before that effect.
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -284,7 +285,8 @@ export class SnapshotLayer implements Protocol {
   #onFetchRequested(nowMs: number): void {
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
-    // Cancel the leader's automatic download first: it may need a snapshot that no peer has yet.
+    // Passing undefined cancels any download that `#fetchIfSnapshotIsStale` started. That download
+    // may be waiting for a snapshot that no peer has yet.
     this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
     this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
   }

@@ -18,7 +18,8 @@ interface Pin {
   readonly meta: SnapshotMeta;
   readonly downloads: Map<ReplicaId, Download>;
   /**
-   * True if `SnapshotService` has opened or is opening the file. Otherwise only the log is pinned.
+   * True if `SnapshotService` has opened or is opening the snapshot's file. If false, only the log
+   * is pinned.
    */
   isOpen: boolean;
 }
@@ -71,6 +72,7 @@ export class SnapshotPins {
 
   #add(meta: SnapshotMeta): Pin | undefined {
     if (this.#pins.size >= this.#pinsMax) {
+      // Make room by dropping a pin whose snapshot no peer is downloading any more.
       const closedEntry = [...this.#pins].find(([, { isOpen }]) => !isOpen);
       if (closedEntry === undefined) return undefined;
       this.#pins.delete(closedEntry[0]);

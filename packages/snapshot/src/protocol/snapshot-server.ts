@@ -85,8 +85,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Replies with the available snapshots. If they are all too old, and the peer wants to load a
-   * snapshot rather than only store it, also asks this replica to save a new one.
+   * Replies with the available snapshots. If they are all too old, and the peer needs one to catch
+   * up (not just to keep a copy on disk), also asks this replica to save a new one.
    */
   #onQuery(
     from: ReplicaId,
@@ -100,6 +100,7 @@ export class SnapshotServer {
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
+    // Request at most one save per `giveUpMs`.
     if (nowMs - this.#saveRequestedAtMs < this.#options.giveUpMs) return;
     this.#saveRequestedAtMs = nowMs;
     out.toApplication({ kind: 'save-needed', neededSlot });

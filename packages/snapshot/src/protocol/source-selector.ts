@@ -63,7 +63,7 @@ export class SourceSelector {
     return this.bestOffer((meta) => meta.digest === digest)?.from;
   }
 
-  /** Returns the matching offer whose peer has the lowest penalty. In a tie, the newest wins. */
+  /** Returns the matching offer with the lowest penalty. In a tie, the newest snapshot wins. */
   bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
     let lowestPenalty = Infinity;

@@ -16,6 +16,7 @@ import type { LayerContext } from '@rsl/core/protocol';
 import type { SnapshotResponse } from '../messages.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
+/** The disk usage of the snapshot store. */
 type Footprint = Extract<SnapshotResponse, { readonly kind: 'footprint' }>;
 
 /** The data that is not yet in a local snapshot. */
@@ -29,7 +30,7 @@ export interface Unsaved {
   readonly isDownloading: boolean;
 }
 
-/** The most overhead per slot, assuming that the log pads each slot to a full disk block. */
+/** An upper bound on the log's overhead per slot: padding to a full disk block. */
 const slotOverheadBytesMax = 4_096;
 /** How often a save is requested again while the log stays full. */
 const repeatIntervalMs = 1_000;
@@ -104,10 +105,10 @@ export class SpacePressure {
   }
 
   /**
-   * Lends some snapshot space to the log if the log is still full after a successful `saveNow`. The
-   * state itself then fills the volume, and the user needs log space for commands that delete data.
-   * Automatic saves lend nothing, because any other command could use up the space too. A later
-   * snapshot still fits, because `onStoreFull` makes the log give up half of its reserve.
+   * Called after the user's `saveNow` succeeds. If the log is still full, the state itself fills
+   * the volume, so this method lends the log some snapshot space for commands that delete data.
+   * Automatic saves lend nothing, because ordinary commands would use up the loan. If a later
+   * snapshot does not fit, `onStoreFull` recovers the space from the log's reserve.
    */
   onSavedOnRequest(): void {
     this.#wasStoreFull = false;
@@ -133,6 +134,7 @@ export class SpacePressure {
    */
   #updateSnapshotSpace(unsaved: Unsaved, out: SnapshotOutbox): void {
     if (this.#footprint === undefined) return;
+    // `draftBytes` is the part of the next snapshot that is already on disk.
     const { draftBytes, newestBytes, volume } = this.#footprint;
     if (this.#roomBytes > 2 * this.#lentBytes) this.#lentBytes = 0;
     const saveBytes = Math.max(0, newestBytes + unsaved.bytes - draftBytes - this.#lentBytes);

@@ -29,6 +29,7 @@ export class DivergenceHandler {
     return this.#unconfirmedStateError ?? this.#context.replica.divergence();
   }
 
+  /** Handles differing digests. `verdict` says which replica has the wrong state, if known. */
   onDifference({ others, slot, verdict }: StateDifference): void {
     const { logger, onDiverged, replica, reporter } = this.#context;
     const error = new DivergedError({ slot, of: 'state', verdict, others });

@@ -66,7 +66,7 @@ export class ProgressReporter {
   readonly #logger: Logger;
   readonly #source: DiagnosticSource;
   readonly #operations = new Map<SnapshotOperation['kind'], SnapshotOperation>();
-  #lastBytes = 0;
+  #lastReportedBytes = 0;
 
   constructor(
     listener: ((progress: SnapshotProgress) => void) | undefined,
@@ -107,9 +107,12 @@ export class ProgressReporter {
   }
 
   #shouldReport(bytes: number): boolean {
+    // A count that is zero or has decreased belongs to another operation, so report it at once.
     const isDue =
-      bytes < this.#lastBytes || bytes === 0 || bytes >= this.#lastBytes + reportIntervalBytes;
-    if (isDue) this.#lastBytes = bytes;
+      bytes < this.#lastReportedBytes ||
+      bytes === 0 ||
+      bytes >= this.#lastReportedBytes + reportIntervalBytes;
+    if (isDue) this.#lastReportedBytes = bytes;
     return isDue;
   }
 }

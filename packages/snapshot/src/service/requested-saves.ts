@@ -64,7 +64,10 @@ export class RequestedSaves {
   }
 }
 
-/** Returns true if the membership took effect at or before `slot`, and no stop has ended it. */
+/**
+ * True if the membership is the one in force after `slot`: it began at or before `slot`, and no
+ * stop has ended it.
+ */
 export function appliesAfter(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,

@@ -56,7 +56,8 @@ type NumericOptions = { readonly [K in keyof typeof defaultSaveOptions]: number 
 export interface SaveOptions extends NumericOptions {
   /**
    * If true, a leader downloads snapshots from its followers instead of saving, so that saves do
-   * not delay commands. It still saves when a peer needs a newer snapshot. Defaults to false.
+   * not delay commands. It still saves when a peer needs a newer snapshot, or when its log is
+   * running out of space. Defaults to false.
    */
   readonly followersOnly: boolean;
   /**

@@ -62,7 +62,7 @@ export class SnapshotCatalog {
     const oldestRetained = this.snapshots[this.#keepCount - 1];
     if (oldestRetained !== undefined && this.snapshots.length > this.#keepCount) {
       try {
-        await this.store.discard(oldestRetained.slot);
+        await this.store.discard(oldestRetained.slot); // Deletes only the earlier snapshots.
       } catch (err) {
         this.#logger.warn({ err }, 'failed to delete old snapshots; check the disk');
       }

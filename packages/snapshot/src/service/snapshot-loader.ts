@@ -69,12 +69,12 @@ export class SnapshotLoader {
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
-    if (firstSlot > 1) return this.#reportStateLost(firstSlot, lastError);
+    if (firstSlot > 1) return this.#handleLostState(firstSlot, lastError);
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     return { kind: 'none' };
   }
 
-  #reportStateLost(firstSlot: Slot, lastError: Error | undefined): LoadResult {
+  #handleLostState(firstSlot: Slot, lastError: Error | undefined): LoadResult {
     const { catalog, logger, reporter } = this.#context;
     const isPermanent = isCorrupt(lastError) || lastError instanceof FrameError;
     if (lastError !== undefined && !isPermanent) throw lastError;
@@ -86,9 +86,10 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Loads a snapshot into the state machine. The mode 'verified' skips the integrity check. */
+  /** Loads a snapshot into the state machine. Pass 'verified' if it needs no integrity check. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
+    // A newer layout is fatal, whereas an older layout only makes this snapshot unusable.
     checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);

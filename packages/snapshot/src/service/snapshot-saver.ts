@@ -90,7 +90,7 @@ export class SnapshotSaver {
   /** The number of pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  /** True if neither `saveNow` nor the state machine asked for the running save. */
+  /** True if the running save was requested by neither `saveNow` nor the state machine. */
   #isAutomaticSave = true;
   #isAborted = false;
   #isSuspended = false;
@@ -259,6 +259,7 @@ export class SnapshotSaver {
     const existing = catalog.findBySlot(slot);
     if (existing !== undefined && image !== undefined) void release({ image });
     this.#isAborted = false;
+    // Only a save that the state machine requested comes with an `image`.
     this.#isAutomaticSave = waiters.length === 0 && image === undefined;
     const startMs = clock.nowMs();
     try {

@@ -83,7 +83,7 @@ export class SnapshotService implements ApplicationLayer {
   #components: Components | undefined;
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
-  /** True while the replica needs a snapshot because it loaded none and its log is truncated. */
+  /** True while the replica needs a snapshot: its log is truncated, and no snapshot was loaded. */
   #isAwaitingSnapshot = false;
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
@@ -164,6 +164,7 @@ export class SnapshotService implements ApplicationLayer {
   /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow().then((saved) => {
+      // The engine needs this event only if the store may share a volume with the log.
       if (this.#store.footprint !== undefined) this.#respond({ kind: 'saved-on-request' });
       return saved;
     });
@@ -223,8 +224,8 @@ export class SnapshotService implements ApplicationLayer {
       setAlarms: (active) => replica.setAlarms(active),
     });
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
-      // Do not report the list of snapshots during startup. They are not yet verified, and the
-      // engine would truncate the slots that they cover.
+      // Do not report the snapshots during startup. The engine would truncate the slots that they
+      // cover before the snapshots have been verified.
       if (!this.#isStartupLoadDone) return;
       this.#respond({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
@@ -290,6 +291,7 @@ export class SnapshotService implements ApplicationLayer {
     });
   }
 
+  /** Sends a message to the engine, either to answer a request or to report an event. */
   #respond(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
     if (response.kind === 'copy-failed' && response.code === 'RSL_STORAGE_FULL')

@@ -15,10 +15,10 @@ import { verifySnapshot } from './verify-snapshot.ts';
 const draftStepBytes = 1024 * 1024;
 /** This much of a save may still be in the store's buffers, and so take no space yet. */
 const bufferedBytesMax = 2 * draftStepBytes;
-/** Older snapshots are deleted right after a save unless this many new ones would fit. */
-const freeSnapshotsMin = 2;
-/** Used instead of `freeSnapshotsMin` once the log is filling up. */
-const freeSnapshotsMinIfShort = 3;
+/** After a save, older snapshots are deleted unless there is room for this many more. */
+const headroomSnapshots = 2;
+/** Used instead of `headroomSnapshots` once the log is filling up. */
+const headroomSnapshotsIfLogFilling = 3;
 
 export interface SpaceReclaimerContext {
   readonly catalog: SnapshotCatalog;
@@ -33,8 +33,9 @@ export interface SpaceReclaimerContext {
 }
 
 /**
- * `free` deletes the older snapshots, and `free-if-short` does so only if space is low. `free-all`
- * also deletes any partial download.
+ * - `measure` reports the size of the newest snapshot, and `verify` checks that it is intact.
+ * - `free` deletes the older snapshots, and `free-if-short` does so only if space is low.
+ * - `free-all` is like `free`, but also deletes any partial download.
  */
 type Task = 'measure' | 'verify' | 'free-if-short' | 'free' | 'free-all';
 
@@ -87,8 +88,8 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Frees space after a save or a copy (download) has run out of it. The partial copy is deleted
-   * only if a save failed, because a failed download needs that file in order to resume.
+   * Frees space after a save or a download (`copy`) has found the store full. The partial download
+   * is deleted only if a save failed, because a failed download resumes from that file.
    */
   onStoreFull(failed: 'copy' | 'save'): void {
     this.#context.respond({ kind: 'store-full' });
@@ -131,20 +132,21 @@ export class SpaceReclaimer {
       if (newest.digest !== this.#verifiedDigest && !(await this.#verify(newest))) return;
       return respond({ kind: 'verified', digest: newest.digest });
     }
-    if (task === 'free-if-short' && (await this.#hasSpaceFor(freeSnapshotsMinIfShort))) return;
+    if (task === 'free-if-short' && (await this.#hasSpaceFor(headroomSnapshotsIfLogFilling)))
+      return;
     await this.#free({ partialCopy: task === 'free-all' });
   }
 
   /**
    * Measures the newest snapshot and reports its size, so that the log leaves that much space free
-   * for the next snapshot. If space is low, deletes older snapshots before reporting. Otherwise the
-   * log could appear full and refuse commands after every save.
+   * for the next snapshot. If space is low, first deletes older snapshots, so that the report does
+   * not make the log appear full and refuse commands.
    */
   async #measure(): Promise<void> {
     const { catalog } = this.#context;
     try {
       this.#footprint = await catalog.store.footprint?.();
-      if (catalog.snapshots.length > 0 && !(await this.#hasSpaceFor(freeSnapshotsMin)))
+      if (catalog.snapshots.length > 0 && !(await this.#hasSpaceFor(headroomSnapshots)))
         await this.#free({ partialCopy: false });
       this.#isFootprintStale = this.#queuedTasks.has('measure');
     } finally {

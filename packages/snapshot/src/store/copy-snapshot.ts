@@ -57,7 +57,7 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
 // newest and would be restored.
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
-  // A snapshot that was restored from a backup has an empty membership, and fits any group.
+  // A snapshot restored from a backup has an empty membership, so it is allowed in any group.
   if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);

@@ -132,7 +132,7 @@ export function encodeChunkPrefix(chunkNumber: number, stored: Uint8Array): Uint
   return prefix;
 }
 
-/** Returns the data at the start of `afterPrefix`, as stored, or undefined if it is corrupt. */
+/** Returns a chunk's stored data from the bytes after its prefix, or undefined if it is corrupt. */
 export function decodeChunk(
   chunkNumber: number,
   prefix: Uint8Array,

@@ -237,6 +237,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#assertOpen();
     const slots = [...this.#committed.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#committed.delete(slot);
+    // Delete the last snapshot separately, so that the directory is synced only once.
     const last = slots.pop();
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {
@@ -263,7 +264,7 @@ export class FileSnapshotStore implements SnapshotStore {
       await this.#files.syncDirectory(this.#directory);
       if (file === undefined || this.#isClosed) return;
       this.#deleter.enqueue(file);
-      file = undefined;
+      file = undefined; // `#deleter` now owns the file, and will close it.
     } finally {
       await file?.close();
     }

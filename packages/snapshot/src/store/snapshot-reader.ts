@@ -7,7 +7,7 @@ import { withStorageErrors } from '../errors.ts';
 import type { OpenFile } from './file-system.ts';
 import type { ChunkOffsets } from './file-format.ts';
 
-/** Read ahead by one to three chunks, which leaves one of Node's four I/O threads free. */
+/** Read ahead by at most three chunks, which leaves one of Node's four I/O threads free. */
 const readAheadChunksMax = 3;
 const readAheadBytesMax = 4 * 1024 * 1024;
 
@@ -66,9 +66,9 @@ export class FileSnapshotReader implements SnapshotReader {
 
   async #read(offset: number, bytesMax: number): Promise<Uint8Array> {
     if (offset >= this.meta.bytes || bytesMax <= 0) return new Uint8Array(0);
-    const number = this.#offsets.chunkNumberAt(offset);
-    const content = await this.#getChunk(number);
-    const from = offset - number * this.#offsets.chunkBytes;
+    const chunkNumber = this.#offsets.chunkNumberAt(offset);
+    const content = await this.#getChunk(chunkNumber);
+    const from = offset - chunkNumber * this.#offsets.chunkBytes;
     if (from > 0 || bytesMax < content.length) return content.slice(from, from + bytesMax);
     this.#lastContent = undefined;
     return content;
@@ -77,9 +77,9 @@ export class FileSnapshotReader implements SnapshotReader {
   async #verify(onBytes?: (bytes: number) => void): Promise<void> {
     const hash = createHash('sha256');
     const { bytes, digest } = this.meta;
-    for (let number = 0; number * this.#offsets.chunkBytes < bytes; number += 1) {
-      hash.update(await this.#getChunk(number));
-      onBytes?.(Math.min(bytes, (number + 1) * this.#offsets.chunkBytes));
+    for (let chunkNumber = 0; chunkNumber * this.#offsets.chunkBytes < bytes; chunkNumber += 1) {
+      hash.update(await this.#getChunk(chunkNumber));
+      onBytes?.(Math.min(bytes, (chunkNumber + 1) * this.#offsets.chunkBytes));
     }
     if (hash.digest('hex') === digest) return;
     throw new SnapshotCorruptError(this.#path, 0, 'the content does not match the digest');
@@ -95,19 +95,19 @@ export class FileSnapshotReader implements SnapshotReader {
   }
 
   /** Returns a chunk, and starts read-ahead if access is sequential. */
-  async #getChunk(number: number): Promise<Uint8Array> {
-    if (number === this.#lastChunkNumber && this.#lastContent !== undefined)
+  async #getChunk(chunkNumber: number): Promise<Uint8Array> {
+    if (chunkNumber === this.#lastChunkNumber && this.#lastContent !== undefined)
       return this.#lastContent;
-    const isSequential = number === this.#lastChunkNumber + 1;
+    const isSequential = chunkNumber === this.#lastChunkNumber + 1;
     this.#spareBuffer = this.#lastContent;
     this.#lastContent = undefined;
     // If this read fails, the next one must not count as sequential.
     this.#lastChunkNumber = NaN;
     // After a seek or a failure, discard the read-ahead, which holds the wrong chunks.
     if (!isSequential) await this.#dropReadAhead();
-    const content = await (this.#readAheads.shift() ?? this.#fetchChunk(number));
+    const content = await (this.#readAheads.shift() ?? this.#fetchChunk(chunkNumber));
     this.#lastContent = content;
-    this.#lastChunkNumber = number;
+    this.#lastChunkNumber = chunkNumber;
     if (isSequential) this.#startReadAhead();
     return content;
   }
@@ -119,9 +119,9 @@ export class FileSnapshotReader implements SnapshotReader {
       Math.min(readAheadChunksMax, Math.floor(readAheadBytesMax / chunkBytes)),
     );
     while (this.#readAheads.length < chunksMax) {
-      const number = this.#lastChunkNumber + 1 + this.#readAheads.length;
-      if (number * chunkBytes >= this.meta.bytes) return;
-      const chunk = this.#fetchChunk(number);
+      const chunkNumber = this.#lastChunkNumber + 1 + this.#readAheads.length;
+      if (chunkNumber * chunkBytes >= this.meta.bytes) return;
+      const chunk = this.#fetchChunk(chunkNumber);
       // Avoid an unhandled rejection. `#getChunk` throws the error if the chunk is ever requested.
       chunk.catch(noop);
       this.#readAheads.push(chunk);
@@ -132,17 +132,17 @@ export class FileSnapshotReader implements SnapshotReader {
     await Promise.allSettled(this.#readAheads.splice(0));
   }
 
-  async #fetchChunk(number: number): Promise<Uint8Array> {
+  async #fetchChunk(chunkNumber: number): Promise<Uint8Array> {
     const file = this.#file;
     if (file === undefined) throw new Error('the snapshot reader is closed');
     const { bytes } = this.meta;
     const spareBuffer = this.#spareBuffer;
     this.#spareBuffer = undefined;
     const content = await withStorageErrors(this.#path, () =>
-      readChunk(file, this.#offsets, { number, bytes }, spareBuffer),
+      readChunk(file, this.#offsets, { number: chunkNumber, bytes }, spareBuffer),
     );
     if (content !== undefined) return content;
-    const position = this.#offsets.chunkOffset(number);
-    throw new SnapshotCorruptError(this.#path, position, `chunk ${number} fails its checksum`);
+    const position = this.#offsets.chunkOffset(chunkNumber);
+    throw new SnapshotCorruptError(this.#path, position, `chunk ${chunkNumber} fails its checksum`);
   }
 }

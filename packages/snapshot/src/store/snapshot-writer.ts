@@ -160,6 +160,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     });
   }
 
+  /** Closes the writer. Deletes the file unless it is a partial copy that is safe to resume. */
   async suspend(): Promise<void> {
     if (this.#options.expected === undefined) return this.abort();
     if (this.#file === undefined) return;
@@ -201,8 +202,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /**
    * Keeps the valid full chunks at the start of the file, and truncates the file after them.
    *
-   * Also rewrites the last two sync intervals, in case their fsync failed just before a crash. Such
-   * data still reads back correctly from the page cache, but no later fsync would write it to disk.
+   * Also rewrites the data of the last two sync intervals, in case its fsync failed just before the
+   * process crashed. Such data still reads back correctly from the page cache, but no later fsync
+   * would write it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
@@ -211,6 +213,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
+      // With an infinite content length, `readChunk` expects a full chunk.
       const chunk = { number: this.#chunkCount, bytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;

@@ -10,7 +10,7 @@ const stepMs = 25;
 export class ThrottledDeleter {
   readonly #stepBytes: number;
   readonly #onError: (error: unknown) => void;
-  /** The last file enqueued. If a newer file is enqueued, the older one is freed at once. */
+  /** The last file enqueued. Only this file is freed gradually; older ones are freed at once. */
   #latest: OpenFile | undefined;
   #allFreed: Promise<unknown> = Promise.resolve();
 

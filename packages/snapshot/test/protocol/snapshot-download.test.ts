@@ -22,7 +22,7 @@ class Fixture {
   constructor(...sourceIds: number[]) {
     for (const id of sourceIds) this.sources.onOffer(id, [meta], false);
     this.download = new SnapshotDownload({ meta, requestId: 1 }, this.sources, options, 0);
-    this.download.rememberPartialCopy(0, 0, this.out);
+    this.download.onFileOpened(0, 0, this.out);
   }
 
   /** Drains the outbox, and returns the recipient and offset of each chunk request. */
@@ -130,7 +130,7 @@ test('commits an empty snapshot without requesting a chunk', () => {
     options,
     0,
   );
-  download.rememberPartialCopy(0, 0, out);
+  download.onFileOpened(0, 0, out);
   expect(out.drain()).toMatchObject([{ kind: 'layer-request', request: { kind: 'commit' } }]);
 });
 

@@ -48,6 +48,7 @@ export interface ValueScanResult {
   readonly knownThrough: Slot;
 }
 
+/** Runs the first scan, which locates the values. Passes each record of the group to `visit`. */
 export async function scanValues(
   log: InspectableLog,
   { group, onProgress }: DecidedLogOptions,

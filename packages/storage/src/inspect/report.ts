@@ -26,10 +26,7 @@ export interface Damage {
 export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
-  /**
-   * The store ID in the header. Undefined if the header is unreadable or belongs to another
-   * segment.
-   */
+  /** The log's random ID. Undefined if the header is unreadable or belongs to another segment. */
   readonly store: StoreId | undefined;
   /** The file size. */
   readonly bytes: number;

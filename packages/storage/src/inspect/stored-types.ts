@@ -10,7 +10,9 @@ export interface StoreIdentity {
   readonly store: StoreId;
   /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
   readonly formerly: readonly StoreId[];
-  /** The new group, if disaster recovery replaced this log's group. If set, opening fails. */
+  /**
+   * The new group, if disaster recovery replaced this log's group. The log then cannot be opened.
+   */
   readonly successor?: Successor;
 }
 
@@ -34,7 +36,7 @@ export interface OwnerEntry {
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Replaces a vote whose value compaction found corrupt, and preserves its slot and ballot. */
+  /** Written by compaction in place of a vote with a corrupt value. Keeps its slot and ballot. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 

@@ -3,7 +3,7 @@
 
 namespace {
 
-/** A process has one shared device, as in librdmacm. The last user frees a removed device. */
+/** The process's only device, shared as in librdmacm. Once removed, its last user frees it. */
 struct Device : ibv_context {
   int users = 0;
   bool removed = false;

@@ -17,7 +17,7 @@ struct Id : rdma_cm_id {
   Id *other = nullptr;
   uint16_t port = 0;
   int unacknowledged = 0;
-  /** Until an inbound id is accepted, the kernel does not notify it of a device removal. */
+  /** False for an inbound id until it is accepted. The kernel sends it no device removal event. */
   bool gets_events = true;
   std::vector<uint8_t> payload;
 };

@@ -102,7 +102,7 @@ class RawClient {
     attributes.cap = {1024, 1024, 1, 1, 0};
     verbs_.rdma_create_qp(id_, domain_, &attributes);
     for (int i = 0; i < 100; i++) {
-      ibv_sge sge = make_sge(buffer_ + half, half);
+      ibv_sge sge = make_sge(buffer_ + half_buffer_bytes, half_buffer_bytes);
       ibv_recv_wr work = {}, *bad_work = nullptr;
       work.sg_list = &sge;
       work.num_sge = 1;
@@ -114,7 +114,7 @@ class RawClient {
     return {reinterpret_cast<uintptr_t>(from), length, region_->lkey};
   }
 
-  static constexpr uint32_t half = 512;
+  static constexpr uint32_t half_buffer_bytes = 512;
 
   const rsl::Verbs &verbs_;
   const std::function<void()> turn_;
@@ -126,7 +126,7 @@ class RawClient {
   ibv_cq *completions_ = nullptr;
   uint64_t last_send_id_ = 0;
   /** The first half is for sending and the second for receiving. */
-  uint8_t buffer_[2 * half] = {};
+  uint8_t buffer_[2 * half_buffer_bytes] = {};
 };
 
 /** Returns a message that is usually valid, sometimes slightly wrong, and sometimes random. */
@@ -166,6 +166,7 @@ struct Target {
     } else if (event.kind == rsl::kClosed) {
       is_closed = true;
     } else if (event.kind == rsl::kMessage) {
+      // `arg1` is the data's offset in the endpoint's buffer memory, and `arg2` is its length.
       const uint32_t slot_offset = event.arg1 % rsl::layout.slot_bytes;
       const bool fits = slot_offset == rsl::Header::bytes && event.arg2 > 0;
       if (!fits || slot_offset + event.arg2 > rsl::layout.slot_bytes)

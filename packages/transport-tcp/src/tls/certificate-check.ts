@@ -62,6 +62,7 @@ export function checkChain(
   const expiresAtMs = findChainExpiry(certificate, intermediates, authorities);
   if (opensslError === undefined && nowMs < expiresAtMs)
     return { identities: findIdentities(certificate, rules, 'signed'), expiresAtMs };
+  // A certificate that the rules list by fingerprint (a pinned certificate) needs no CA.
   const pinned = findIdentities(certificate, rules, 'unsigned');
   if (pinned.length > 0) return { identities: pinned, expiresAtMs: expiryOf(certificate) };
   if (Number.isFinite(expiresAtMs) && expiresAtMs <= nowMs) {
@@ -69,8 +70,8 @@ export function checkChain(
     return { reason: 'certificate-expired', detail };
   }
   const code = opensslError === undefined ? '' : `${opensslError}, `;
-  const details = `(${code}SHA-256 fingerprint ${certificate.fingerprint256})`;
-  const detail = `${name} is neither signed by a trusted CA nor pinned ${details}`;
+  const evidence = `(${code}SHA-256 fingerprint ${certificate.fingerprint256})`;
+  const detail = `${name} is neither signed by a trusted CA nor pinned ${evidence}`;
   return { reason: 'certificate-untrusted', detail };
 }
 

@@ -31,7 +31,7 @@ const intermediatesMax = 6;
 const concurrentRechecksMax = 64;
 
 export class TlsContext {
-  /** Called after a reload, to reopen the connections whose session is outdated. */
+  /** Called after a reload, to reopen the connections that still use outdated TLS settings. */
   renewConnections: () => Promise<void> = () => Promise.resolve();
   readonly #authorize: Authorize;
   readonly #environment: TlsEnvironment;
@@ -108,6 +108,7 @@ export class TlsContext {
   checkOwnIdentity(group: string, id: number): void {
     const { hasAuthorizeHook, rules } = this.#settings;
     const own = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
+    // Skip the check if the settings list the members' certificates but omit this member.
     const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
     if (own === undefined || isUnlisted === true) return;
     if (!('reason' in own) && (hasAuthorizeHook || hasMember(own.identities, group, id))) return;
@@ -157,9 +158,9 @@ export class TlsContext {
     if (!('reason' in result) && settings.hasAuthorizeHook) {
       const { certificate } = chain;
       const request = { certificate, identities: result.identities, remote: session.remote };
-      const identities = await this.#runHook(request);
+      const hookResult = await this.#runHook(request);
       if (settings !== this.#settings) return this.#evaluate(session);
-      result = 'reason' in identities ? identities : { ...result, identities };
+      result = 'reason' in hookResult ? hookResult : { ...result, identities: hookResult };
     }
     if ('reason' in result) session.problem = result;
     else {
@@ -255,6 +256,7 @@ function readChain(socket: TLSSocket): PresentedChain | undefined {
   // Deno returns the error code as a string, which is empty if the chain is valid.
   if (typeof error === 'string')
     return { certificate, intermediates, opensslError: error || undefined };
+  // Only null means success. Treat a missing `verifyError` as a failed verification.
   const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');
   return { certificate, intermediates, opensslError };
 }

@@ -100,6 +100,7 @@ export function parseSubject(text: string, separator: '\n' | ','): SubjectAttrib
     const [, type, value] = /^ *([\w.]+) *= *((?:\\.|[^\\])*?) *$/.exec(part) ?? [];
     if (type === undefined || value === undefined) return undefined;
     const key = type.toUpperCase();
+    // Unescape punctuation, and leave all other escape sequences as they are.
     const unescaped = value.replaceAll(/\\([ "#+,;<=>])|(\\.)/g, '$1$2');
     attributes.set(key, [...(attributes.get(key) ?? []), unescaped]);
   }

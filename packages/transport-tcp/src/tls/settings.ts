@@ -196,6 +196,7 @@ function parseRules(
         `${path}.fingerprint`,
         'expected 64 hex digits (SHA-256)',
       );
+      // Insert colons between the bytes, as in Node's `fingerprint256`.
       return digits.replaceAll(/..(?!$)/g, '$&:');
     });
     check(subjects.length + fingerprints.length > 0, path, 'needs a subject or a fingerprint');
@@ -229,8 +230,12 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
   const isSameMember = before.identities.some(
     (old) => old.kind === 'member' && hasMember(after.identities, old.group, old.id),
   );
-  const [now, then] = [after, before].map(({ identities }) => describeIdentities(identities));
-  check(isSameMember, 'cert', `identifies ${now}, but the certificate in use identifies ${then}`);
+  const [newId, oldId] = [after, before].map(({ identities }) => describeIdentities(identities));
+  check(
+    isSameMember,
+    'cert',
+    `identifies ${newId}, but the certificate in use identifies ${oldId}`,
+  );
 }
 
 const earliestExpiry = (certificates: readonly X509Certificate[]): number =>

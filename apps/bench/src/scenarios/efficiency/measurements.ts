@@ -15,6 +15,7 @@ import { countSystemCalls } from './system-calls.ts';
 
 export interface Settings {
   readonly rounds: number;
+  /** Runs a short version of each measurement, without a warm-up. */
   readonly small?: boolean;
   /** The path of the script that benchmarks the C `raft` library. */
   readonly cRaft?: string;
@@ -104,8 +105,8 @@ async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
   const latencies = await compare(1, 'p50Us');
   const rates = await compare(1_000, 'commandsPerSecond');
   return [
-    { name: 'p50 (µs), one in flight, to C raft', samples: latencies, max: 1.5 },
-    { name: 'commands/s, 1,000 in flight, to C raft', samples: rates, min: 1.5 },
+    { name: 'p50 (µs), one in flight, vs. C raft', samples: latencies, max: 1.5 },
+    { name: 'commands/s, 1,000 in flight, vs. C raft', samples: rates, min: 1.5 },
   ];
 }
 
@@ -118,7 +119,7 @@ async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
       return [commandsPerSecond, computeStats(baseline).commandsPerSecond] as const;
     }),
   );
-  return [{ name: 'commands/s, 1,024 in flight, to the baseline', samples, min: 0.4 }];
+  return [{ name: 'commands/s, 1,024 in flight, vs. the baseline', samples, min: 0.4 }];
 }
 
 async function compareSessions(settings: Settings): Promise<Figure[]> {
@@ -130,7 +131,7 @@ async function compareSessions(settings: Settings): Promise<Figure[]> {
       }),
     ),
   );
-  return [{ name: 'commands/s, 128 sessions, to one session', samples, min: 0.6 }];
+  return [{ name: 'commands/s, 128 sessions, vs. one session', samples, min: 0.6 }];
 }
 
 function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
@@ -145,7 +146,7 @@ function compareWithRedis({ rounds, small }: Settings): Promise<Figure[]> {
     // Warm up both systems.
     if (!small) await repeat(2, measurePair);
     const samples = await repeat(rounds, measurePair);
-    return [{ name: 'SET/s, 50 connections, to Redis', samples, min: 0.6 }];
+    return [{ name: 'SET/s, 50 connections, vs. Redis', samples, min: 0.6 }];
   });
 }
 

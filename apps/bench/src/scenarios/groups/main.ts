@@ -29,6 +29,7 @@ export async function run(options: Options): Promise<Verdict> {
   const loaded = await runInChild([largeYoungSpaceFlag], ({ rpc }) => rpc.loaded(options));
   const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
+    // Exceeding a memory limit counts as a failure, unlike missing a speed target.
     isCorrect: idle.residentBytes <= residentBytesMax,
     isFast:
       idle.cpuPercent < cpuPercentMax && idle.wakeMs.p50 <= wakeMsMax && loaded.ratio >= ratioMin,

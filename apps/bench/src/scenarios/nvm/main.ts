@@ -23,34 +23,41 @@ const fileCommitCount = 300;
 const targetsNs = { native: 2_000, typescript: 5_000 };
 
 interface Folders {
-  readonly inMemory: string;
-  readonly onDisk: string;
+  readonly memoryFolder: string;
+  readonly diskFolder: string;
 }
 
 export async function run(options: { readonly withoutGroups?: boolean }): Promise<Verdict> {
-  const inMemory = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'rsl-nvm-'));
-  const onDisk = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
+  const memoryFolder = mkdtempSync(
+    join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'rsl-nvm-'),
+  );
+  const diskFolder = mkdtempSync(join(tmpdir(), 'rsl-nvm-'));
   try {
-    return await measure({ inMemory, onDisk }, options.withoutGroups === true);
+    return await measure({ memoryFolder, diskFolder }, options.withoutGroups === true);
   } finally {
-    for (const folder of [inMemory, onDisk]) rmSync(folder, { recursive: true, force: true });
+    for (const folder of [memoryFolder, diskFolder])
+      rmSync(folder, { recursive: true, force: true });
   }
 }
 
 async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdict> {
-  const { inMemory, onDisk } = folders;
-  const program = join(onDisk, 'commits');
+  const { memoryFolder, diskFolder } = folders;
+  const program = join(diskFolder, 'commits');
   const source = fileURLToPath(import.meta.resolve('#assets/nvm-commits.cc'));
   const headers = new URL('native', import.meta.resolve('@rsl/log-nvm/package.json'));
   compile({ sources: [source], output: program, flags: [`-I${fileURLToPath(headers)}`] });
   const rows: Record<string, Record<'native' | 'typescript' | 'file', AppendLatency>> = {};
   console.log('commit latency in nanoseconds:');
   for (const bytes of valueSizes) {
-    const nvm = nvmLog(join(inMemory, `${bytes}`), { bytes: 64 * MiB, assumePmem: true });
+    const nvm = nvmLog(join(memoryFolder, `${bytes}`), { bytes: 64 * MiB, assumePmem: true });
     const row = {
-      native: measureNative(program, inMemory, bytes),
+      native: measureNative(program, memoryFolder, bytes),
       typescript: await measureAppendLatency(nvm, bytes, commitCount),
-      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, fileCommitCount),
+      file: await measureAppendLatency(
+        fileLog(join(diskFolder, `${bytes}`)),
+        bytes,
+        fileCommitCount,
+      ),
     };
     console.log(`${bytes} B`, JSON.stringify(row));
     rows[`${bytes} B`] = row;
@@ -67,8 +74,8 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
   return { isCorrect: true, isFast: targetsMet.native && targetsMet.typescript };
 }
 
-function measureNative(program: string, inMemory: string, bytes: number): AppendLatency {
-  const file = join(inMemory, 'native');
+function measureNative(program: string, memoryFolder: string, bytes: number): AppendLatency {
+  const file = join(memoryFolder, 'native');
   writeFileSync(file, '');
   truncateSync(file, 65 * MiB);
   const output = execFileSync(program, [file, `${bytes}`, `${commitCount}`]).toString();
@@ -79,11 +86,11 @@ function measureNative(program: string, inMemory: string, bytes: number): Append
  * Runs a full replica group on each kind of log, with one command in flight. Returns each group's
  * median latency in µs.
  */
-function measureReplicaGroups({ inMemory, onDisk }: Folders): Record<string, number> {
+function measureReplicaGroups({ memoryFolder, diskFolder }: Folders): Record<string, number> {
   const bench = [...process.execArgv, programPath()];
   const logs = {
-    nvm: ['--log', `nvm:${inMemory}`, '--assume-pmem'],
-    file: ['--directory', onDisk],
+    nvm: ['--log', `nvm:${memoryFolder}`, '--assume-pmem'],
+    file: ['--directory', diskFolder],
     memory: ['--store', 'memory'],
   };
   const flags = ['--in-flight', '1', '--warm-up', '3', '--seconds', '4', '--runs', '1', '--json'];

@@ -49,10 +49,11 @@ async function measure(
   return verdict;
 }
 
-/** Sends INCRs and checks the counter on every replica. A lost SET would be harder to detect. */
+/** Checks that every replica reflects every write. Uses INCR, as a lost SET is hard to detect. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
   await redisBenchmark(await waitForLeaderPort(ports), args, signal);
+  // Without `-r`, redis-benchmark leaves the placeholder in the key name as it is.
   const counters = await Promise.all(
     ports.map((port) => redisCli(port, 'get', 'counter:__rand_int__')),
   );

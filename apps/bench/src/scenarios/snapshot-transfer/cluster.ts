@@ -82,7 +82,7 @@ export class ProxiedCluster {
   }
 
   #optionsFor(id: number): LargeStateReplicaOptions {
-    const pair = this.#pairs.get(id);
+    const pair = this.#pairs.get(id); // Undefined for the follower.
     const routes =
       pair === undefined
         ? Object.fromEntries([...this.#pairs].map(([peer, p]) => [peer, p.toSource.address]))

@@ -34,8 +34,8 @@ const overheadSeconds = 10;
 const slowdownMax = 3;
 /**
  * Limits on memory growth. A source needs memory for its send queues, the chunks being read, and
- * garbage. The follower's limit applies after the snapshot size has been subtracted, so it covers
- * only the overhead per value and the loaded chunks that have not yet been garbage-collected.
+ * garbage. The follower's limit is in addition to the snapshot's size. It allows for the overhead
+ * per value, and for loaded chunks that have not yet been garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
 const cacheEvictionMs = 1_000;
@@ -164,7 +164,7 @@ async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapsh
   const followerPeak = follower.trackPeakMemory();
   const startMs = performance.now();
   const faults = injectFaults(cluster, snapshotBytes);
-  faults.catch(() => {});
+  faults.catch(() => {}); // Avoids an unhandled rejection. The promise is awaited below.
   await follower.rpc.open();
   let transferMs = 0;
   const hasCaughtUp = async (): Promise<boolean> => {

@@ -47,11 +47,12 @@ export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, e
 
 /**
  * Adds `steps` to `work` before an estimate iterates over items. Returns false if the work limit is
- * exceeded, in which case the estimate must skip the iteration.
+ * exceeded, in which case the estimate must skip the iteration. Otherwise the steps also count as
+ * the cost of making the estimate.
  */
 export function tryChargeVisit(work: Work, steps: number): boolean {
   work.itemSteps += steps;
   if (work.stepsLeft < 0) return false;
-  work.scannedItems += steps;
+  work.estimationSteps += steps;
   return true;
 }

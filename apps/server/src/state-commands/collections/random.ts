@@ -37,6 +37,7 @@ function parseCount(args: Args, valuesOption: string | undefined): number {
   if (valuesOption === undefined && args.count > 2) throw new CommandError(syntaxError);
   const count = requireInteger(args.text(1));
   if (count < -int64Max) {
+    // The wording, including its missing word, is copied from Redis.
     throw new CommandError(
       `ERR value is out of range, value must between ${-int64Max} and ${int64Max}`,
     );
@@ -62,6 +63,7 @@ export const planRandom =
       estimate(work) {
         if (!tryChargeVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.pickRandom))
           return;
+        // A copy of the generator predicts the choices of `execute` without changing the state.
         for (const position of draw(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
           if (hasValues) estimateValue(work, items, position);

@@ -33,6 +33,7 @@ function parseScore(text: string, side: Side): Bound {
   const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
   const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
   if (Number.isNaN(score)) throw new CommandError('ERR min or max is not a float');
+  // An exclusive minimum or an inclusive maximum lies after all members that have this score.
   const member = isExclusive === (side === 'min') ? afterAllMembers : '';
   return (members) => members.rankOf({ member, score });
 }

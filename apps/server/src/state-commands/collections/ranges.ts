@@ -59,10 +59,12 @@ function parseOptions(args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
 function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
   const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, implied);
   const [from, to] = [args.text(keyIndex + 1), args.text(keyIndex + 2)];
+  // A reversed range of scores or names is given with its maximum first.
   const findRanks =
     isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
   const members = sortedSetOf(keyspace.find(args.text(keyIndex))) ?? noMembers;
   let { count, first } = findRanks(members);
+  // Apply LIMIT. In a reversed range, the offset and the ranks count from the highest item.
   if (kind !== 'rank') {
     const remaining = offset < 0 ? 0 : Math.max(0, count - offset);
     count = limit < 0 ? remaining : Math.min(limit, remaining);

@@ -26,6 +26,7 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Re
   if (entry === undefined || members === undefined) {
     return replyOnly((reply) => (replyIncludesKey ? reply.nullArray() : reply.array(0)));
   }
+  // The request type is shared with lists. The left end has the lowest scores.
   const isMin = request.end === 'left';
   const count = Math.min(request.count, members.size);
   const selection = { members, first: isMin ? 0 : members.size - count, count };

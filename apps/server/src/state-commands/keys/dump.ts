@@ -122,6 +122,7 @@ function parseOptions(args: Args): Set<string> {
     const option = args.text(i).toUpperCase();
     options.add(option);
     if (option === 'REPLACE' || option === 'ABSTTL') continue;
+    // The only other options are FREQ and IDLETIME, which exclude each other and take a value.
     const isAllowed =
       option === 'FREQ' ? !options.has('IDLETIME') : option === 'IDLETIME' && !options.has('FREQ');
     if (!isAllowed || ++i === args.count) throw new CommandError(syntaxError);

@@ -1,6 +1,4 @@
-/**
- * Helps to write cost estimates, which must not throw even if a command's arguments are invalid.
- */
+/** A helper for cost estimates, which must not throw even if a command's arguments are invalid. */
 import { CommandError, type StateCommand } from '../command.ts';
 
 type Estimate = Exclude<StateCommand['estimate'], string>;

@@ -65,6 +65,7 @@ export function move(_: Keyspace, args: Args): never {
 function checkDatabase(text: string): void {
   const index = requireInteger(text);
   if (index < -(2 ** 31) || index >= 2 ** 31) {
+    // The missing "be" matches Redis's message.
     throw new CommandError(
       'ERR value is out of range, value must between -2147483648 and 2147483647',
     );

@@ -54,10 +54,11 @@ const wholeTable = ({ size }: Keyspace, args: Args): Page => ({
 
 /**
  * Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. If the number of keys
- * alone puts the cost above `stepsAvailable`, saves time by returning the largest possible page
- * without measuring the keys.
+ * alone costs more than `stepsAvailable`, skips measuring their lengths and returns the largest
+ * possible page, which is enough to show that the command is over budget.
  */
 function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page {
+  // Cursor 0 begins a new scan, at the highest index.
   const end = Math.min(parseScanCursor(args.text(0)) || Infinity, keyspace.size);
   const { count, pattern, type } = parseScanOptions(args, 1);
   const countMax = Math.min(count, end, Math.floor(pageStepsMax / stepsPerKey));
@@ -73,7 +74,7 @@ function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page 
 function estimatePage(keyspace: Keyspace, { start, end, pattern }: Page, work: Work): void {
   work.itemSteps += (end - start) * stepsPerKey;
   if (work.stepsLeft < 0) return;
-  work.scannedItems += end - start;
+  work.estimationSteps += end - start;
   let keyBytes = 0;
   for (let i = start; i < end; i++) {
     const key = keyspace.entryAt(i)?.key ?? '';
@@ -101,7 +102,7 @@ function writePage(
 export function estimateRandomKey(keyspace: Keyspace, _: Args, work: Work): void {
   const { entry, skipped } = drawEntry(keyspace, keyspace.random.copy(), work.stepsLeft);
   work.itemSteps += skipped;
-  work.scannedItems += skipped;
+  work.estimationSteps += skipped;
   work.addString(entry?.key);
 }
 

@@ -18,7 +18,7 @@ interface SortRequest {
   source: ReadonlyEntry | undefined;
   byPattern: string;
   getPatterns: string[];
-  isSorted: boolean;
+  shouldSort: boolean;
   isAlpha: boolean;
   isDescending: boolean;
   offset: number;
@@ -43,7 +43,7 @@ function parseRequest(keyspace: Keyspace, args: Args, kind: 'read' | 'write'): S
     source: keyspace.find(args.text(0)),
     byPattern: '#',
     getPatterns: [],
-    isSorted: true,
+    shouldSort: true,
     isAlpha: false,
     isDescending: false,
     offset: 0,
@@ -59,7 +59,8 @@ function parseRequest(keyspace: Keyspace, args: Args, kind: 'read' | 'write'): S
     else if (option === 'STORE' && kind === 'write') request.destination = args.text(i);
     else if (option === 'BY') {
       request.byPattern = args.text(i);
-      request.isSorted &&= request.byPattern.includes('*');
+      // A pattern without `*`, such as `nosort`, turns sorting off.
+      request.shouldSort &&= request.byPattern.includes('*');
     } else if (option === 'LIMIT' && ++i < args.count) {
       request.offset = Math.max(0, Number(requireInteger(args.text(i - 1))));
       request.count = Number(requireInteger(args.text(i)));
@@ -73,16 +74,17 @@ function completeRequest(request: SortRequest): SortRequest {
   if (type === 'string' || type === 'hash') throw new CommandError(wrongType);
   if (request.count < 0) request.count = Infinity;
   if (request.getPatterns.length === 0) request.getPatterns.push('#');
-  if (type !== 'set' || request.isSorted) return request;
-  // A set is unordered, so sort it alphabetically, as Redis does for STORE and in scripts.
-  return { ...request, isSorted: true, isAlpha: true, byPattern: '#' };
+  if (type !== 'set' || request.shouldSort) return request;
+  // No sorting was requested, but a set has no order of its own. Sort it alphabetically, as Redis
+  // does for STORE and in scripts.
+  return { ...request, shouldSort: true, isAlpha: true, byPattern: '#' };
 }
 
 function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): void {
   const { source, byPattern, getPatterns } = request;
   if (source === undefined) return;
   const size = stringCountOf(source);
-  const comparisonsPerItem = request.isSorted ? 32 - Math.clz32(size) : 0;
+  const comparisonsPerItem = request.shouldSort ? 32 - Math.clz32(size) : 0; // About log2(size).
   let lookupSteps = 0;
   for (const { length } of [byPattern, ...getPatterns]) {
     const bytes = size * length + source.itemTextBytes;
@@ -90,7 +92,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   }
   work.itemSteps += lookupSteps + size * comparisonsPerItem;
   if (work.stepsLeft < 0) return;
-  work.scannedItems += lookupSteps;
+  work.estimationSteps += lookupSteps;
   const items = itemsOf(source);
   const bytesMaxOf = (pattern: string, itemCount: number): number => {
     const lengths = items.map((item) => lookUp(keyspace, pattern, item)?.length ?? 0);
@@ -112,7 +114,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
 function sort(keyspace: Keyspace, request: SortRequest, reply: ReplySink): void {
   const { source, destination, getPatterns, offset, count } = request;
   let items = source === undefined ? [] : itemsOf(source);
-  if (request.isSorted) items = sortItems(keyspace, items, request);
+  if (request.shouldSort) items = sortItems(keyspace, items, request);
   else if (request.isDescending) items.reverse();
   const values = items
     .slice(offset, offset + count)
@@ -164,6 +166,7 @@ function parseWeight(weight: string): number {
 
 function itemsOf(source: ReadonlyEntry): string[] {
   const strings = stringsOf(source);
+  // The strings of a sorted set alternate between members and scores.
   return typeOf(source) === 'zset' ? strings.filter((_, i) => i % 2 === 0) : strings;
 }
 

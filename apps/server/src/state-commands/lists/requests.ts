@@ -15,6 +15,7 @@ export interface PopRequest {
   readonly count: number;
 }
 
+/** Returns the entry of the first key that exists. */
 export function findFirst(keyspace: Keyspace, keys: readonly string[]): ReadonlyEntry | undefined {
   for (const key of keys) {
     const entry = keyspace.find(key);

@@ -24,7 +24,7 @@ interface Search {
   readonly key: string;
   readonly item: string;
   readonly from: ListEnd;
-  /** The maximum number of matches. If undefined, it is 1, and LPOS replies without an array. */
+  /** The maximum number of matches. Undefined means 1, and makes LPOS reply without an array. */
   readonly matchesMax?: number | undefined;
   readonly skippedMatches?: number;
   readonly itemsMax?: number;
@@ -54,13 +54,14 @@ function findMatches(
 function estimateSearch(items: ReadonlyList, search: Search, work: Work): number[] {
   const { stepsLeft } = work;
   const { indexes, steps } = findMatches(items, search, stepsLeft);
-  work.scannedItems += steps;
+  work.estimationSteps += steps;
   if (steps <= stepsLeft) {
     work.itemSteps += steps;
     return indexes;
   }
-  // The search stopped at the step limit, so `steps` may be far below its real cost. Assume the
-  // worst case, a full scan.
+  // The search stopped at the step limit, so `steps` may be far below its real cost. Assume a full
+  // scan, but keep the assumed cost within `stepsMax`, so that a guess cannot mark the command as
+  // too costly to retry.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
   work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));
@@ -119,6 +120,7 @@ export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   if (pivot === undefined) return reply.integer(-1);
   checkItemLimit(length + 1);
   const index = args.is(1, 'AFTER') ? pivot + 1 : pivot;
+  // Pop items from the nearer end up to `index`, push the new item, and push them back.
   const end = index < length - index ? 'left' : 'right';
   const entry = keyspace.makeWritable(current);
   const popped: string[] = [];

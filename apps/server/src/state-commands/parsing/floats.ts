@@ -31,6 +31,7 @@ const infinityPattern = /^[+-]?inf(?:inity)?$/i;
 export function parseDouble(text: string): number | undefined {
   if (decimalPattern.test(text)) {
     const value = Number(text);
+    // A result of 0 is an underflow if the text has a nonzero digit before its exponent.
     const isInRange = value === 0 ? !/^[+\-0.]*[1-9]/.test(text) : Number.isFinite(value);
     return isInRange ? value : undefined;
   }
@@ -122,6 +123,7 @@ function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigin
   const top = dividend << BigInt(Math.max(0, scale));
   const bottom = divisor << BigInt(Math.max(0, -scale));
   const quotient = top / bottom;
+  // Adding the quotient's low bit rounds an exact half up only if the quotient is odd.
   return 2n * (top % bottom) + (quotient & 1n) > bottom ? quotient + 1n : quotient;
 }
 

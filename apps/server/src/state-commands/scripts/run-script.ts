@@ -53,17 +53,13 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   }
   const calls = new ScriptCalls(keyspace, findCommand, isReadOnly ? ['no-writes'] : (flags ?? []));
   const stepsBefore = scripts.stepsLeft;
-  const result = runAndCharge(
-    keyspace,
-    [...words, body, String(random.below(2 ** 31))],
-    keyCount,
-    calls,
-  );
+  const seed = String(random.below(2 ** 31));
+  const result = runAndCharge(keyspace, [...words, body, seed], keyCount, calls);
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
-  // Estimate the reply's size. `result` alternates between type names and values, and each type
-  // name stands in for its value's RESP framing.
+  // Estimate the reply's size. `result` alternates between type names and values. The length of a
+  // type name approximates the RESP framing of its value.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {

@@ -11,9 +11,8 @@ import { CommandError, growthBytesMaxOf, matchesArity, type StateCommand } from 
 export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
- * The work charged to a script per call, argument and error, in steps (the unit of its work limit).
- * These costs are added to each command's own estimate. That estimate ignores the number of
- * arguments, and a script can generate many arguments cheaply.
+ * The fixed cost of each call, argument and error, in steps (the unit of a script's work limit).
+ * These costs are added to each command's own estimate, which ignores the number of arguments.
  */
 const costs = { call: 30, argument: 6, error: 60 } as const;
 
@@ -29,13 +28,13 @@ export class ScriptCalls implements ScriptHost {
   readonly #reply = new LuaReplyWriter();
   readonly #keyspace: Keyspace;
   readonly #findCommand: FindCommand;
-  readonly #flags: readonly string[];
+  readonly #scriptFlags: readonly string[];
   #hasWritten = false;
 
   constructor(keyspace: Keyspace, findCommand: FindCommand, flags: readonly string[]) {
     this.#keyspace = keyspace;
     this.#findCommand = findCommand;
-    this.#flags = flags;
+    this.#scriptFlags = flags;
   }
 
   setVersion(version: 2 | 3): void {
@@ -78,8 +77,7 @@ export class ScriptCalls implements ScriptHost {
     if (!matchesArity(command, args.count + 1)) {
       throw new CommandError('ERR Wrong number of args calling Redis command from script');
     }
-    // Admin commands are refused for every caller, because the log does not record the caller's
-    // role.
+    // Refuse admin commands even for an admin, because the log does not record the caller's role.
     if (
       command.flags.includes('noscript') ||
       command.group === 'scripting' ||
@@ -87,7 +85,7 @@ export class ScriptCalls implements ScriptHost {
     ) {
       throw new CommandError('ERR This Redis command is not allowed from script');
     }
-    if (command.kind === 'write' && this.#flags.includes('no-writes')) {
+    if (command.kind === 'write' && this.#scriptFlags.includes('no-writes')) {
       throw new CommandError('ERR Write commands are not allowed from read-only scripts.');
     }
     return command;
@@ -102,7 +100,7 @@ export class ScriptCalls implements ScriptHost {
     if (work.growthBytes === 0) return;
     const { memoryLimits, usedBytes } = this.#keyspace;
     // A script that has begun to write may exceed `bytesMax`, so that it does not fail halfway.
-    const mayOvershoot = this.#hasWritten || this.#flags.includes('allow-oom');
+    const mayOvershoot = this.#hasWritten || this.#scriptFlags.includes('allow-oom');
     const isFull = usedBytes > memoryLimits.bytesMax && !mayOvershoot;
     if (isFull || usedBytes + work.growthBytes > memoryLimits.hardLimitBytes)
       throw new CommandError(outOfMemory);

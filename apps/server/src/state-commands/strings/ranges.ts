@@ -44,6 +44,7 @@ export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): vo
   const end = offset + args.length(2);
   if (offset < 0 || end === offset || end > stateLimits.stringBytesMax) return;
   const { length } = stringOrEmpty(keyspace, args.text(0));
+  // `setRange` makes three passes over the value: it allocates a buffer, fills it, and decodes it.
   work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
   work.growthBytes += withSlack(Math.max(0, offset - length));
 }

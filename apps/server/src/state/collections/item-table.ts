@@ -79,7 +79,7 @@ export abstract class ItemTable<Value> {
     if (this.type === 'hash' && last < smallItemsMax) {
       for (let i = position; i < last; i++) this.#move(i + 1, i);
     } else if (position < last) this.#move(last, position);
-    // Set the length instead of calling `pop`, which does not free capacity once V8 optimizes it.
+    // Shrink the arrays by setting `length`. In optimized code, V8's `pop` never frees capacity.
     if (offsetOf(last) === 0) this.#shards.length--;
     else this.#writableCells(last).length -= cellsPerItem;
     return value;

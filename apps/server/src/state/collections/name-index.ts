@@ -14,9 +14,7 @@ export const indexKeyOf = (name: string): string =>
     ? name
     : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
 
-/**
- * The smallest Map that uses tombstones (see `NameIndex`). V8 rebuilds smaller Maps often enough.
- */
+/** The smallest Map that gets tombstones (see `NameIndex`). V8 often rebuilds smaller Maps. */
 const tombstoneMapSizeMin = 1_024;
 const tombstoneBytes = 200;
 /**
@@ -82,11 +80,12 @@ export class NameIndex<Value = number> {
     tombstones.keys.set(key, key);
     tombstones.bytes += tombstoneBytes + 2 * key.length;
     if (tombstones.bytes <= primary.size * tombstoneBytesPerItem) return;
-    for (const latest of tombstones.keys.values()) {
-      const value = primary.get(latest);
+    // Clean up all tombstones.
+    for (const latestCopy of tombstones.keys.values()) {
+      const value = primary.get(latestCopy);
       // If the key was added again, reinsert it, so that the Map releases its old copy of the key.
-      primary.delete(latest);
-      if (value !== undefined) primary.set(latest, value);
+      primary.delete(latestCopy);
+      if (value !== undefined) primary.set(latestCopy, value);
     }
     this.#tombstones = undefined;
   }

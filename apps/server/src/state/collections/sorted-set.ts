@@ -54,9 +54,9 @@ export class SortedSet extends ItemTable<ScoredMember> {
   }
 
   /**
-   * Returns the number of members whose names sort before `name`. The result is meaningful only if
-   * rank order is also name order, but it must always be the same on all replicas. This method
-   * therefore searches over ranks instead of descending the tree, whose shape varies by replica.
+   * Returns the number of members whose names sort before `name`. This is meaningful only if rank
+   * order is also name order, as when all scores are equal. Even a meaningless result must be the
+   * same on all replicas, so this method bisects the ranks instead of descending the tree.
    */
   rankOfName(name: string): number {
     let [low, high] = [0, this.size];

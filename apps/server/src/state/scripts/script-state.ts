@@ -12,7 +12,7 @@ export const scriptLimits = {
   stepsMax: 400_000,
   /**
    * A run of at most this many steps is *cheap*. Cheap runs are charged to a separate budget of
-   * `cheapBurstStepsMax` steps, until that budget is used up.
+   * `cheapBurstStepsMax` steps. Once that budget is used up, they are charged like other runs.
    */
   cheapStepsMax: 10_000,
   cheapBurstStepsMax: 1_000_000,
@@ -23,9 +23,9 @@ export const scriptLimits = {
 } as const;
 
 /**
- * The highest meter reading at which a script may start, by the cost of its previous run (`unknown`
- * if it has not run). The thresholds are more than `stepsMax` apart, so a script cannot raise the
- * meter enough to block scripts that have a higher threshold.
+ * The highest meter reading at which a script may start, depending on the cost of its previous run
+ * (`unknown` if it has not run). The thresholds are more than `stepsMax` apart, so a script cannot
+ * raise the meter enough to block scripts that have a higher threshold.
  */
 const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;
@@ -107,7 +107,7 @@ export class ScriptState {
     return this.#meter.steps <= startThresholds[lastSteps === 0 ? 'unknown' : lastCost];
   }
 
-  renewAllowance(): void {
+  resetStepsLeft(): void {
     this.stepsLeft = scriptLimits.stepsMax;
   }
 

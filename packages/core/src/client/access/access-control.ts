@@ -12,7 +12,7 @@ export interface Principal {
   /** The name of the user or certificate. Undefined if the listener authenticates nobody. */
   readonly name: string | undefined;
   readonly role: Role;
-  /** The ID stored as the owner of the client's sessions. It is the same on every replica. */
+  /** The ID recorded as the owner of the client's sessions. Every replica derives the same ID. */
   readonly owner: string | undefined;
   /** Aborts when the user is removed, or when its role or password changes. */
   readonly revoked?: AbortSignal;
@@ -85,10 +85,11 @@ export class AccessControl {
       return { name, role, owner: ownerOf('certificate', name) };
     }
     const certificate = 'a client certificate that names a role';
-    const accepted = this.#users === undefined ? certificate : `\`auth\` or ${certificate}`;
-    if (identity === undefined) throw new AuthenticationError(`the replica requires ${accepted}`);
+    const requirement = this.#users === undefined ? certificate : `\`auth\` or ${certificate}`;
+    if (identity === undefined)
+      throw new AuthenticationError(`the replica requires ${requirement}`);
     throw new PermissionDeniedError(
-      `the client's certificate has no role in this group; the replica requires ${accepted}`,
+      `the client's certificate has no role in this group; the replica requires ${requirement}`,
     );
   }
 

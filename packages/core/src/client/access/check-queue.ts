@@ -35,7 +35,7 @@ export class CheckQueue<Check extends QueuedCheck> {
   add(check: Check): Check | undefined {
     const keys = keysOf(check);
     this.#waiting.set(check, keys);
-    for (const key of keys) increase(this.#waitingCounts, key, 1);
+    for (const key of keys) addToCount(this.#waitingCounts, key, 1);
     return this.#waiting.size > this.#lengthMax ? this.#take('worst') : undefined;
   }
 
@@ -47,25 +47,25 @@ export class CheckQueue<Check extends QueuedCheck> {
 
   /** Removes `check` from the queue. Returns false if it was not queued. */
   remove(check: Check): boolean {
-    for (const key of this.#waiting.get(check) ?? []) increase(this.#waitingCounts, key, -1);
+    for (const key of this.#waiting.get(check) ?? []) addToCount(this.#waitingCounts, key, -1);
     return this.#waiting.delete(check);
   }
 
   onFailed(check: Check): void {
     if (this.#failureCounts.size >= failureKeysMax) this.#failureCounts.clear();
-    for (const key of keysOf(check)) increase(this.#failureCounts, key, 1);
+    for (const key of keysOf(check)) addToCount(this.#failureCounts, key, 1);
   }
 
   /**
    * Removes and returns the best- or worst-ranked check. In a tie the newest check is best, because
    * its client is the least likely to give up.
    */
-  #take(end: 'best' | 'worst'): Check | undefined {
+  #take(rank: 'best' | 'worst'): Check | undefined {
     let found: { check: Check; hostLoad: number; userLoad: number } | undefined;
     for (const [check, [hostKey, userKey]] of this.#waiting) {
       const [hostLoad, userLoad] = [this.#loadOf(hostKey), this.#loadOf(userKey)];
       const order = found && (hostLoad - found.hostLoad || userLoad - found.userLoad);
-      if (order === undefined || (end === 'best' ? order <= 0 : order > 0))
+      if (order === undefined || (rank === 'best' ? order <= 0 : order > 0))
         found = { check, hostLoad, userLoad };
     }
     if (found !== undefined) this.remove(found.check);
@@ -77,7 +77,7 @@ export class CheckQueue<Check extends QueuedCheck> {
   }
 }
 
-function increase(counts: Map<string, number>, key: string, by: number): void {
+function addToCount(counts: Map<string, number>, key: string, by: number): void {
   const count = (counts.get(key) ?? 0) + by;
   if (count === 0) counts.delete(key);
   else counts.set(key, count);

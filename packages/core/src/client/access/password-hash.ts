@@ -22,9 +22,7 @@ const passwordBytesMax = 1024;
 export const passwordRule = `1 to ${passwordBytesMax} bytes without a NUL character`;
 export const hashRule = `$scrypt$ln=${costMin}…${costMax},r=8,p=1$SALT$KEY`;
 
-/**
- * Checks the length and rejects NULs. scrypt pads with NULs, so `a\0` would match the hash of `a`.
- */
+/** Checks the length, and rejects NULs because scrypt hashes `a\0` and `a` alike. */
 export const isValidPassword = (password: Uint8Array): boolean =>
   password.length > 0 && password.length <= passwordBytesMax && !password.includes(0);
 

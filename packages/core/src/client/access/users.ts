@@ -78,7 +78,7 @@ interface Entry {
   readonly user: User;
   readonly hash: PasswordHash;
   readonly revocation: AbortController;
-  /** The HMAC of the last credentials that passed scrypt. Random bytes before the first login. */
+  /** The HMAC of the last credentials that passed scrypt, or random bytes until a first login. */
   acceptedDigest: Uint8Array;
 }
 

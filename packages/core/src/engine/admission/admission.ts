@@ -183,9 +183,9 @@ export class Admission {
       .slice(0, this.#options.limits.membersMax)
       .map(({ peer }) => ({ id: peer.id, addresses: {} }));
     const peers = [...dialedPeers, ...inbound];
-    const key = JSON.stringify(peers);
-    if (key === this.#peerListJson) return;
-    this.#peerListJson = key;
+    const peerListJson = JSON.stringify(peers);
+    if (peerListJson === this.#peerListJson) return;
+    this.#peerListJson = peerListJson;
     this.#options.setPeers(peers);
   }
 
@@ -214,6 +214,8 @@ export class Admission {
       this.#receivedRefusals.onDisconnected(id);
     }
     this.#updateReader(id);
+    // The peer list needs an update if the peer is a former member or if any peer is trusted,
+    // because such a peer may be listed only while it is connected.
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
     // Defer `flush`, so that the peer list does not change inside the transport's own event.
     this.#needsFlush = true;
@@ -343,12 +345,13 @@ export class Admission {
     const tracker = this.#tracker;
     if (tracker.membership.number === 0) return;
     const view = this.#context.protocol()?.view;
-    const ids = [...this.connectedReaders.keys()].filter(
+    const membersInContact = [...this.connectedReaders.keys()].filter(
       (id) => this.classesOf(id).has('member') && this.refusalBy(id) === undefined,
     );
-    if (tracker.classify(this.#context.self).has('member')) ids.push(this.#context.self.id);
+    if (tracker.classify(this.#context.self).has('member'))
+      membersInContact.push(this.#context.self.id);
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
-    if (hasLeader || this.#quorum.isMetBy(new Set(ids))) {
+    if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
       if (view?.leader !== undefined) tracker.supersedeSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;

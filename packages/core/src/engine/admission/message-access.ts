@@ -18,7 +18,7 @@ import {
 } from '../../paxos/peer-class.ts';
 
 const members: PeerClasses = ['member'];
-/** Peers that may forward commands. Excludes peers still being added, as that change may fail. */
+/** Peers that may forward commands. Excludes joining peers, which may never become members. */
 const writers: PeerClasses = ['member', 'new-store', 'leaving'];
 const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
@@ -70,8 +70,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
 
-  // The check that a log was not replaced by an older copy of itself. Each peer reports the version
-  // of its own log only, and replies from non-voters are ignored.
+  // Rollback detection, which checks that a log was not replaced by an older copy. Each peer
+  // reports the version of its own log only, and replies from non-voters are ignored.
   'store-version': { from: known, to: known },
   'store-version-reply': { from: members, to: known },
 

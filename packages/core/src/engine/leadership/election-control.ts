@@ -65,8 +65,9 @@ export class ElectionControl {
   }
 
   /**
-   * Resolves when a leader next asks this replica to take over. If an earlier request is still held
-   * back, passes it to the protocol. See `EngineCalls.awaitHandover`.
+   * Resolves when a leader next asks this replica to take over. The request is then held back while
+   * the application consults its `canLead` hook. The application calls this method again when it is
+   * done, which releases the request to the protocol.
    */
   awaitHandover(): Promise<void> {
     this.#releaseHandover();
@@ -84,6 +85,7 @@ export class ElectionControl {
     if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldHandover === undefined) return false;
     const untilMs = this.#context.clock.nowMs() + this.#state.timings.heartbeatMs;
+    // A repeated request replaces the held one, but keeps the original deadline.
     this.#heldHandover = { untilMs, ...this.#heldHandover, input };
     this.#notifyOfHandover = undefined;
     notify?.();

@@ -148,9 +148,9 @@ export class TransferCalls {
   }
 
   /**
-   * True if `leader` fulfills the call. It is not enough that the target already appeared to lead
-   * when the call began, because the target may have crashed. Such a call waits for a new ballot,
-   * or for the target's confirmation in `onReply`.
+   * True if `leader` fulfills the call. If the target already appeared to lead when the call began,
+   * it may in fact have crashed. Such a call waits for a new ballot, or for the target's
+   * confirmation in `onReply`.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;

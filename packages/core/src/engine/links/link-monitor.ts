@@ -37,9 +37,7 @@ class LaneProbes {
 class Link {
   readonly outbound: LaneProbes;
   readonly inbound: LaneProbes;
-  /**
-   * `onTick` converts this flag into `heardAtMs`, which saves reading the clock for each message.
-   */
+  /** `onTick` turns this flag into `heardAtMs`, to avoid reading the clock for each message. */
   wasHeardSinceTick = false;
   heardAtMs = -Infinity;
   /** The send time and round-trip time of the last probe that was echoed on the votes lane. */
@@ -94,6 +92,7 @@ export class LinkMonitor implements LinkView {
     const link = this.#links.get(from);
     if (link === undefined) return;
     link.wasHeardSinceTick = true;
+    // A frame this large may be the one that was incomplete at the last tick.
     if (bytes >= link.partialBytes) link.partialBytes = 0;
   }
 
@@ -133,14 +132,14 @@ export class LinkMonitor implements LinkView {
     link.wasHeardSinceTick = true;
     if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
-    // Ignore an echo with a future timestamp. It answers a probe sent before this replica
-    // restarted.
+    // Ignore an echo with a future timestamp, whose probe was sent before this replica restarted.
     else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
   }
 
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
+    // Each probe is echoed with its own route. An `inbound` probe also gets a `votes` echo.
     if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }

@@ -27,7 +27,7 @@ export class Compatibility {
 
   /**
    * `applicationVersion` is the state machine's version. `local` holds the capabilities that this
-   * replica advertises, where the `groupVersionMax` option may have lowered that version.
+   * replica advertises. The version in `local` is lower if the `groupVersionMax` option caps it.
    */
   constructor(
     self: ReplicaId,

@@ -45,6 +45,7 @@ interface Peer {
 export class DivergenceDetector {
   readonly #self: ReplicaId;
   readonly #peers = new Map<ReplicaId, Peer>();
+  /** Where the local history started at the last comparison. */
   #localFrom: Slot = 0;
   /** A difference with no quorum on either side. Kept even if the member restarts or leaves. */
   #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
@@ -58,7 +59,7 @@ export class DivergenceDetector {
     return this.#peers.get(id)?.history.through ?? 0;
   }
 
-  /** Records a member's reply. `history` is undefined if it was unchanged since `knownThrough`. */
+  /** Records a member's reply. `history` is undefined if nothing is new after `knownThrough`. */
   record(id: ReplicaId, runId: number, history: ChecksumHistory | undefined): void {
     const peer = this.#peers.get(id);
     if (peer?.runId === runId && (history === undefined || history.from <= peer.history.from)) {
@@ -84,14 +85,17 @@ export class DivergenceDetector {
     );
     differing.sort((a, b) => a.difference.slot - b.difference.slot || a.id - b.id);
     const others = differing.map(({ id }) => id);
-    const open = differing.filter(({ difference }) => !this.#isPeerOutvoted(difference, quorum));
-    for (const { difference, history } of open) {
+    const notOutvoted = differing.filter(
+      ({ difference }) => !this.#isPeerOutvoted(difference, quorum),
+    );
+    for (const { difference, history } of notOutvoted) {
       const agreeing = differing.filter((other) => agreeOn(difference, history, other.history));
       if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {
         return divergenceOf('this-replica', difference, others);
       }
     }
-    if (open[0] !== undefined) this.#unresolved = { difference: open[0].difference, others };
+    if (notOutvoted[0] !== undefined)
+      this.#unresolved = { difference: notOutvoted[0].difference, others };
     const unresolved = this.#unresolved;
     if (unresolved !== undefined && !this.#isPeerOutvoted(unresolved.difference, quorum)) {
       return divergenceOf('unknown', unresolved.difference, unresolved.others);

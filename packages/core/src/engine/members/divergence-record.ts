@@ -19,7 +19,7 @@ type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 export class DivergenceRecord {
   readonly #context: Pick<EngineContext, 'persist'>;
   readonly #differences = new Map<Source, RecordedDifference>();
-  /** The last slot whose effects were restored from an earlier run, rather than executed again. */
+  /** The slot of the state that was loaded at startup, or 0 once a snapshot has replaced it. */
   #restoredThrough: Slot = Infinity;
 
   constructor(context: Pick<EngineContext, 'persist'>, inherited: RecordedDifference | undefined) {
@@ -37,8 +37,8 @@ export class DivergenceRecord {
   }
 
   /**
-   * Notes that a snapshot has replaced the restored state, but only if the snapshot is newer. A
-   * state machine that persists its own state does not load a snapshot otherwise.
+   * Records that a snapshot has replaced the restored state. Ignores a snapshot that is not newer,
+   * because a state machine that persists its own state would not load that snapshot.
    */
   onSnapshotInstalled(slot: Slot): void {
     if (slot > this.#restoredThrough) this.#restoredThrough = 0;
@@ -50,6 +50,7 @@ export class DivergenceRecord {
    */
   review(isConfirmed: (after: Slot, slot: Slot) => boolean): void {
     if (this.inherited === undefined) return;
+    // The slots in `(after, slot]` are suspect. `of` is the kind of data that differed.
     const { after, of, slot } = this.inherited;
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.

@@ -22,8 +22,8 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // Use the status reply until the member votes, because only a vote sets `follower.payload`.
-  const isVoting = follower?.payload !== undefined;
+  // Only a vote sets `follower.payload`. Until the member votes, use its status reply instead.
+  const hasVoted = follower?.payload !== undefined;
   // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');
   return {
@@ -33,8 +33,8 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
     slotsOutstanding: isObserver ? 0 : Math.max(0, sentThrough - acceptedThrough),
     lastSend: activity(sentThrough, follower?.sentAtMs),
     lastVote: activity(acceptedThrough, follower?.acceptedAtMs),
-    executedThrough: isVoting ? follower.executedThrough : reported?.executedThrough,
-    votePayload: (isVoting ? follower.payload : reported?.votePayload)?.toString(),
+    executedThrough: hasVoted ? follower.executedThrough : reported?.executedThrough,
+    votePayload: (hasVoted ? follower.payload : reported?.votePayload)?.toString(),
   };
 }
 

@@ -78,7 +78,7 @@ interface Poll {
 const readingLifetimeIntervals = 10;
 /** Reads and commands are refused once a difference is undecided for this many status intervals. */
 const verdictWaitIntervals = 2;
-/** An alarm is raised if batch timestamps are this many `clockSkewMsMax` ahead of the clocks. */
+/** The `time-ahead` alarm's threshold, as a multiple of `clockSkewMsMax`. */
 const timeAheadFactor = 10;
 
 export class MemberMonitor implements GroupView {
@@ -107,8 +107,8 @@ export class MemberMonitor implements GroupView {
   #isStopping = false;
   #skewed: readonly ReplicaId[] = [];
   /**
-   * Why this replica, which is not yet a member, cannot join. It waits one status interval before
-   * it stops, so that the leader can still read its status.
+   * The reason why this replica, which is not yet a member, cannot join. The replica waits one
+   * status interval before it stops, so that the leader can still read its status.
    */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #divergenceCheckedAtMs = -Infinity;
@@ -118,7 +118,7 @@ export class MemberMonitor implements GroupView {
   /** The connected members whose last status reported a full log. */
   readonly #membersWithFullLog = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
-  /** How far the last timestamp was ahead of the local wall clock and monotonic clock. */
+  /** The last batch timestamp minus the local wall clock, and minus the local monotonic clock. */
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
 
@@ -183,6 +183,7 @@ export class MemberMonitor implements GroupView {
     return this.#context.isMember(id) && !this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
   }
 
+  /** True if no quorum of clocks agrees on the time. */
   get isTimeDisputed(): boolean {
     const { clock } = this.#context;
     return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
@@ -200,6 +201,7 @@ export class MemberMonitor implements GroupView {
     );
   }
 
+  /** True if the peer has replied on its current connection. */
   hasStatusOf(id: ReplicaId): boolean {
     return this.#statuses.get(id)?.isCurrent === true;
   }
@@ -277,7 +279,10 @@ export class MemberMonitor implements GroupView {
     return votersWithSpace.length < size && voters.some(isFull);
   }
 
-  /** False while a difference is undecided and this replica has not begun to refuse calls. */
+  /**
+   * Whether ticks may be suspended. During an undecided difference, ticks must continue until the
+   * wait for a verdict times out and the replica starts to refuse calls.
+   */
   get isIdle(): boolean {
     return this.#undecidedSinceMs === undefined || this.#refusesCalls;
   }
@@ -328,8 +333,8 @@ export class MemberMonitor implements GroupView {
     }
     const hadSkewed = this.#skewed.length > 0;
     // Wait for missing clock readings, as after an idle period, before updating the clock alarms.
-    const areClocksDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
-    if (areClocksDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
+    const isClockCheckDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
+    if (isClockCheckDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
       this.#clocksCheckedAtMs = nowMs;
       this.#clockAlarms = this.#checkClocks();
       this.#updateAlarms();
@@ -363,9 +368,9 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // A joining peer ignores our requests until it has a configuration. Its first request shows
-    // that it has one, so repeat our request at once. A peer whose version is too old stops as soon
-    // as it starts to catch up, and the leader needs the peer's status to know why.
+    // Repeat our request as soon as the peer sends its first one. A joining peer neither sends nor
+    // answers requests until it has a configuration. If its version is too old, it stops soon
+    // afterwards, and the leader needs its status to report why.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -454,6 +459,7 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
+  /** True if some member has this ID. Unlike `isMember`, ignores which log the peer has. */
   #hasMemberId(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }

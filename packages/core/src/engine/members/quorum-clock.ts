@@ -43,8 +43,8 @@ export interface ClockReport {
 const wallMsMax = 8.64e15;
 
 /**
- * Reads the wall clock. If the value is out of range and cannot be encoded, returns the monotonic
- * time instead, which makes the clock appear decades behind.
+ * Reads the wall clock. If the value is outside the range that can be encoded, returns the
+ * monotonic time instead, which makes the clock appear decades behind.
  */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();
@@ -91,7 +91,8 @@ export class QuorumClock {
   }
 
   /**
-   * Returns the latest time that a quorum of clocks has reached. Undefined with too few readings.
+   * Returns the latest time that a quorum of clocks has reached, or undefined if there are too few
+   * readings.
    */
   quorumTimeMs(quorum: Quorum, nowMs: number, wallMs: number): number | undefined {
     const offsetMs = quorum.highestReached(

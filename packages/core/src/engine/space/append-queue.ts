@@ -7,7 +7,7 @@ import type { LogRecord } from '../../paxos/log-record.ts';
 import type { LogStore } from '../../ports/log-store.ts';
 
 const retryIntervalMs = 100;
-/** With this many appends waiting for space, the replica must stop producing more. */
+/** With this many appends waiting for space, the replica must stop appending. */
 const waitingAppendsMax = 4_096;
 
 interface Append {

@@ -1,7 +1,7 @@
 /**
- * Compares the log's free space with the reserve that elections need for their writes. A leader
- * stops accepting commands before followers stop voting, so slots in flight can still be decided.
- * Free space is measured only on ticks. Between ticks, the size of each new value is deducted.
+ * Compares the log's free space with the *reserve*, the space kept for the writes of an election. A
+ * leader stops accepting commands before followers stop voting, so slots in flight can still be
+ * decided. Free space is measured on each tick; in between, each new value's size is deducted.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -19,7 +19,7 @@ export class DiskSpaceMonitor {
     this.#reserveBytes = reserveBytes;
   }
 
-  /** Takes a new measurement. Returns true if `isLow` changed. */
+  /** Records a new measurement of the free space. Returns true if `isLow` changed. */
   update(bytesFree: number): boolean {
     return this.#setFree(bytesFree - this.#unappendedBytes);
   }
@@ -35,7 +35,7 @@ export class DiskSpaceMonitor {
   }
 
   /** True if an eighth of the reserve would remain free for promises after writing `bytes`. */
-  fitsInReserve(bytes: number): boolean {
+  leavesRoomForPromises(bytes: number): boolean {
     return this.#bytesFree - bytes >= this.#reserveBytes / 8;
   }
 

@@ -1,4 +1,6 @@
-/** Warns when the log grows large on a replica that has no snapshot layer to truncate it. */
+/**
+ * Warns when the log grows large on a replica that takes no snapshots and so never truncates it.
+ */
 import type { LogStore } from '../../ports/log-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 

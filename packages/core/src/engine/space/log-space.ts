@@ -63,7 +63,7 @@ export class LogSpace {
     if (this.pausesProposals) return true;
     if (!this.isLow && !this.#members.hasReportedFullLog()) return false;
     const view = this.#context.protocol()?.view;
-    if (view?.role === 'phase2') return this.isLow;
+    if (view?.role === 'phase2') return this.isLow; // This replica is the leader.
     return view?.leader !== undefined && this.#members.hasReportedFullLog(view.leader.id);
   }
 
@@ -77,8 +77,9 @@ export class LogSpace {
       // the group does not need this replica. Otherwise use the remaining reserve to help elect a
       // leader and decide the slots already proposed. The group accepts no new commands meanwhile.
       if (!this.#members.isQuorumOutOfSpace(true)) return false;
-      if (kind !== '1b' && !this.#disk.fitsInReserve(bytes)) return false;
+      if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
+    // The values in a 1b use no space yet. `onProposed` counts them if they are proposed again.
     if (kind !== '1b' && this.#disk.consume(bytes)) this.#notifyProtocol();
     return true;
   }
@@ -119,7 +120,8 @@ export class LogSpace {
         ? `the log is full: it uses ${bytesUsed} bytes and has ${bytesFree} free, ` +
           `but ${this.#reserveBytes} are reserved for elections`
         : `the log is full, and a write is waiting for space (${this.appends.rejection.message})`;
-    const message = `${problem}; ${logFullAdvice(this.#growth === undefined)}`;
+    const hasTruncation = this.#growth === undefined;
+    const message = `${problem}; ${logFullAdvice(hasTruncation)}`;
     return { kind: 'log-full', member: this.#context.self.id, message };
   }
 }

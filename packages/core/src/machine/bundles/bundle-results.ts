@@ -10,7 +10,7 @@ import { packTokens } from '../../values/tokens.ts';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
 import { TokenListWriter } from './token-lists.ts';
 
-/** Maps the offset of each failed call in the current slot to its error, which may be encoded. */
+/** The error (or encoded error) of each failed call, by the call's index in the current slot. */
 export type CallFailures = Map<number, RslError | Uint8Array>;
 
 const failedCallTokens = [resultKinds.exception];

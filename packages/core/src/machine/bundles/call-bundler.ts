@@ -74,6 +74,7 @@ export class CallBundler {
   add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
     if (this.#callsInTick === 0) queueMicrotask(this.#endTick);
     this.#callsInTick += 1;
+    // Calls are not bundled while they are traced through the diagnostics channel.
     if (this.#callsInTick <= singleCallsPerTick || commandChannel.hasSubscribers) return undefined;
     // Do not bundle a call that needs a later version. The group may have to reject that call, and
     // it cannot reject only part of a bundle.
@@ -89,10 +90,10 @@ export class CallBundler {
     bundle.tokenWriter.add(tokens);
     bundle.bytes += bytes;
     this.#pendingCalls += 1;
-    return new Promise(this.#awaitResult);
+    return new Promise(this.#addPromiseToBundle);
   }
 
-  readonly #awaitResult = (resolve: Settle, reject: Settle): void => {
+  readonly #addPromiseToBundle = (resolve: Settle, reject: Settle): void => {
     this.#openBundle?.resolves.push(resolve);
     this.#openBundle?.rejects.push(reject);
   };
@@ -100,8 +101,8 @@ export class CallBundler {
   /** Updates `#pendingCallsMax`, and returns whether `target` would accept a full-size bundle. */
   #measureRoom(target: BundleTarget): boolean {
     const { bytes, commands } = target.proposalRoom();
-    // The replica counts each pending bundle as one command. Add those back, because
-    // `#pendingCalls` already counts their calls.
+    // The replica has subtracted one from `commands` for each pending bundle. Undo that, because
+    // `#pendingCalls` already includes the calls in those bundles.
     this.#pendingCallsMax = commands + this.#pendingBundles;
     return bytes >= bundleBytesMax;
   }
@@ -170,7 +171,7 @@ export class CallBundler {
     }
   }
 
-  /** Throws the error of the call at `offset`. */
+  /** Throws the error of the call at `offset`. For an encoded error, `decodeResult` throws it. */
   #throwFailureAt(offset: number): unknown {
     const failure = this.failures.get(offset);
     if (failure instanceof Uint8Array) return this.codec.decodeResult(failure);

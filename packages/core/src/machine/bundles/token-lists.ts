@@ -54,8 +54,9 @@ export function readTokenLists<T>(tokens: readonly unknown[], read: (list: unkno
     position += 1;
     if (typeof prefix !== 'number' || (prefix | 0) !== prefix) throw malformed();
     if (prefix < 0) {
-      list = tokens.slice(position, position - prefix);
-      position -= prefix;
+      const length = -prefix;
+      list = tokens.slice(position, position + length);
+      position += length;
     } else {
       if (list.length > maskedTokensMax || prefix >>> list.length !== 0) throw malformed();
       for (let i = 0, mask = prefix; mask !== 0; i += 1, mask >>>= 1) {

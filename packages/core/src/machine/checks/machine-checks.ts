@@ -13,8 +13,8 @@ import { StateWatch } from './state-watch.ts';
 
 /**
  * To detect changes, the state's entries are copied before each call to the machine. Each call adds
- * `entriesPerCall` to the copying budget, and may copy that many entries even if the budget is used
- * up.
+ * `entriesPerCall` to the copying budget. A call may copy `entriesPerCallMax` entries while the
+ * budget lasts or if it is a handler's first call, and `entriesPerCall` otherwise.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
@@ -24,7 +24,7 @@ const scanBytesPerSlot = 2_048;
 const scanBytesPerCommand = 256;
 const scanBudgetBytesMax = 1024 * 1024;
 
-/** The warnings printed so far, by definition, so that replicas in a process do not repeat them. */
+/** The warnings printed for each machine, so that replicas in a process do not repeat them. */
 const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
 
 /** Maps each object in a state to the `#ownerToken` of the first replica seen to hold it. */
@@ -36,9 +36,7 @@ export class MachineChecks {
    */
   readonly #ownerToken = {};
   readonly #classes: ClassTable;
-  /**
-   * False if the machine defines its own `save`, since its state may then hold caches and handles.
-   */
+  /** False if the machine defines its own `save`. Its state may then hold caches and handles. */
   readonly #isPlainData: boolean;
   readonly #onWarning: (warning: MachineWarning) => void;
   readonly #warned: Set<string>;
@@ -95,9 +93,7 @@ export class MachineChecks {
     return result;
   }
 
-  /**
-   * Runs `wakeAtMs`. Only the first call after each slot is checked, as a leader calls it often.
-   */
+  /** Runs `wakeAtMs`. A leader calls it often, so only the first call after a slot is checked. */
   runWakeAtMs<T>(state: object, read: () => T): T {
     if (this.#isWakeChecked) return read();
     this.#isWakeChecked = true;
@@ -108,8 +104,8 @@ export class MachineChecks {
     const isThorough = this.#entryBudget > 0 || !this.#calledNames.has(name);
     this.#calledNames.add(name);
     const watch = new StateWatch(state, isThorough ? entriesPerCallMax : entriesPerCall);
-    const earned = this.#entryBudget + entriesPerCall - (isThorough ? watch.cost : 0);
-    this.#entryBudget = Math.min(earned, entryBudgetMax);
+    const newBudget = this.#entryBudget + entriesPerCall - (isThorough ? watch.cost : 0);
+    this.#entryBudget = Math.min(newBudget, entryBudgetMax);
     if (!this.#warned.has('shared')) this.#checkOwners(watch.places);
     return watch;
   }
@@ -134,8 +130,8 @@ export class MachineChecks {
   onSlotEnded(state: object, commandCount: number): void {
     this.#isWakeChecked = false;
     if (!this.#isPlainData || this.#warned.has('scan')) return;
-    const earned = this.#scanBudgetBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
-    this.#scanBudgetBytes = Math.min(earned, scanBudgetBytesMax);
+    const newBudget = this.#scanBudgetBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
+    this.#scanBudgetBytes = Math.min(newBudget, scanBudgetBytesMax);
     try {
       while (this.#scanBudgetBytes > 0) {
         this.#scan ??= saveState({ state, version: 1 }, this.#classes);

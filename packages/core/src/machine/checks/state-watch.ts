@@ -48,6 +48,7 @@ export class StateWatch {
   readonly #largeMaps = new WeakMap<object, Copy>();
   readonly #usedEntries: UsedEntry[] = [];
   #hasLargeMaps = false;
+  /** True during `#onUse`, so that its own calls of the patched `get` are ignored. */
   #isRecording = false;
 
   constructor(state: object, entriesMax: number) {
@@ -74,6 +75,7 @@ export class StateWatch {
       const entries = (copy.entries = entriesOf(object));
       if (entries.length > entriesPerUsedValue) propertyCounts.set(object, entries.length / 2);
       this.cost += copy.size ?? entries.length / 2;
+      // Keys and values alternate, so `i - (i % 2)` is the index of the key for item `i`.
       for (let i = 0; i < entries.length; i += 1) this.#add(entries[i], copy, entries[i - (i % 2)]);
     }
   }
@@ -90,6 +92,7 @@ export class StateWatch {
     return this.#copies;
   }
 
+  /** Runs `call`, with `get` and `set` patched to record the entries it uses in large maps. */
   run<T>(call: () => T): T {
     if (!this.#hasLargeMaps) return call();
     const onUse = (map: object, key: unknown): void => this.#onUse(map, key);

@@ -54,6 +54,7 @@ type Persist = Extract<Effect, { kind: 'persist' }>;
 export const persistEffectsIn = (effects: readonly Effect[]): readonly Persist[] =>
   effects.filter((effect) => effect.kind === 'persist');
 
+/** Returns the messages that are sent only once a log write is durable. */
 export const durableSendsOf = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
   persistEffectsIn(effects).flatMap(({ then }) => then);
 

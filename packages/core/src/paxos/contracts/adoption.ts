@@ -1,7 +1,7 @@
 /**
  * Postconditions of phase 1, in which a new leader chooses (*adopts*) a value for each slot,
- * starting at a slot called the *base*. They restate that choice in a simple, unoptimized form. A
- * vote is *lost* if its value is corrupt. The IDs in parentheses refer to rules in
+ * starting at a slot called the *base*. The conditions restate that choice in a simple, unoptimized
+ * form. A vote is *lost* if its value is corrupt. The IDs in parentheses refer to rules in
  * docs/internals/protocol.md.
  */
 import type { Clauses } from '@rsl/contracts';

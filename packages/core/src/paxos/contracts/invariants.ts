@@ -145,6 +145,7 @@ export const stepInvariants = {
     step.before.lease.persistedLeaseMs <= step.after.lease.persistedLeaseMs,
 } satisfies Clauses<StateTransition>;
 
+/** True if the replica leads in the same ballot before and after the step. */
 function sameLeader({ before: { leading: a }, after: { leading: b } }: StateTransition): boolean {
   return a !== undefined && b !== undefined && sameBallot(a, b);
 }

@@ -26,13 +26,13 @@ export const leadClauses = {
   },
   'lead-2 only adopted values are proposed at first (P4)': ({ adoption, nextSlot }) =>
     nextSlot <= adoption.base + adoption.values.length,
-  'lead-3 every adopted value up to a stop is proposed (P4, R9)': (step) =>
-    step.nextSlot === step.adoption.base + step.adoption.values.length || step.stopProposed,
-  'lead-4 the barrier is the last adopted slot (Q1)': (step) =>
-    step.barrier ===
-    ((step.stopProposed ? undefined : step.adoption.reportedThrough) ?? step.nextSlot - 1),
+  'lead-3 every adopted value up to a stop is proposed (P4, R9)': (leader) =>
+    leader.nextSlot === leader.adoption.base + leader.adoption.values.length || leader.stopProposed,
+  'lead-4 the barrier is the last adopted slot (Q1)': (leader) =>
+    leader.barrier ===
+    ((leader.stopProposed ? undefined : leader.adoption.reportedThrough) ?? leader.nextSlot - 1),
   'lead-5 all adopted values are in flight (P4)': ({ adoption, inFlight, nextSlot }) =>
     inFlight === nextSlot - adoption.base,
-  'lead-6 follower watermarks start just below the base (P6)': (step) =>
-    step.followerWatermarks.every((through) => through === step.adoption.base - 1),
+  'lead-6 follower watermarks start just below the base (P6)': (leader) =>
+    leader.followerWatermarks.every((through) => through === leader.adoption.base - 1),
 } satisfies Clauses<NewLeaderState>;

@@ -42,9 +42,7 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
-/**
- * True if `slot` is before the end of this 1b's range. A large promise spans several 1b messages.
- */
+/** True if `slot` is before the end of this 1b's range. A promise may span several 1bs. */
 const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
 /** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */

@@ -72,6 +72,7 @@ function canAcknowledge(state: AcceptorState, ballot: Ballot, base: Slot, throug
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
     if (!voted && !isDecidedIn(state, slot)) return false;
+    // The backlog holds ranges of decided slots, so skip to the end of such a range.
     slot = state.backlog?.endOfRangeAt(slot) ?? slot;
   }
   return true;

@@ -16,7 +16,7 @@ export interface CandidacyOptions {
   readonly others: readonly ReplicaId[];
   /** Application-defined text to include in every 1a. */
   readonly cookie?: string | undefined;
-  /** The ballot of a leader that released its lease, so acceptors need not await its expiry. */
+  /** The ballot of a leader that released its lease. Acceptors need not wait out that lease. */
   readonly releasedLeaseBallot: Ballot;
   /** The maximum total size of the values in one 1b. */
   readonly bytesMax: number;
@@ -77,7 +77,7 @@ export class Candidacy {
 
   #requestNextPart(to: ReplicaId, out: Outbox): void {
     const nextSlot = this.#phase1.nextSlotOf(to);
-    // A 1a can be sent only through `persist`, even if there are no records to write.
+    // Send through `persist` with no records: a 1a must wait until earlier writes are durable.
     if (nextSlot !== undefined) out.persist([], [{ to, message: this.#create1a(nextSlot) }]);
   }
 

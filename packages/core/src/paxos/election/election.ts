@@ -12,9 +12,7 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/**
- * The wait for promises doubles with each consecutive campaign, but stops growing at this count.
- */
+/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
 const campaignsMax = 6;
 
 export class Election {
@@ -115,7 +113,7 @@ export class Election {
     return this.#options.quorum.isMetBy(this.#grants);
   }
 
-  /** True if this replica has not heard from a leader within the minimum election timeout. */
+  /** True if no `hold` is active and no leader was heard within the minimum election timeout. */
   wouldGrantPreVote(nowMs: number): boolean {
     if (nowMs < this.#heldUntilMs) return false;
     return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;

@@ -47,9 +47,7 @@ export class LeadershipTransfer {
   readonly #reconnectedAtMs = new Map<ReplicaId, number>();
   #skewed: readonly ReplicaId[] = [];
   #isDiskFull = false;
-  /**
-   * The minimum time between attempts that `onTick` starts. It doubles with each repeated attempt.
-   */
+  /** The minimum time between attempts that `onTick` starts. It doubles with each retry. */
   #backoffMs: number;
   #attemptedAtMs = -Infinity;
   #running: RunningTransfer | undefined;
@@ -74,6 +72,7 @@ export class LeadershipTransfer {
       timings,
       isDisconnected: (id) => this.#disconnected.has(id),
       isWilling: (follower) => this.#isWilling(follower),
+      // A voter that has just reconnected may still be bound by a lease from before a restart.
       canCampaign: (id, nowMs) =>
         nowMs - (this.#reconnectedAtMs.get(id) ?? -Infinity) >= (lease?.durationMs ?? 0),
       rank: (followers, nowMs) => this.#rank(followers, nowMs),
@@ -97,9 +96,7 @@ export class LeadershipTransfer {
     return this.#attemptContext.learner.dispatchedThrough >= this.#proposer.proposedThrough;
   }
 
-  /**
-   * True during and soon after a handover, when a higher ballot probably comes from the successor.
-   */
+  /** True during and soon after a handover, when a higher ballot is probably the successor's. */
   isInProgress(nowMs: number): boolean {
     if (this.#running?.attempt.hasRelinquishedLease === true) return true;
     return nowMs - this.#resumedAtMs < this.#stallMsMax;
@@ -120,8 +117,7 @@ export class LeadershipTransfer {
 
   /**
    * Handles a request from member `from` to make `to` the leader. If `to` is undefined, the leader
-   * chooses from `among`. A request that cannot start yet is dropped, because the requester
-   * retries.
+   * chooses from `among`. Drops a request that cannot start yet, because the requester retries.
    */
   onRequest(
     request: {

@@ -100,6 +100,7 @@ export class Phase1 {
     for (const promisers of this.#promisersPerLostSlot(best)) {
       if (!this.#quorum.isMetBy(promisers)) return undefined;
     }
+    // If a logged range follows, the adoption is partial, and `reportedThrough` marks it as such.
     const adoption =
       end === Infinity ? this.#adopt(best, 0) : { ...this.#adopt(best, end - 1), reportedThrough };
     ensuresAll(adoptionClauses, () => this.#describeForContracts(adoption, dispatchedThrough));
@@ -117,6 +118,7 @@ export class Phase1 {
     return this.#promises.get(from)?.reports ?? [];
   }
 
+  /** Lists the values from `#base` through at least `lastSlotMin`, and fills gaps with no-ops. */
   #adopt(best: ReadonlyMap<Slot, SingleSlotReport>, lastSlotMin: Slot): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();

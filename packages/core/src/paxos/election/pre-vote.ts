@@ -20,8 +20,8 @@ export class PreVote {
   }
 
   /**
-   * Asks the peers for pre-votes. `ballot` has the highest round seen so far, and the campaign
-   * would use a higher one. Returns true if this replica alone is a quorum.
+   * Asks the peers for pre-votes. `ballot` carries the highest round seen so far; the campaign
+   * itself will use a higher round. Returns true if this replica alone is a quorum.
    */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
     this.#isActive = true;

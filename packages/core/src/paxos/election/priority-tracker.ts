@@ -30,17 +30,21 @@ export class PriorityTracker {
   readonly #histories: ReadonlyMap<ReplicaId, History>;
   readonly #healthySinceMs = new Map<ReplicaId, number>();
   /**
-   * The peers that must not take over, because an operator chose this leader. The value is the
-   * peer's priority, if known. A peer is removed when its priority changes.
+   * The peers that must not take over, because an operator chose this leader. Each peer maps to its
+   * priority, if known, so that the exclusion can end when that priority changes.
    */
   readonly #excludedPeers = new Map<ReplicaId, number | undefined>();
   /**
-   * The last two samples of the leader's `dispatchedThrough`, taken one election timeout apart. A
-   * follower is caught up if it has executed up to the older sample.
+   * The last two samples of the leader's `dispatchedThrough` (the last slot passed to its state
+   * machine), taken one election timeout apart. A follower is caught up if it has executed up to
+   * the older sample.
    */
   #samples = { older: 0 as Slot, newer: 0 as Slot, atMs: -Infinity };
   #lastLeader: ReplicaId | undefined;
-  /** True while a voter with a higher priority is waiting to take over. Ticks must continue. */
+  /**
+   * True while a voter with a higher priority is waiting to take over. The leader must keep its
+   * timer running meanwhile, even if the group is idle.
+   */
   isWaiting = false;
 
   constructor(settings: PaxosSettings, proposer: Proposer, peers: readonly ReplicaId[]) {
@@ -76,6 +80,7 @@ export class PriorityTracker {
 
   /** Called on a follower for each heartbeat of its leader. */
   onHeartbeat(leader: ReplicaId, nowMs: number): void {
+    // Another replica now leads, so an operator's choice of this replica no longer applies.
     if (this.#excludedPeers.size > 0) this.forgetOperatorChoice();
     if (leader !== this.#lastLeader) this.#recordPromotion(leader, nowMs);
     this.#lastLeader = leader;

@@ -75,7 +75,8 @@ export class Succession {
    */
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;
-    willingness.demote(this.#stallDetector.onSteppedDown(nowMs));
+    const demotedUntilMs = this.#stallDetector.onSteppedDown(nowMs);
+    willingness.demote(demotedUntilMs);
     const [successor] = this.#transfer.willingVoters(nowMs);
     out.add({ kind: 'stalled', slot: proposer.oldestUndecided?.[0] ?? 0 });
     if (successor) out.send(successor.id, { kind: 'timeout-now', ballot: proposer.ballot });

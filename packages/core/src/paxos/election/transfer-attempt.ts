@@ -100,8 +100,9 @@ export class TransferAttempt {
     this.#pausedAtMs ??= nowMs;
     const pausedMs = nowMs - this.#pausedAtMs;
     if (pausedMs >= electionTimeoutMsMin) return 'timeout';
-    const isDue = nowMs - (this.#timeoutNowSentAtMs ?? -Infinity) >= heartbeatMs;
-    if (isDue && this.#isDrained(this.#target, pausedMs)) this.#handOver(this.#target, nowMs, out);
+    const isTimeoutNowDue = nowMs - (this.#timeoutNowSentAtMs ?? -Infinity) >= heartbeatMs;
+    if (isTimeoutNowDue && this.#isDrained(this.#target, pausedMs))
+      this.#handOver(this.#target, nowMs, out);
     return undefined;
   }
 
@@ -117,15 +118,16 @@ export class TransferAttempt {
     return choices.find((follower) => this.#isReady(follower, nowMs));
   }
 
+  /** Returns why no target was found, or undefined if the attempt should keep waiting for one. */
   #probeFailure(nowMs: number): TransferFailure | undefined {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
     // If a candidate reports that it cannot lead, wait two heartbeat intervals before giving up.
     // The report may be outdated, because a member polls its `canLead` hook only once per interval.
-    const mayVetoBeStale = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
-    if (mayVetoBeStale && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
+    const mayReportBeStale = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
+    if (mayReportBeStale && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
       return undefined;
-    if (!obstacles.includes(undefined))
-      return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
+    const hasViableCandidate = obstacles.includes(undefined);
+    if (!hasViableCandidate) return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
     if (nowMs - this.#startedAtMs < this.#context.timings.electionTimeoutMsMin) return undefined;
     const isAnyBehind = this.#candidates.some(
       (follower, i) => obstacles[i] === undefined && this.#hasAnswered(follower),
@@ -164,8 +166,8 @@ export class TransferAttempt {
     const { proposer } = this.#context;
     // Announce the latest decisions first, so that the target need not fetch them as leader.
     proposer.announceAll(nowMs, out);
-    // Give up the lease for the rest of the ballot. Followers stop honoring it once they receive
-    // the target's 1a, which may arrive long after this attempt has failed.
+    // Give up the lease for the rest of the ballot, even if this attempt fails. Followers stop
+    // honoring the lease once they receive the target's 1a, which may arrive at any later time.
     proposer.reads?.lease.relinquish();
     const choice = this.isOperatorChoice && { isOperatorChoice: true as const };
     out.send(id, { kind: 'timeout-now', ballot: proposer.ballot, ...choice });

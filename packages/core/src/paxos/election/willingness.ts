@@ -80,8 +80,8 @@ export class Willingness {
       this.#progress = { executedThrough, atMs: nowMs };
     const isBehind = executedThrough < this.#learner.knownThrough;
     if (isBehind && nowMs - this.#progress.atMs < electionTimeoutMsMin) return Infinity;
-    // Wait longer if demoted. This replica was just the leader, so its followers' election timers
-    // may have started later than its own.
+    // Wait longer if demoted. A demoted replica has just stepped down as leader, and its followers'
+    // election timers may have started later than its own.
     if (nowMs < this.#demotedUntilMs) return 2 * electionTimeoutMsMin;
     return isBehind || hasSkewedClock ? electionTimeoutMsMin : 0;
   }

@@ -53,6 +53,8 @@ export class CatchUpScheduler {
       if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;
       this.#preferred = undefined;
     }
+    // Any pending request has timed out by now. Retry at once, unless a different slot is now
+    // missing and there is a leader whose 2a for that slot may still arrive.
     const mayGet2a = pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
     if (mayGet2a && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
       return undefined;

@@ -30,7 +30,7 @@ export class DecidedThroughWriter {
     return this.#writtenThrough >= this.#lastRecordable();
   }
 
-  /** Writes a record after `slotsInFlightMax` new slots or `intervalMs`, whichever comes first. */
+  /** Writes a record after `#intervalSlots` new slots or `intervalMs`, whichever comes first. */
   writeIfDue(nowMs: number, out: Outbox): void {
     const slot = this.#lastRecordable();
     const isDue =

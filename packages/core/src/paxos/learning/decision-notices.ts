@@ -15,8 +15,8 @@ export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
 /**
- * After a tick-long pause in decisions, this many are announced to all followers immediately. Under
- * light load, there may be no further 2a to carry them.
+ * After a tick without decisions, the next decisions, up to this many, are announced to all
+ * followers immediately. Under light load, there may be no further 2a to carry them.
  */
 const immediateNoticesMax = 8;
 
@@ -42,6 +42,7 @@ export class NoticeSchedule {
     this.#decidedAtMs = nowMs;
   }
 
+  /** Makes the decisions up to `through` due for all followers. */
   flush(through: Slot): void {
     this.#dueThrough = through;
   }

@@ -77,7 +77,7 @@ export class LogCatchUp {
   }
 
   /**
-   * Asks for a snapshot if the backlog is waiting for a missing slot. The full log has no room for
+   * Asks for a snapshot if the backlog is waiting for a missing slot. The log is too full to store
    * that slot, but a snapshot needs no log space.
    */
   onDiskFull(out: Outbox): void {
@@ -183,13 +183,13 @@ export class LogCatchUp {
       return proposer.onLearned(nowMs);
     }
     // Write a peer's value even if the slot is in the backlog, as the local copy may be unreadable.
-    const mark = old(() => out.length);
+    const outboxStart = old(() => out.length);
     out.persist([{ kind: 'decided', slot, value }]);
     learner.decide(slot, value);
     acceptor.forget(slot);
     ensures(
       () =>
-        persistEffectsIn(out.since(mark)).some(({ records }) =>
+        persistEffectsIn(out.since(outboxStart)).some(({ records }) =>
           isDecidedRecord(records[0], slot, value),
         ),
       'learn-4 a learned value is written as a decided record (P11)',

@@ -52,9 +52,7 @@ export class ElectionHold {
     return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
   }
 
-  /**
-   * Postpones elections while a slow link delays a heartbeat or a promise. Not called on a leader.
-   */
+  /** On a non-leader, postpones elections while a slow link delays a heartbeat or a promise. */
   onTick(leader: ReplicaId | undefined, nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     const halfTimeoutMs = electionTimeoutMsMin / 2;
@@ -67,11 +65,14 @@ export class ElectionHold {
       this.#election.hold(halfTimeoutMs, nowMs);
   }
 
-  /** True if the leader is in contact with a quorum, counting voters whose links are congested. */
+  /**
+   * True if this leader would be in contact with a quorum, were it not for congested links.
+   * Congestion excuses at most `congestionTimeoutsMax` election timeouts without a quorum.
+   */
   isQuorumDelayed(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
-    const { reads } = this.#proposer;
+    const { reads } = this.#proposer; // Also tracks the last contact with each voter.
     if (!this.#proposer.hasQuorum(congestionTimeoutsMax * electionTimeoutMsMin, nowMs))
       return false;
     const isInContact = (id: ReplicaId): boolean =>
@@ -93,8 +94,7 @@ export class ElectionHold {
       (nowMs - sentAtMs < waitMsMax || links.isCongested(peer));
     if (candidate !== this.#settings.self)
       return isInTransit(candidate, 'outbound') && !links.isSilent(candidate);
-    // Use `filter`, not `some`: `isInTransit` also starts probing the link, so call it for every
-    // peer.
+    // Use `filter`, not `some`: each `isInTransit` call also starts probing that peer's link.
     const awaited = this.#proposer.awaitedPromisers;
     return awaited.filter((id) => isInTransit(id, 'inbound')).length > 0;
   }

@@ -38,8 +38,9 @@ export class TransferTimer {
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // `isInTransit` probes the connection, and returns true until the probe is answered. Its first
-    // result is thus no evidence of a slow transfer, so pause only from the second result on.
+    // Pause by moving the start time forward, but not on the first true result of `isInTransit`.
+    // That call probes the connection and returns true until the probe is answered, so its first
+    // result is no evidence of a slow transfer.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

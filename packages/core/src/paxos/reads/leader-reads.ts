@@ -134,7 +134,7 @@ export class LeaderReads {
 
   #countReplies(round: number): number {
     const others = this.#quorum.voters.filter((m) => m !== this.#self);
-    const selfCount = this.#quorum.voters.length - others.length;
+    const selfCount = this.#quorum.voters.length - others.length; // 1 if this leader is a voter.
     return selfCount + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
   }
 

@@ -13,8 +13,8 @@ export interface LeaseTerms {
 }
 
 /**
- * The leader stops using its lease this much earlier, in case the system was suspended too briefly
- * for a check of the wall clock to detect.
+ * The leader stops using its lease this long before the lease expires. The margin covers a system
+ * suspend that is too short to be detected from the wall clock.
  */
 export const suspendMarginMs = 10;
 

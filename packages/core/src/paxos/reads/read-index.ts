@@ -105,6 +105,7 @@ export class ReadIndex {
     return round !== undefined;
   }
 
+  /** Answers a request with the target slot, or rejects it if `slot` is undefined. */
   #reply(to: ReplicaId, number: number, slot: Slot | undefined, out: Outbox): void {
     if (to === this.#self) this.#localReads.onReply(number, slot);
     else out.send(to, { kind: 'read-reply', number, slot });

@@ -40,6 +40,7 @@ export function checkBounds(usage: ResourceUsage): void {
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     [
       'pendingBytesMax',
+      // A single command is allowed to exceed this limit.
       status.pendingCommands > 1 ? status.pendingBytes : 0,
       limits.pendingBytesMax,
     ],

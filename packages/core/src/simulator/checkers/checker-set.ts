@@ -51,9 +51,10 @@ export class CheckerSet {
       if (!this.changedChecksums.has(executed.checksum))
         this.decisions.onExecuted(id, executed.slot, executed.checksum);
       // Stop comparing digests once a fault has changed a value, because that alters all later
-      // digests of the replica. The checks after `agreement` run only on a slot's first execution.
+      // digests of the replica.
       const comparesDigests = this.changedChecksums.size === 0;
       if (!this.agreement.onExecuted(id, executed, { comparesDigests })) return;
+      // The remaining checks run only for the first replica that executes the slot.
       const quorum = this.decisions.quorumAt(executed.slot);
       this.time.onExecuted(executed, quorum);
       this.versions.onExecuted(executed, quorum);

@@ -181,6 +181,7 @@ export class DecisionChecker {
     if (decided !== undefined) return;
     this.#decisions.set(slot, { ballot, checksum });
     if (valueKindOf(value) === 'stop') this.#onStop(slot, ballot.configuration);
+    // Check the proposals that higher ballots made before this decision became known.
     for (const other of this.#attempts.get(slot) ?? []) {
       if (compareBallots(other.ballot, ballot) > 0)
         this.onProposed(other.ballot, slot, other.checksum);

@@ -35,7 +35,7 @@ interface Highest2b {
 
 export class DurabilityChecker {
   readonly #decisions: DecisionChecker;
-  /** For each ballot, the slots from which its leader has requested votes (`base` in messages). */
+  /** For each ballot, every `base` that its leader has sent. See `#onBase`. */
   readonly #bases = new Map<string, Set<Slot>>();
   readonly #highest2bs = new Map<number, Highest2b>();
   /** The lease duration that each ballot's heartbeats request. */
@@ -146,6 +146,7 @@ export class DurabilityChecker {
     const { disk, snapshotDisk } = disks;
     const bases = this.#bases.get(this.#ballotKey(ballot));
     if (bases === undefined) return;
+    // A 2b does not say where its range starts, so assume the highest base that it could have.
     let base = 0;
     for (const sentBase of bases) if (sentBase <= through + 1) base = Math.max(base, sentBase);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
@@ -178,6 +179,6 @@ const hasVoteRecord = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
     (r) => r.kind === 'vote' && r.slot === slot && sameBallot(r.vote.ballot, ballot),
   );
 
-/** Compares two ballots. `stored` is undefined for a decided value, which supersedes any vote. */
+/** True if `stored` is at least `ballot`, or is undefined, which denotes a decided value. */
 const isSameOrNewer = (stored: Ballot | undefined, ballot: Ballot): boolean =>
   stored === undefined || compareBallots(stored, ballot) >= 0;

@@ -24,7 +24,8 @@ export class MonotonicityChecker {
   onStatus(status: ReplicaStatus, time: TimeChecker): void {
     const { self } = status;
     const previous = this.#previous;
-    // A replica that lost its snapshots is exempt: it restarts at slot 0 with a truncated log.
+    // Check that only executed slots are truncated. A replica that lost its snapshots is exempt,
+    // because it restarts at slot 0 with a truncated log.
     const isInactive = ['non-voter', 'waiting', 'stopped'].includes(status.state);
     const isAwaitingSnapshot = status.executedThrough === 0 && isInactive;
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {

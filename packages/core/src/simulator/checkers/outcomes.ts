@@ -15,9 +15,7 @@ export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
-  /**
-   * Totals for the commands that are too short to hold an ID, and so cannot be tracked one by one.
-   */
+  /** Totals for the commands that are too short to hold an ID, and so cannot be told apart. */
   readonly #withoutId = { mayExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
   unknown = 0;
@@ -69,8 +67,8 @@ export class OutcomeChecker {
 
   onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
     const { code, outcome } = error;
-    // Ignore this error. An undecodable command is recorded as executed when it reaches the state
-    // machine, even though the state machine then rejects it.
+    // This error's outcome is `not-executed`, yet the command may be in `#executed`: the simulator
+    // records a command before the state machine tries to decode it. That is not a violation.
     if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);

@@ -17,7 +17,7 @@ export class ReadChecker {
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
   }
 
-  /** Checks a read of the state as of `slot`. A linearizable result requires `slot >= minSlot`. */
+  /** Checks a read of the state as of `slot`. `minSlot` is the oldest state that it may return. */
   onRead(replica: number, minSlot: Slot, slot: Slot, executedThrough: Slot): void {
     check(slot >= minSlot, () => `stale read at ${replica}: slot ${slot}, expected ${minSlot}`);
     check(executedThrough >= slot, () => {

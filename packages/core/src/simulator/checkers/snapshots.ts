@@ -122,6 +122,7 @@ export class SnapshotChecker {
     if (reason === 'quarantined' && deviationOf(process.stateMachine) !== undefined) return;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
     const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
+    // A gap is acceptable only if every removed snapshot was already corrupt.
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
       const log = `its log starts at ${disk.firstSlot}`;
       return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log} (S6)`;

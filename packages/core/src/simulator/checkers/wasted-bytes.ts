@@ -19,6 +19,7 @@ interface LinkUsage {
 const sentToDistinctRatioMax = 1.5;
 /** Resends allowed on top of the ratio, as a sender needs time to notice that a link is slow. */
 const extraResendsMax = 2;
+/** The offsets of two fields in a frame's *head*, the part before the values. */
 const headChecksumOffset = 4;
 const headLengthOffset = 24;
 
@@ -74,8 +75,8 @@ export class WastedBytesChecker {
       for (const [i, value] of message.values.entries())
         this.#count(link, `slot ${message.fromSlot + i}`, value.bytes.length);
     } else {
-      // Identify forwarded commands and snapshot chunks by the checksum of the frame's head (the
-      // part before the values), which does not change on a resend.
+      // Identify forwarded commands and snapshot chunks by the checksum of the frame's head, which
+      // does not change on a resend.
       this.#count(link, `head ${u32At(bytes, headChecksumOffset)}`, valueBytes);
     }
     link.largestFrameBytes = Math.max(link.largestFrameBytes, valueBytes);

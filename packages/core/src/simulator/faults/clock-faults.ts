@@ -24,9 +24,9 @@ export class ClockFaults {
     this.#context = context;
     this.#checker = checker;
     this.#random = context.random.fork('wrong clocks');
-    // A leader extrapolates a peer's clock reading for ten intervals. The leader's clock may differ
-    // from that reading by `clockSkewMsMax`, and may jump by another `clockSkewMsMax` before the
-    // leader discards the reading.
+    // The tolerance has three parts. A leader extrapolates a peer's clock reading for up to ten
+    // intervals. The leader's clock may differ from that reading by `clockSkewMsMax`. It may also
+    // jump by another `clockSkewMsMax` before the leader discards the reading.
     const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
     this.#toleranceMs = 10 * intervalMs + 2 * timings.clockSkewMsMax + 2;
     checker.timeMsMaxOf = (id) =>
@@ -58,7 +58,8 @@ export class ClockFaults {
   }
 
   /**
-   * Waits for replicated time to catch up with the corrected clocks. Resets it if it is far ahead.
+   * Waits for replicated time to catch up with the corrected clocks. If replicated time is more
+   * than a day ahead instead, resets it.
    */
   async recover(runUntil: RunUntil): Promise<void> {
     const checker = this.#checker;
@@ -112,7 +113,8 @@ export class ClockFaults {
     const { clocks, faultProfile } = this.#context;
     const { machineClock } = process;
     const canBeSuspended = clocks.lease !== undefined && faultProfile.clockJump > 0;
-    if (canBeSuspended && errorMs < machineClock.wallErrorMs) this.#context.crash(process, 20);
+    const isSetBack = errorMs < machineClock.wallErrorMs;
+    if (canBeSuspended && isSetBack) this.#context.crash(process, 20);
     machineClock.wallErrorMs = errorMs;
   }
 }

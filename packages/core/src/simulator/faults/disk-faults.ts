@@ -79,7 +79,7 @@ export class DiskFaults {
     });
   }
 
-  /** Rejects all appends for a while, without warning. The replica must wait, not stop. */
+  /** Suddenly rejects all appends for a while. The replica must wait, not stop. */
   #fillDisk(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;

@@ -121,24 +121,31 @@ export class DivergenceFaults {
 
   async run(): Promise<void> {
     const { advance, endFaults, faultContext, runUntil, statusIntervalMs } = this.#options;
-    const level = faultContext.faultProfile.divergence;
-    if (level === 0) return;
+    const intensity = faultContext.faultProfile.divergence;
+    if (intensity === 0) return;
     this.hasStarted = true;
     const victims = this.#pickVictims();
     if (victims.length === 0) return;
     const kind = this.#random.pick(['other-result', 'other-error', 'value'] as const);
     if (kind === 'value') await this.#changeDecidedValue(victims);
     faultContext.isFaultPhase = true;
-    for (let i = 0; i < 2 * level; i += 1) {
+    for (let i = 0; i < 2 * intensity; i += 1) {
       if (kind !== 'value') this.#proposeDeviation(kind, victims);
       await advance(this.#random.nextInt(1_000));
     }
     endFaults();
     // Give the replicas time to restart and to execute the slots that they have missed.
     await advance((detectionIntervalsMax / 2) * statusIntervalMs);
-    const findPair = (): string | undefined => this.#findDivergentPair();
-    await runUntil('a verdict', () => !findPair(), (detectionIntervalsMax / 2) * statusIntervalMs);
-    check(findPair() === undefined, () => `replicas ${findPair()} keep serving different states`);
+    const findDivergentPair = (): string | undefined => this.#findDivergentPair();
+    await runUntil(
+      'a verdict',
+      () => !findDivergentPair(),
+      (detectionIntervalsMax / 2) * statusIntervalMs,
+    );
+    check(
+      findDivergentPair() === undefined,
+      () => `replicas ${findDivergentPair()} keep serving different states`,
+    );
     await this.#checkReadsAreRefused();
     await this.#checkProgress();
   }
@@ -175,7 +182,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, 20);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Vary `copy` by victim. Keep it to one digit, so that the command's length does not change.
+      // Give each victim a different command. A one-digit `copy` keeps the length unchanged.
       const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));

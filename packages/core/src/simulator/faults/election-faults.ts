@@ -21,6 +21,7 @@ import type { FaultContext } from './fault-context.ts';
 
 /** A veto or an eviction on one process. It lasts at most until the process restarts. */
 interface Refusal {
+  /** The process's start count when the setting was made, to detect a restart. */
   readonly startCount: number;
   /** The member from which votes are withheld. For a veto, the replica's own ID. */
   readonly target: ReplicaId;
@@ -89,8 +90,8 @@ export class ElectionFaults {
   }
 
   /**
-   * Checks that a frame respects its sender's veto and eviction settings. Skips messages that wait
-   * for a log write, because they may have been created before the setting took effect.
+   * Checks that a frame respects its sender's veto and eviction settings. Messages that are sent
+   * after a log write, such as 1b and 2b, are not checked: they may predate the setting.
    */
   checkFrame(sender: SimProcess, to: ReplicaId, frame: Uint8Array): void {
     const { id, startCount } = sender;
@@ -102,11 +103,13 @@ export class ElectionFaults {
       const isSupport = hasKind(frame, 'heartbeat-reply') || hasKind(frame, 'pre-vote-granted');
       check(!isSupport, () => `replica ${id} supported ${to} while it withheld its votes`);
     }
+    // Enforce a veto by the `canLead` hook only if it began before the process last started.
     const isVetoedSinceStart = (this.#hookVetoes.get(sender) ?? Infinity) < startCount;
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;
     check(!hasKind(frame, 'pre-vote'), () => `replica ${id} campaigned while it was vetoed`);
     const message = hasKind(frame, 'heartbeat') ? readMessage(readFrame(frame)) : undefined;
+    // A new leader numbers its heartbeats from 1.
     const startsTerm = message?.kind === 'heartbeat' && message.round === 1;
     check(!startsTerm, () => `replica ${id} began a term while it was vetoed`);
   }

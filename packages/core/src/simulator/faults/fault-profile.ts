@@ -119,8 +119,8 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every run needs frequent fault events, which `insufficientKinds` do not guarantee. Enable
-  // crashes if no other kind is enabled.
+  // Every run needs frequent fault events. The following kinds do not guarantee such events, so
+  // also enable crashes if only these kinds are enabled.
   const insufficientKinds = [
     frameFaultKinds,
     dataLossKinds,

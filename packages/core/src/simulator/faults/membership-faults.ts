@@ -37,9 +37,7 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/**
- * The chance that `onNewConfiguration` destroys a replica is this times the `replicaLoss` level.
- */
+/** The percent chance, per level of `replicaLoss`, that `onNewConfiguration` destroys a replica. */
 const immediateLossPercent = 20;
 /** The delay before a replica is destroyed: just long enough to announce a new configuration. */
 const announceMs = 0.15;

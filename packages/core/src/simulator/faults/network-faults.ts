@@ -33,18 +33,18 @@ export class NetworkFaults {
   deliveryDelays(from: ReplicaId, to: ReplicaId, frame: Uint8Array): readonly number[] {
     const { random, isFaultPhase, faultProfile, allProcesses } = this.#context;
     const sender = allProcesses[from - 1];
-    const blockedMs = sender?.blockedMs ?? 0;
-    if (!isFaultPhase) return [blockedMs + 0.1];
+    const senderPauseMs = sender?.blockedMs ?? 0;
+    if (!isFaultPhase) return [senderPauseMs + 0.1];
     this.#maybeCrashSender(from, frame);
     if (this.isBlocked(from, to)) return [];
     if (random.chance(frameFaultPercent.loss[faultProfile.loss])) {
       this.#context.recordFault('loss', from);
       return [];
     }
-    const delays = [blockedMs + this.#delayMs(from, to)];
+    const delays = [senderPauseMs + this.#delayMs(from, to)];
     if (random.chance(frameFaultPercent.duplicate[faultProfile.duplicate])) {
       this.#context.recordFault('duplicate', from);
-      delays.push(blockedMs + this.#delayMs(from, to));
+      delays.push(senderPauseMs + this.#delayMs(from, to));
     }
     return delays;
   }

@@ -46,7 +46,7 @@ export class TransferFaults {
       to === id && random.chance(70)
         ? replica.campaign({ timeoutMs }).then(() => id)
         : replica.transferLeadership(to, { timeoutMs });
-    const end = this.#watchForHang(caller, `a transfer to ${to}`, timeoutMs);
+    const stopWatching = this.#watchForHang(caller, `a transfer to ${to}`, timeoutMs);
     const onLeader = (leader: number): void => {
       check(leader === (to ?? leader), () => `a transfer to ${to} resolved with ${leader}`);
       // A heartbeat proves that a replica has led. The caller is exempt, because it sends no
@@ -60,7 +60,7 @@ export class TransferFaults {
       check(isExpected, () => `a transfer to ${to} failed with ${String(error)}`);
     };
     const settle = (run: () => void): void => {
-      end();
+      stopWatching();
       this.#checkers.runGuarded(run);
     };
     call.then(
@@ -72,8 +72,8 @@ export class TransferFaults {
   #close(victim: SimProcess): void {
     if (victim.replica === undefined) return;
     this.#context.recordFault('gracefulRestart', victim.id);
-    const end = this.#watchForHang(victim, 'a graceful close', closeMsMax);
-    void victim.close({ transfer: true }).then(end);
+    const stopWatching = this.#watchForHang(victim, 'a graceful close', closeMsMax);
+    void victim.close({ transfer: true }).then(stopWatching);
   }
 
   /**

@@ -30,20 +30,20 @@ export async function proposeBurst(
   limit: number,
 ): Promise<void> {
   const propose = async (bytes: number): Promise<void> => {
-    let code = 'a result';
+    let outcome = 'a result';
     try {
       await turn.proposeOfSize(bytes);
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
-      code = error.code;
+      outcome = error.code;
     }
     // Accept any error for an oversized command. A stopped or overloaded replica may reject the
     // command before checking its size.
     const isUnexpectedOutcome =
-      bytes > limit ? code === 'a result' : code === 'RSL_COMMAND_TOO_LARGE';
+      bytes > limit ? outcome === 'a result' : outcome === 'RSL_COMMAND_TOO_LARGE';
     check(
       !isUnexpectedOutcome,
-      () => `a command of ${bytes} bytes got ${code}, with a limit of ${limit}`,
+      () => `a command of ${bytes} bytes got ${outcome}, with a limit of ${limit}`,
     );
   };
   await Promise.all(sizes.map(propose));

@@ -35,6 +35,7 @@ function generate(
     throw new Finding('test', `The ${kind} generator threw ${showError(cause)}`, { cause });
   }
   const names = namesOf(instance, kind);
+  // A promise is reported as invalid below. Keep it from also causing an unhandled rejection.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
   if (typeof call?.name !== 'string' || hasOtherKey)

@@ -173,8 +173,8 @@ export class MachineChecker {
 
   /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Rename `invariant`. The check of the production build would mistake a call by that name for a
-    // development assertion that was not stripped.
+    // Call `invariant` under another name. The production build is searched for `invariant` calls,
+    // to find development assertions that were not stripped.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const failed = `The invariant failed on replica ${replica} ${when}`;

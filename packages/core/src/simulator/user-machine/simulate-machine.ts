@@ -111,8 +111,8 @@ async function runSeed(
 }
 
 /**
- * Converts the error of a failed run to a `Finding`. A run in which no command executes always ends
- * up here, because it times out waiting for acknowledgements.
+ * Converts the error of a failed run to a `Finding`. A run in which no command executes always
+ * fails, because it times out waiting for acknowledgements.
  */
 function toFinding(cause: unknown, executedCount: number): Finding {
   if (cause instanceof Finding) return cause;
@@ -166,7 +166,7 @@ function createWorkload(generator: AnyOptions['command']): Workload {
   return async (turn) => {
     const { random } = turn;
     const { instance, isMigrated } = turn.stateMachine as CheckedMachine;
-    if (!isMigrated) return;
+    if (!isMigrated) return; // The state still has the shape of an older machine version.
     const next = (): Uint8Array => generateCommand(generator, random, instance);
     const roll = random.nextInt(100);
     // Use short TTLs, so that some sessions expire.
