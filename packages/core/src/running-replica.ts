@@ -177,7 +177,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     application.throwIfClosed();
     application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
-    // A snapshot is being loaded. Wait for the load to end, but not for any particular slot.
+    // While a snapshot is loading, a local read waits for the load, but for no particular slot.
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
@@ -339,8 +339,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, close, engine } = this.#context;
     this.#election.close();
     const { ballot, state } = engine.status();
-    // Hand over leadership. A candidate also hands over, because its phase 1 has deposed the
-    // previous leader.
+    // Hand over leadership. A candidate that has begun phase 1 also hands over, because it has
+    // deposed the previous leader.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
       const handover = engine.call('handOver');
       application.beginClosing();

@@ -36,8 +36,9 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, `open` fails unless the
-   * limit can hold everything that the replica may queue, which is at most 97 MiB.
+   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it stops the
+   * log, so `open` fails unless the limit can hold everything that the replica may queue, which is
+   * at most 97 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */

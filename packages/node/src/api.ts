@@ -207,7 +207,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
    * `Replica.transferLeadership`.
    */
   transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
-  /** Starts an election, and resolves once this node leads; see `Replica.campaign`. */
+  /** Tries to make this node the leader, and resolves once it leads; see `Replica.campaign`. */
   campaign(options?: CallOptions): Promise<void>;
   /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
   setLeaderCookie(cookie: string | undefined): void;

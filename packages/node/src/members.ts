@@ -47,8 +47,8 @@ export interface MembersChangeResult {
   readonly configuration: number;
   /**
    * The members that have not caught up, usually because they are down. Keep any removed members
-   * running until this list is empty. A change that removes a member waits, up to its timeout, for
-   * all members to catch up.
+   * running until these members have caught up. A change that removes a member waits, up to its
+   * timeout, for all members to catch up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }

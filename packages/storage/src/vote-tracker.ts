@@ -6,7 +6,7 @@ import type { Ballot, Slot, VoteBounds } from '@rsl/core/protocol';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
 
 export class VoteTracker {
-  /** Bounds on the votes that were lost from the end of the log. See `LogInfo.lostTail`. */
+  /** Bounds on the votes that may be missing from the end of the log. See `LogInfo.lostTail`. */
   lostTail: VoteBounds | undefined;
   #through: Slot = 0;
   #ballot: Ballot = zeroBallot;
@@ -22,8 +22,8 @@ export class VoteTracker {
   }
 
   /**
-   * Records that votes within `bounds` were lost. Must be called in log order. Only the latest
-   * bounds are kept, because they include any earlier loss.
+   * Records that votes within `bounds` may have been lost. Must be called in log order. Only the
+   * latest bounds are kept, because they include any earlier loss.
    */
   addLostTail(bounds: VoteBounds): void {
     this.lostTail = bounds;

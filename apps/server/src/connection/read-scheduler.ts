@@ -1,6 +1,6 @@
 /**
- * Spreads local reads over turns of the event loop, so that clients cannot starve heartbeats and
- * votes. Each turn has an allowance of *steps*, an abstract unit of work.
+ * Spreads reads that bypass the log over turns of the event loop, so that clients cannot starve
+ * heartbeats and votes. Each turn has an allowance of *steps*, an abstract unit of work.
  */
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { bytesPerStep } from '../state/work.ts';

@@ -13,7 +13,7 @@ export interface SubscriberConnection {
 /** A channel or pattern that has subscribers on this server. */
 export interface Topic {
   readonly id: TopicId;
-  /** All subscribers to this topic, including those whose subscription is not yet confirmed. */
+  /** The subscribers that the topic will have once all pending commands are confirmed. */
   readonly requested: Set<Subscriber>;
   /** The subscribers that receive messages. */
   readonly confirmed: Set<Subscriber>;

@@ -19,7 +19,7 @@ const largeBatchBytes = 64 * 1024;
  */
 const shortRoundTripMs = 2;
 const observationMs = 10_000;
-/** The longest that the next batch is held back. */
+/** After this long, the next pass of the engine's loop no longer holds back the next batch. */
 const waitMsMax = 10;
 
 export interface BatchSize {

@@ -128,7 +128,7 @@ export function createEngine(
   const makePaxos: ProtocolFactory = (membership, restored) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
     // started from an empty state would diverge. This happens only without the snapshot layer,
-    // which fetches a snapshot before it calls this factory.
+    // which clears `isAwaitingSnapshot` and pauses execution until it has loaded a snapshot.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };

@@ -45,8 +45,7 @@ export class Learner {
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // Avoid `Math.max(...keys)`. If an early slot is corrupt, all later slots are in `#decided`,
-    // and their number can exceed the limit on function arguments.
+    // Avoid `Math.max(...keys)`, which fails if the keys exceed the limit on function arguments.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
     this.noteDecidedThrough(this.#backlog.ranges.at(-1)?.through ?? 0);
   }

@@ -549,7 +549,7 @@ export class MultiPaxos implements Protocol {
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logCatchUp.onDecidedHint(from, through);
     if (leader === undefined || this.#isVoter) return;
-    // Keep the leader's cookie (application-defined text), which only heartbeats carry.
+    // Keep the leader's cookie (application-defined text), which a hint does not carry.
     const cookie = this.#leader?.id === leader.id ? this.#leader.cookie : undefined;
     this.#updateLeader({ ...leader, cookie });
   }

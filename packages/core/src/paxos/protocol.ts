@@ -79,8 +79,8 @@ export interface RestoredState {
   readonly isAwaitingAdmission?: boolean;
   /**
    * Set if slots were truncated from the log and no snapshot includes them. In that case nothing
-   * has been executed, regardless of `decidedThrough`, and a snapshot must be fetched before Paxos
-   * starts.
+   * has been executed, regardless of `decidedThrough`, and a layer must load a snapshot before any
+   * slot executes.
    */
   readonly isAwaitingSnapshot?: true;
 }

@@ -38,7 +38,7 @@ function writeProperties(tokens: unknown[], object: object): boolean {
  * in which each key and each value is a single token.
  */
 export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
-  const first = position + 3; // Skip the header: null, the tag and the token count.
+  const first = position + 3; // Skip the header: null, the tag and the item count.
   const count = tokens.length - first;
   if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return undefined;
   if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return undefined;

@@ -75,7 +75,7 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /** Returns false for a vote that was still undecided when the store ID changed. */
+  /** Returns false for an old vote that was not known to be decided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return (
       ballot === undefined || slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)

@@ -58,7 +58,7 @@ export class ChunkQueue {
   /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
-  /** Set while the peer is not known to any group, to limit the memory that such a peer can use. */
+  /** Set to limit the memory used by an unlisted peer, or by a client that has not logged in. */
   usesSmallSlabs = false;
 
   constructor(slabs: SlabPool, firstBytes: number = slabBytes) {

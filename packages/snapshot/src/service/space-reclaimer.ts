@@ -34,7 +34,7 @@ export interface SpaceReclaimerContext {
 
 /**
  * - `measure` reports the size of the newest snapshot, and `verify` checks that it is intact.
- * - `free` deletes the older snapshots, and `free-if-short` does so only if space is low.
+ * - `free` deletes the older and quarantined snapshots. `free-if-short` does so if space is low.
  * - `free-all` is like `free`, but also deletes any partial download.
  */
 type Task = 'measure' | 'verify' | 'free-if-short' | 'free' | 'free-all';

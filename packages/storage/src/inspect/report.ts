@@ -26,7 +26,10 @@ export interface Damage {
 export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
-  /** The log's random ID. Undefined if the header is unreadable or belongs to another segment. */
+  /**
+   * The store ID in the header, which may be an earlier ID of the log. Undefined if the header is
+   * unreadable or belongs to another segment.
+   */
   readonly store: StoreId | undefined;
   /** The file size. */
   readonly bytes: number;

@@ -79,7 +79,7 @@ export class LogSpace {
       if (!this.#members.isQuorumOutOfSpace(true)) return false;
       if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
-    // The values in a 1b use no space yet. `onProposed` counts them if they are proposed again.
+    // Do not count the values in a 1b. They are written only if this replica becomes the leader.
     if (kind !== '1b' && this.#disk.consume(bytes)) this.#notifyProtocol();
     return true;
   }

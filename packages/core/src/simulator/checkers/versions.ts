@@ -37,7 +37,7 @@ export class VersionChecker {
   onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
     check(version === this.version || version <= this.versionMaxOf(quorum), () => {
-      return `the group's version rose to ${version} in slot ${slot}, but a voter lacks it`;
+      return `the group's version rose to ${version} in slot ${slot}, but a voter never had it`;
     });
     this.version = version;
   }
