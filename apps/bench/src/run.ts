@@ -27,7 +27,8 @@ export interface RunOptions {
 export async function runWorkload(options: RunOptions): Promise<WorkloadSummary> {
   const { directory, workload } = options;
   if (workload.server !== undefined) {
-    return summarizeRuns(workload, await measureRuns(options, ''), []);
+    const noTempDir = '';
+    return summarizeRuns(workload, await measureRuns(options, noTempDir), []);
   }
   return withTempDir(directory, async (tempDir) => {
     if (workload.transport === 'rdma') await checkGroupStarts(workload, join(tempDir, 'probe'));

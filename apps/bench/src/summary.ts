@@ -50,7 +50,10 @@ export interface WorkloadSummary extends PerformanceStats {
   readonly percentiles: readonly Percentile[];
   /** The leader's own metrics for the median run. */
   readonly leader: ReplicaMetrics | undefined;
-  /** Runs of the same I/O without consensus, made before and after `runs`. Empty with `--group`. */
+  /**
+   * Runs of the same I/O without consensus, made before and after `runs`. Empty when measuring
+   * external servers (`--group`).
+   */
   readonly baseline: readonly PerformanceStats[];
   /** The median throughput divided by the mean throughput of the baseline. */
   readonly baselineRatio?: number;

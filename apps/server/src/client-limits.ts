@@ -6,8 +6,8 @@ const MiB = 1024 * KiB;
 
 export const defaultClientLimits = {
   /**
-   * The maximum number of regular connections. A connection is *surplus* if it exceeds this limit,
-   * or if the process is short of file descriptors.
+   * The maximum number of regular connections. Further connections are *surplus*, as are those that
+   * arrive while the process is short of file descriptors.
    */
   connectionsMax: 4_096,
   /**
@@ -40,16 +40,15 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. When
-   * more than 8 connections are busy, they share 8 times these limits equally. A connection
-   * executes one bundle at a time, so parsing further ahead gains nothing, and is wasted if the
-   * client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. If n >
+   * 8 connections are busy, each gets 8/n of these limits. A connection executes one bundle at a
+   * time, so parsing further ahead gains nothing, and is wasted if the client gives up.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,
   /** A blocked command, such as BLPOP, fails if more than this much input is queued behind it. */
   blockedInputBytesMax: 4 * MiB,
-  /** The memory of all connections' input, transactions, watched keys and unsent replies. */
+  /** The total memory for all connections' input, transactions, watched keys and unsent replies. */
   bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */
   outputPauseBytes: 1 * MiB,
@@ -59,7 +58,7 @@ export const defaultClientLimits = {
   subscriberBytesMax: 32 * MiB,
   /** The size limit of the queue of published messages that await delivery to subscribers. */
   messageQueueBytesMax: Math.min(64 * MiB, defaultBufferBytesMax()),
-  /** How often a server renews its replicated subscriber counts, so that they do not expire. */
+  /** How often a server reports its subscriber counts to the group, so that they do not expire. */
   subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,

@@ -36,8 +36,9 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
 const resultBytesMax = 64 * 1024 * 1024;
 
 /**
- * The query budget grows by this many *steps* (units of work) per millisecond between queries. That
- * much work takes about a millisecond, which limits costly queries to about half of the CPU time.
+ * How many *steps* (units of work) drain from the query meter per millisecond between queries.
+ * These steps take about a millisecond to run, so costly queries get about half of the CPU time at
+ * most.
  */
 const queryStepsPerIdleMs = 10_000;
 
@@ -49,9 +50,7 @@ export class KeyValueMachine implements StateMachine {
   /** Counts the commands and transactions refused since startup, except during log replay. */
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   #isLive = true; // False during log replay.
-  /**
-   * True once a snapshot or a valid bundle has shown that the data is not another application's.
-   */
+  /** True once a snapshot or a valid bundle has shown that rsl-server wrote the stored data. */
   #isOwnData = false;
   readonly #executor = new BundleExecutor((refusal) => {
     if (this.#isLive) this.refusals[refusal]++;
@@ -60,7 +59,7 @@ export class KeyValueMachine implements StateMachine {
   /** Rate-limits the work of queries, which cannot be deferred to a later event loop turn. */
   readonly #queryMeter = new WorkMeter();
   #lastQueryEndMs = 0;
-  /** The meter for `read`. It is reset before each read, because callers limit their own rate. */
+  /** Limits the work of a single `read`. Limiting the rate of reads is up to the caller. */
   readonly #readMeter = new WorkMeter();
   readonly #readWork = new Work();
   readonly #cursor = new Cursor();
@@ -122,8 +121,8 @@ export class KeyValueMachine implements StateMachine {
       const isWanted = results.isWanted(i);
       this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
       this.#checkCapacity(keyspace.usedBytes);
-      // Check `isWanted` again. If the bundle turned out to be costly, replicas compare a summary
-      // instead of its replies, so the replies may no longer be needed.
+      // Executing the bundle can make `isWanted` false: for a costly bundle, replicas compare a
+      // short summary instead of the replies.
       results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
     this.#isLive = true;
@@ -205,8 +204,8 @@ export class KeyValueMachine implements StateMachine {
 
   /**
    * Throws IncompatibleError if the command is not a bundle, which means that another application
-   * wrote the log. A client cannot cause this error, because a bundle that `commandVersion` cannot
-   * read is refused before it enters the log.
+   * wrote the log. A client cannot cause this error, because malformed bundles are refused before
+   * they enter the log.
    */
   #checkIsOwnData(batch: Batch, index: number): void {
     const [start, end] = [batch.start(index), batch.end(index)];

@@ -6,7 +6,7 @@ import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { type CliActions, createProgram } from '../src/cli/program.ts';
 import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
 import { listFlagsByScope, runnableCommandsOf } from '../src/settings/scopes.ts';
-import { findUnusedVariables, variableOf } from '../src/settings/variables.ts';
+import { unknownVariableWarnings, variableOf } from '../src/settings/variables.ts';
 
 vi.mock('../src/cli/logger.ts');
 
@@ -139,7 +139,7 @@ test('warns of misspelt variables, but not of those that Kubernetes sets', () =>
     RSL_SERVICE_PORT_REDIS: '6379',
     RSL_CLIENT_PORT_6379_TCP_ADDR: '10.0.0.1',
   });
-  expect(findUnusedVariables(flagsByScope).toSorted()).toEqual([
+  expect(unknownVariableWarnings(flagsByScope).toSorted()).toEqual([
     'ignoring RSL_TLS_CRT: no flag has this variable; did you mean RSL_TLS_CERT?',
     'ignoring RSL_YES: --yes must be set for one command, as in RSL_RECOVER_YES',
   ]);

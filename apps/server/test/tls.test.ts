@@ -50,7 +50,7 @@ async function start(settings: Partial<SecuritySettings> = {}) {
   ];
   const files = { tlsCert, tlsKey, tlsCa, allowPlaintext: false, group };
   const security = new ServerSecurity({ ...files, ...settings }, logger);
-  const { acceptor: tls, users } = security;
+  const { tlsAcceptor: tls, users } = security;
   server = await ServerUnderTest.start({}, undefined, { tls, users, logger });
   const { machine, port } = server;
   const connect = (credentials: object = {}): Promise<RedisClient> =>

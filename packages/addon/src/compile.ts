@@ -14,11 +14,11 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** These omit `-march`, so that the binary runs on any CPU of the same architecture. */
+/** `-march` is left out, so that the binary runs on any CPU of the same architecture. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**
- * Runs the C++ compiler once: `$CXX`, which defaults to g++.
+ * Runs the C++ compiler given by `$CXX`, or g++ by default.
  *
  * @throws DeviceUnavailableError if the compiler or a system header is missing.
  */

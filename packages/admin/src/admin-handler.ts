@@ -12,22 +12,21 @@ import { GroupMonitor } from './monitor/group-monitor.ts';
 import { createRegistry } from './prometheus/registry.ts';
 
 /**
- * The monitor of each replica, shared by all its handlers. Two monitors would overwrite each
- * other's reports to the replica's peers.
+ * A monitor exchanges status reports with a replica's peers. All handlers of a replica share one
+ * monitor, because two would overwrite each other's reports.
  */
 const monitors = new WeakMap<object, GroupMonitor>();
 
 /**
  * Returns a request listener that serves `/metrics`, `/livez`, `/readyz`, `/status`, and the
- * dashboard at `/`. Throws RSL_INVALID_OPTION.
+ * dashboard at `/`. Throws RSL_INVALID_OPTION if an argument is invalid.
  *
  * ```js
  * createServer(adminHandler(node)).listen(9401, '127.0.0.1');
  * ```
  *
- * Call it once on every member. The call makes the member report its disk usage, alarms and
- * measurements to its peers until it stops. The HTTP server is responsible for TLS and for limiting
- * connections.
+ * Call it once on every member. From then on, the member reports its disk usage, alarms and
+ * measurements to its peers. The HTTP server is responsible for TLS and for limiting connections.
  */
 export function adminHandler(target: AdminTarget, options: AdminOptions = {}): AdminHandler {
   checkArguments(target, options);

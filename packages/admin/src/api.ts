@@ -16,7 +16,10 @@ export interface AdminTarget {
   readonly members?: Pick<Members, 'add' | 'remove'> | undefined;
   /** The users that may log in with HTTP Basic authentication. */
   readonly users?: Users | undefined;
-  /** Reports when the certificates expire. A node with TLS refuses anonymous requests. */
+  /**
+   * Reports when the certificates expire. If it returns a status, the handler assumes that the node
+   * uses TLS, and refuses anonymous requests.
+   */
   readonly tlsStatus?: (() => TlsStatus | undefined) | undefined;
 }
 
@@ -48,7 +51,7 @@ export interface AdminOptions {
    * allowed. Other names get status 403, which prevents DNS rebinding.
    */
   readonly hosts?: readonly string[];
-  /** The release of your program, up to 64 characters, for the dashboard and `rsl_info`. */
+  /** Your program's version, up to 64 characters, for the dashboard and the `rsl_info` metric. */
   readonly version?: string | undefined;
   /** Receives a line for each action, and for internal errors. Defaults to `stderrLogger`. */
   readonly logger?: Logger;
@@ -59,7 +62,7 @@ export interface AdminHandler {
   (request: IncomingMessage, response: ServerResponse): void;
   /**
    * The `rsl_*` metrics. Register your own metrics here to serve them too, or merge this registry
-   * into yours. The registry omits the process metrics, which `/metrics` serves in addition.
+   * into yours. `/metrics` also serves process metrics, which are not in this registry.
    */
   readonly registry: Registry;
   /** Resolves with the document that `/status` serves. Takes about 1 s if there is no quorum. */

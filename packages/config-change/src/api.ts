@@ -85,7 +85,10 @@ export interface GroupStatus {
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /** The change in progress. A follower may see it begin up to 2 s late, and end 4 s late. */
+  /**
+   * The change in progress. A follower may see its start up to 2 s late, and its end up to 4 s
+   * late.
+   */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

@@ -1,6 +1,7 @@
 /**
- * Tracks `change` calls and caches the group status. This service runs on the application's thread
- * and exchanges messages with the engine, which runs Paxos and may be on a worker thread.
+ * Tracks requests to change the membership, and caches the group status. This service runs on the
+ * application's thread and exchanges messages with the engine, which runs Paxos and may be on a
+ * worker thread.
  */
 import {
   ChangeUnfinishedError,
@@ -48,7 +49,7 @@ interface DeferredCall {
 }
 
 const defaultTimeoutMs = 60_000;
-/** If the replica is not in a group yet, how long a `change` call waits for it to join one. */
+/** How long a `change` call waits for the replica to join a group, if it has none yet. */
 const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
@@ -183,7 +184,7 @@ export class ChangeService implements ApplicationLayer {
     this.#calls.delete(requestId);
   }
 
-  /** Stops a removed replica after `lingerMs`, so that its pending commands can complete. */
+  /** Gives a removed replica `lingerMs` to complete its pending commands, and then stops it. */
   #retire({ membership }: ChangeNotification & { kind: 'retired' }): void {
     const { clock, logger } = this.#context;
     const ids = membership.members.map(({ id }) => id);
@@ -201,7 +202,7 @@ export class ChangeService implements ApplicationLayer {
 
 function noGroupError(): IllegalChangeError {
   const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
-  // The rule requires a change to be based on the latest configuration, and there is none.
+  // A change must be based on the newest configuration, and this replica has no configuration.
   return new IllegalChangeError('follows-the-newest', reason);
 }
 

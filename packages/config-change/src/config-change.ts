@@ -22,7 +22,10 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
-  /** Called `lingerMs` before a removed replica stops. Use it to send clients to other replicas. */
+  /**
+   * Called on a removed replica, which stops `lingerMs` later. Use it to send clients to other
+   * replicas.
+   */
   readonly onRetired?: () => void;
 }
 

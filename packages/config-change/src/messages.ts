@@ -10,7 +10,7 @@ export const changeChannel = 17;
 /** The name of the reconfiguration layer (plug-in), as replicas report it to their peers. */
 export const changeLayerName = 'config-change';
 
-/** Identifies a `change` call within one replica. */
+/** Identifies a call of the `change` API within one replica. */
 export type ChangeRequestId = number;
 
 /** The sender is in configuration `number` and has every slot up to `through`. */
@@ -53,7 +53,10 @@ export type ConfigMessage =
    * with `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
    */
   | ({ readonly kind: 'poll' } & ReplicaPosition)
-  /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
+  /**
+   * The sender can serve slots up to `through`. `ballot` is the leader's ballot. Its `proposer` is
+   * 0 if no leader is known.
+   */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
   /**
    * Tells a removed member that its log is no longer needed: all members of configuration `number`

@@ -34,7 +34,7 @@ export class ContractViolation extends Error {
   }
 }
 
-/** A predicate on `T`, or a pair in which `holds` is checked only if `when` returns true. */
+/** A predicate on `T`, optionally with a condition under which it applies. */
 export type Clause<T> =
   | ((subject: T) => boolean)
   | {
@@ -47,17 +47,17 @@ export type Clause<T> =
 /** A table of clauses about one function or state, keyed by contract description. */
 export type Clauses<T> = Readonly<Record<string, Clause<T>>>;
 
-/** Checks a precondition, unless `when` returns false. */
+/** Checks a precondition. The check is skipped if `when()` is false. */
 export function requires(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('requires', holds, contract, when);
 }
 
-/** Checks a postcondition, unless `when` returns false. */
+/** Checks a postcondition. The check is skipped if `when()` is false. */
 export function ensures(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('ensures', holds, contract, when);
 }
 
-/** Checks an invariant, which must hold between state changes, unless `when` returns false. */
+/** Checks an invariant between state changes. The check is skipped if `when()` is false. */
 export function invariant(holds: () => boolean, contract: string, when?: () => boolean): void {
   if (CONTRACTS) check('invariant', holds, contract, when);
 }

@@ -33,9 +33,10 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
   /**
-   * The replicas to ask for the group's configuration (membership). This replica trusts them while
-   * it has no configuration or cannot reach the members that it knows. A new replica with no
-   * `peers` trusts the first group that contacts it. This list never changes the membership.
+   * The replicas to ask for the group's configuration (membership). This replica trusts their
+   * answers as long as it has no configuration or cannot reach the members that it knows. A new
+   * replica with no `peers` trusts the first group that contacts it. This list never changes the
+   * membership.
    *
    * If a member is unreachable at the address stored in the configuration, the replica also tries
    * the address listed here, so a group can restart after its addresses have changed. To store the
@@ -52,16 +53,17 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * replica. Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
    *
    * The replica records the slots in its log, so it still skips them after a restart without this
-   * option. Slots more than `slotsInFlightMax` past the end of the log are not remembered. Listing
-   * a slot that the replica's snapshot shows as executed fails with RSL_INVALID_OPTION.
+   * option. The exception is a slot more than `slotsInFlightMax` past the end of the log, which may
+   * be a typo. If the replica's snapshot shows that a listed slot was executed, startup fails with
+   * RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
   readonly unskip?: readonly Slot[];
   /**
-   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each layer wraps the layers
-   * listed after it, and needs a distinct `channel` number. All members need the same layers,
-   * except while a rolling restart adds a layer; see docs/guide/upgrades.md.
+   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Layers wrap the protocol like
+   * middleware, with the first one outermost. Each needs a distinct `channel` number. All members
+   * need the same layers, except while a rolling restart adds a layer; see docs/guide/upgrades.md.
    */
   readonly layers?: readonly Layer[];
   /**
@@ -91,8 +93,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 }
 
 /**
- * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if
- * wall clocks account for any time that a machine was paused. Read docs/decisions/0013-leases.md
+ * Options for leader leases. Leases are safe only if no clock drifts by more than `drift`, and if a
+ * host's wall clock keeps advancing while the host is paused. Read docs/decisions/0013-leases.md
  * before use.
  */
 export interface LeaseOptions {
@@ -169,7 +171,7 @@ export interface PeerStatus {
 export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
   readonly role: 'voter' | 'observer';
-  /** The highest application version that the member allows. Undefined until it has replied. */
+  /** The member's `groupVersionMax`. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
   /** The member's election settings, up to `statusIntervalMs` old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
@@ -218,10 +220,10 @@ export interface PeerReport {
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
-   * - `diverged`: the results or state of `member` differ from a quorum's. A replica also raises
+   * - `diverged`: `member` differs from a quorum in its results or state. A replica also raises
    *   this alarm about itself if the replicas differ and no quorum agrees on one state. It then
    *   rejects reads and new commands with RSL_DIVERGED.
-   * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
+   * - `clock-skew`: `member` and a quorum disagree on the time by more than `clockSkewMsMax`.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
    *   machine sees) follows one of the slower clocks.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
@@ -269,7 +271,7 @@ export interface ReplicaStatus {
   readonly reason: { readonly code: string; readonly message: string } | undefined;
   /** The active alarms. Normally empty. */
   readonly alarms: readonly Alarm[];
-  /** The versions and the size limit that the group runs with, as of `executedThrough`. */
+  /** The group's protocol version, application version and payload limit at `executedThrough`. */
   readonly settings: GroupSettings;
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
@@ -287,7 +289,9 @@ export interface ReplicaStatus {
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
-  /** The replicas from `peers` or `bootstrap`, dialed until this replica has a configuration. */
+  /**
+   * The replicas from `peers` or `bootstrap`, which are contacted until a configuration is known.
+   */
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
@@ -347,7 +351,7 @@ export interface ReplicaMetrics {
   readonly logReadBytes: Distribution;
   /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
-  /** The duration of each turn (one pass of the protocol's loop) that includes a timer tick. */
+  /** The duration of a turn (one pass of the protocol's loop), sampled at each timer tick. */
   readonly turnUs: Distribution;
   /** How late each of those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
   readonly turnDelayUs: Distribution;
@@ -533,8 +537,8 @@ export interface ExecutedSlot<C = Uint8Array> {
   readonly timeMs: number;
   /**
    * The commands in execution order; a resent command appears only where it was executed. Empty if
-   * the slot only advanced time or updated sessions, is listed in `skip`, or holds a deposed
-   * leader's discarded batch. Commands given as raw bytes may be retained but not modified.
+   * the slot only advanced time or updated sessions, is listed in `skip`, or was ignored because it
+   * came from a deposed leader. If the commands are raw bytes, you may keep but not modify them.
    */
   readonly commands: readonly C[];
 }
@@ -604,10 +608,10 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * For an existing group, resolves with `already-bootstrapped`. However, if the group still has
    * its first configuration and `members` contradicts it, rejects with RSL_ALREADY_BOOTSTRAPPED.
    *
-   * If `members` or `peers` lists any other replica, a replica with an empty log trusts only the
-   * listed replicas. If all of them have lost their logs and no other replica answers, they create
-   * a second group. To prevent this after adding members, list at least one member that would not
-   * lose its log together with this replica.
+   * A replica with an empty log learns whether the group exists from the other replicas in
+   * `members` and `peers`, if any are listed. If they have all lost their logs too, they may create
+   * a second group, even though members that were added later still have the data. To prevent this,
+   * list at least one member that is unlikely to lose its log together with this replica.
    */
   bootstrap(
     members: readonly PeerAddress[],
@@ -657,7 +661,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   setMetadata(metadata: string | undefined): void;
   /**
    * Resolves with the last report of each other member, even one that is now down, and of each
-   * connected replica that is joining. Sends no message. Rejects with RSL_CLOSED.
+   * connected replica that is joining. Sends no message. Rejects with RSL_CLOSED if this replica
+   * has stopped.
    */
   peerReports(): Promise<readonly PeerReport[]>;
   /** Returns the current status. Also works after the replica has stopped. */
@@ -668,7 +673,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   histograms(): ReplicaHistograms;
   /**
    * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
-   * resources: unlike a listener for `stopped`, it does not count as handling a failure.
+   * resources. Unlike a `stopped` listener, a listener on this signal does not prevent a failure
+   * from becoming an uncaught exception.
    */
   readonly ended: AbortSignal;
   /**

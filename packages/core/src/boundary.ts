@@ -2,7 +2,7 @@
  * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
  * transport. The *application* runs the state machine and serves callers. On one thread they call
  * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
- * *layer* is a plug-in (e.g. snapshots) with a part on each side; its *channel* identifies it.
+ * *layer* is a plug-in (e.g. snapshots) with a part on each side, identified by a `channel` number.
  */
 import type { PeerReport, ReplicaHistograms, ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
@@ -74,7 +74,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
-  /** True if a command, a read or a stream of executed slots may be waiting for a slot. */
+  /** True if any caller or client may be waiting for another slot to execute. */
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
@@ -122,7 +122,7 @@ export interface EngineCalls {
     members: readonly PeerAddress[],
     timeoutMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** Updates the given application-defined values, which later protocol messages carry. */
+  /** Sets the leader cookie or the vote payload to include in future protocol messages. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   peerReports(): Promise<readonly PeerReport[]>;

@@ -19,7 +19,7 @@ export interface DiagnosticSource {
   readonly replica: ReplicaId | undefined;
 }
 
-/** The context of the tracing channel `rsl:command`, which surrounds each `propose`. */
+/** A message on the tracing channel `rsl:command`: one call of `propose`. */
 export interface CommandMessage extends DiagnosticSource {
   /** The command's name in `defineMachine`. Undefined if the command has no name. */
   readonly name: string | undefined;
@@ -30,7 +30,7 @@ export interface CommandMessage extends DiagnosticSource {
   readonly error?: unknown;
 }
 
-/** The context of the tracing channel `rsl:read`: a replica's `barrier` or a client's `query`. */
+/** A message on the tracing channel `rsl:read`: a replica's `barrier` or a client's `query`. */
 export interface ReadMessage extends DiagnosticSource {
   /** The query's name in `defineMachine`. Undefined for a barrier or a query without a name. */
   readonly name: string | undefined;
@@ -48,7 +48,7 @@ export interface SlotMessage extends DiagnosticSource {
   readonly durationMs: number;
 }
 
-/** A message on `rsl:leadership`: the replica has emitted the event whose name is in `state`. */
+/** A message on `rsl:leadership`: the replica has emitted `leading`, `recovered` or `following`. */
 export interface LeadershipMessage extends DiagnosticSource {
   readonly state: 'leading' | 'recovered' | 'following';
   /** Undefined if no leader is known. */
@@ -101,8 +101,8 @@ const without = (alarms: readonly Alarm[], otherAlarms: readonly Alarm[]): reado
   alarms.filter((alarm) => !otherAlarms.some((other) => isSameAlarm(alarm, other)));
 
 /**
- * Publishes a replica's events on the channels. `prepare` returns a function that publishes an
- * event, so that subscribers run only after the protocol has finished handling its current input.
+ * Publishes a replica's events on the channels. Subscribers must not run while the protocol is
+ * handling an input, so `prepare` returns a function that publishes the event later.
  */
 export class ReplicaDiagnostics implements EventObserver {
   readonly #source: DiagnosticSource;

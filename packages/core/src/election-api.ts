@@ -8,9 +8,9 @@ export interface LeaderCandidate {
 }
 
 /**
- * The options that control who leads. The `canLead` and `acceptLeader` hooks run on the calling
- * thread, once per heartbeat interval, and may be asynchronous. The replica never waits for a hook.
- * If a hook is slow, throws or rejects, its previous answer remains in effect.
+ * The options that control who leads. The `canLead` and `acceptLeader` hooks run once per heartbeat
+ * interval, on the thread that started the replica, and may be asynchronous. The replica never
+ * waits for a hook. If a hook is slow, throws or rejects, its previous answer remains in effect.
  */
 export interface ElectionOptions {
   /**
@@ -35,7 +35,7 @@ export interface ElectionOptions {
 
 /**
  * Changes the election settings of this replica only, until it restarts. Each method resolves once
- * the change is in effect, and rejects with RSL_INVALID_OPTION or RSL_CLOSED.
+ * the change is in effect. The possible errors are RSL_INVALID_OPTION and RSL_CLOSED.
  */
 export interface ElectionControls {
   /** Replaces the `priority` option. */
@@ -51,8 +51,8 @@ export interface ElectionControls {
    * replaces the previous one, so `[]` restores the votes. Members that `acceptLeader` refuses get
    * no votes either way. If the list includes this replica, the replica is vetoed.
    *
-   * A leader that is left without a quorum steps down and cannot be elected again. A leader that
-   * still has a quorum keeps leading.
+   * A leader that is left without a quorum steps down, and cannot be elected while the votes are
+   * withheld. A leader that still has a quorum keeps leading.
    */
   withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void>;
   /**

@@ -11,7 +11,8 @@ import type { Logger } from './ports/logger.ts';
 
 /**
  * The events reported by the two sides of a replica: the engine, which runs the protocol, and the
- * application, which runs the state machine. `error` is derived from `stopped`.
+ * application, which runs the state machine. Neither side reports `error`, which is emitted when a
+ * `stopped` event carries a failure.
  */
 export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
   /** All active alarms of one side. Published through `node:diagnostics_channel` only. */

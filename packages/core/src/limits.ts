@@ -6,7 +6,7 @@ const MiB = 1024 * KiB;
 /** The part of a network frame reserved for headers, as opposed to the Paxos values it carries. */
 export const frameOverheadBytes = 64 * KiB;
 
-/** Every replica handles a command of this size, whatever its limits are. */
+/** Every replica can replicate a command of this size, even if its `commandBytesMax` is lower. */
 export const alwaysFitsBytes = frameOverheadBytes / 2 - KiB;
 
 /** The limits that the `limits` option can set. Each is an integer from 1 to its stated maximum. */
@@ -108,8 +108,8 @@ export const defaultPrimaryLimits: PrimaryLimits = {
 
 /** The highest value of each primary limit. */
 export const highestLimits: PrimaryLimits = {
-  // A Paxos value is no larger than the sum of these two limits. They are low enough that one log
-  // append can hold the largest value plus `logQueueBytesMax`.
+  // A Paxos value is at most `commandBytesMax + batchBytesMax`. One log append must be able to hold
+  // the largest value plus `logQueueBytesMax`.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
   // A batch stores its number of segments (runs of commands from one replica) in 16 bits. In the
@@ -165,9 +165,9 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     // Large enough for a follower to catch up faster than the group advances, but capped because a
     // large reply delays the frames behind it.
     replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
-    // At least `sendQueueBytesMax`, whatever limits the replicas have. A leader never has more than
-    // that in flight to a follower, so a slow disk on the follower delays 2a messages but does not
-    // cause them to be dropped.
+    // Always at least `sendQueueBytesMax`, which is the most that a leader has in flight to a
+    // follower. A follower with a slow disk can therefore queue all 2a messages instead of dropping
+    // some.
     logQueueBytesMax: 4 * pipelineBytesMax,
     // A new leader needs space to write new votes for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
@@ -191,7 +191,7 @@ export function clientConnectionLimitsOf({
   return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
 }
 
-/** The default limits, including the derived limits, which cannot be passed as options. */
+/** The defaults of all limits. Not valid as the `limits` option, which excludes derived limits. */
 export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The default timings, in milliseconds of a monotonic clock. */
@@ -199,9 +199,9 @@ export const defaultTimings = {
   /** How often a busy replica checks its timers. An idle replica sleeps until its next deadline. */
   tickMs: 10,
   heartbeatMs: 50,
-  /** A follower campaigns after a random 100% to 200% of this time without leader contact. */
+  /** A follower campaigns after a random wait of 1 to 2 times this long without leader contact. */
   electionTimeoutMsMin: 300,
-  /** A pre-vote that reaches no quorum is retried after a random 100% to 200% of this time. */
+  /** A pre-vote that reaches no quorum is retried after a random wait of 1 to 2 times this long. */
   candidateTimeoutMsMin: 200,
   /** A new leader campaigns again after this long without progress in fetching decided slots. */
   learnStallMs: 2_000,

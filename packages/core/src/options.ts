@@ -38,6 +38,7 @@ export const skippedSlotsMax = 1_024;
 
 export interface SkipOptions {
   readonly skip: ReadonlySet<Slot>;
+  /** Slots to stop skipping, to correct an earlier `skip` option. */
   readonly unskip: ReadonlySet<Slot>;
 }
 
@@ -49,7 +50,10 @@ export interface Support {
   readonly layers: readonly string[];
   /** Whether a layer truncates the log. This field is not sent to peers. */
   readonly truncatesLog?: boolean;
-  /** The initial application-defined text that the replica sends while it campaigns or leads. */
+  /**
+   * Application-defined text that the replica sends while it campaigns or leads.
+   * `Replica.setLeaderCookie` can replace it later.
+   */
   readonly leaderCookie?: string | undefined;
 }
 
@@ -292,7 +296,7 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
 
 const pipelineAdvice = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
 const fixedSizeAdvice =
-  'it fits every command and batch, so set only commandBytesMax or batchBytesMax';
+  'it is large enough for any command or batch, so set only commandBytesMax or batchBytesMax';
 
 /** The advice for a user who sets a derived limit, which is fixed or computed from others. */
 const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {

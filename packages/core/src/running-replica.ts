@@ -173,11 +173,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkCallOptions(options);
     const { application } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    // Even a local read must fail on a replica that has stopped, because it may have diverged.
+    // Even a local read must fail if the replica has stopped, since divergence may have stopped it.
     application.throwIfClosed();
     application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
-    // While a snapshot is loading, a local read waits for the load, but for no particular slot.
+    // A local read waits for the snapshot to finish loading. A barrier at slot 0 does just that.
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
@@ -220,7 +220,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     if (signal === undefined) return outcome;
     return new Promise((resolve, reject) => {
       // An abort rejects the promise, but the attempt continues until its deadline, because the
-      // members may already have accepted the group.
+      // members may already have agreed to create the group.
       const message = 'bootstrap was aborted, but may still create the group';
       const onAbort = (): void =>
         reject(new OutcomeUnknownError(message, { cause: signal.reason }));
@@ -344,7 +344,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
       const handover = engine.call('handOver');
       application.beginClosing();
-      // Ignore errors: the call fails only if the engine stops first, and `stopped` reports why.
+      // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
       await handover.catch(() => {});
     }
     engine.stop();

@@ -35,8 +35,8 @@ import { checkOptionNames } from './suggest.ts';
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
  * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
- * With `runtime` (see `Runtime`), the replica shares a transport with replicas of other groups.
- * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open.
+ * With the `runtime` option, the replica shares a transport with replicas of other groups. Rejects
+ * with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,

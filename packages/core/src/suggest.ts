@@ -1,8 +1,8 @@
-/** Detects misspelled names, and suggests corrections for error messages. */
+/** Builds the "did you mean" hints in error messages about misspelled names. */
 import { closest, distance } from 'fastest-levenshtein';
 import { InvalidOptionError } from './errors/errors.ts';
 
-/** Returns a hint with the most similar known name or, if none is close, with all of them. */
+/** Suggests the known name that is closest to `name`. If none is close, lists all known names. */
 export function suggestName(name: string, known: readonly string[]): string {
   if (known.length === 0) return 'none are defined';
   const lowerCase = known.map((candidate) => candidate.toLowerCase());
@@ -19,8 +19,8 @@ export function suggestName(name: string, known: readonly string[]): string {
 export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
 
 /**
- * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. `prefix`
- * is put before the key in the message, as in `limits.`.
+ * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. For
+ * nested options, `prefix` (such as `'limits.'`) precedes the key in the message.
  */
 export function checkOptionNames(options: unknown, known: object, prefix = ''): void {
   if (typeof options !== 'object' || options === null) {

@@ -65,8 +65,8 @@ export class FileLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // Report the log position as of `open`. Peers detect a log restored from an old backup by its
-    // lower position, which later appends could hide.
+    // Peers detect a log restored from an old backup by its low position. Report the position as of
+    // `open`, because appends since then may have raised it.
     return { ...this.info(), position: this.#positionAtOpen };
   }
 
@@ -80,7 +80,7 @@ export class FileLogStore implements LogStore {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
     requires(isRange, 'file-8 a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
-    return this.#components.descriptors.run(() => this.#reader.read(from, to, bytesMax));
+    return this.#components.descriptorWaiter.run(() => this.#reader.read(from, to, bytesMax));
   }
 
   truncate(before: Slot): void {
@@ -118,7 +118,7 @@ export class FileLogStore implements LogStore {
       created,
       firstSlot,
       lastSlot,
-      bytesUsed: bytesUsed + pool.bytesUsed,
+      bytesUsed: bytesUsed + pool.spareBytes,
       bytesFree: pool.bytesFree,
       damaged: this.#state.lost.damagedSlots(firstSlot),
       lostTail: this.#state.votes.lostTail,
@@ -142,7 +142,7 @@ export class FileLogStore implements LogStore {
 
   async #close(): Promise<void> {
     const { appender, lock } = this.#components;
-    this.#components.descriptors.stop();
+    this.#components.descriptorWaiter.stop();
     await appender.drain();
     try {
       await closeLogComponents(this.#components);

@@ -36,17 +36,16 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, exceeding it stops the
-   * log, so `open` fails unless the limit can hold everything that the replica may queue, which is
-   * at most 97 MiB.
+   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, it would stop the log,
+   * so `open` rejects a limit that the replica could exceed. 97 MiB is always enough.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
   /**
-   * After this much idle time, the log writes a marker to prove that its last write was synced. The
-   * marker lets recovery tell later corruption of that write from a write that a crash interrupted.
-   * 1 to 60,000 ms. Defaults to 100.
+   * After this much idle time, the log writes a marker to prove that its last write was synced. If
+   * that write is damaged later, recovery then knows that it is corrupt, and was not merely
+   * interrupted by a crash. 1 to 60,000 ms. Defaults to 100.
    */
   readonly syncMarkerDelayMs?: number;
   /**

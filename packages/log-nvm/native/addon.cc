@@ -128,8 +128,9 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
   /**
-   * Commits a change, on the thread pool if the callback `done` is given. The arguments are
-   * records, recordsBytes, head, firstSlot, retained?, retainedLength and done?.
+   * `commit(records, recordsBytes, head, firstSlot, retained, retainedLength,
+   * done)` commits a change. `retained` may be undefined. Runs on the thread pool if the callback
+   * `done` is given.
    */
   Napi::Value commit(const Napi::CallbackInfo& info) {
     rsl::Change change;

@@ -35,7 +35,7 @@ __attribute__((target("clflushopt"))) inline void evict(char* line, const char* 
   for (; line < end; line += 64) _mm_clflushopt(line);
 }
 
-/** Flushes the cache lines of a range. The range is durable after the next `drain`. */
+/** Flushes the cache lines of a range. The range is durable after the next fence (`drain`). */
 inline void flushLines(Flush instruction, void* from, std::size_t length) {
   const auto address = reinterpret_cast<std::uintptr_t>(from);
   char* line = static_cast<char*>(from) - address % 64;

@@ -1,5 +1,5 @@
 // Slice-by-8 checksums: CRC-64/XZ for the metadata that recovery relies on, and CRC-32 (as in zlib)
-// for values, whose checksum the leader has already computed.
+// for values. Values use CRC-32 because they arrive with that checksum already computed.
 #pragma once
 #include <array>
 #include <cstddef>

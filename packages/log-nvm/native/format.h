@@ -42,7 +42,7 @@ struct Superblock {
 
   bool verifies() const {
     constexpr std::uint64_t bytesMax = std::uint64_t{1} << 52;
-    // Reject other versions here, before opening the log writes to it in this version's format.
+    // Reject other format versions. Opening a log writes to it, which would mix the formats.
     return magic == layout::magic && version == layout::formatVersion &&
            checksum == checksumOf(*this, 0) && ringBytes > 0 &&
            ringBytes % layout::lineBytes == 0 && ringBytes < bytesMax && retainedBytes < bytesMax;

@@ -41,7 +41,7 @@ class Guard {
   static void onBusError(int signal, siginfo_t* info, void* context) {
     if (jumpTarget != nullptr) siglongjmp(*jumpTarget, 1);
     // The signal arose outside `tryRun`, so pass it to the previous handler. If there was none,
-    // restore the previous action. The faulting instruction then runs again and kills the process.
+    // uninstall this handler. The faulting instruction then runs again and kills the process.
     if ((previous.sa_flags & SA_SIGINFO) != 0)
       previous.sa_sigaction(signal, info, context);
     else if (previous.sa_handler == SIG_DFL || previous.sa_handler == SIG_IGN)

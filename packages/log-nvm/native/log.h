@@ -174,8 +174,8 @@ class Log {
    *
    * Normally both commit words select the same header. They differ after a crash between the two
    * stores, or if one word is corrupt or stale. The newer header is then used if either word
-   * selects it, because a word is stored only after its commit is durable. The older header is
-   * never used as a fallback.
+   * selects it, because a word is stored only after its header and records are durable. The older
+   * header is never used as a fallback.
    */
   bool readHeader() {
     Header headers[2];
@@ -241,7 +241,7 @@ class Log {
 
   // --- The ring
 
-  /** Visits a range of the ring as one part of the device, or as two parts if it wraps around. */
+  /** Calls `visit` once for a range of the ring, or twice if the range wraps around. */
   template <class Visit>
   bool forEachPart(std::uint64_t position, std::uint64_t length, Visit visit) const {
     const std::uint64_t ringAt = retainedAt(2);  // The ring follows retained areas 0 and 1.

@@ -30,8 +30,8 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /**
-   * If set, this entry is not an append, but replaces the log's identity record (the store ID and
-   * the end marker). The function builds the new record once all earlier commits have finished.
+   * If set, this entry is not an append: it replaces the identity record, which holds the store ID
+   * and the end marker (see below). Called once all earlier commits have finished.
    */
   readonly buildIdentity?: () => NvmIdentity;
 }

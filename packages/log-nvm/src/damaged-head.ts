@@ -3,8 +3,8 @@
  * one. This is safe if both conditions hold:
  *
  * - Every slot is either included in a snapshot or has a record after the damage.
- * - The end marker was written after the damaged records. The marker holds a separate copy of the
- *   promise and other metadata.
+ * - The log's *end marker*, a separate copy of the promise and other metadata, was written after
+ *   the damaged records.
  */
 import type { LogRecord, OpenContext, Slot } from '@rsl/core/protocol';
 import type { Gap } from './identity.ts';
@@ -36,7 +36,7 @@ export async function discardDamagedHead(
   const firstSlot = Math.max(committed.firstSlot, snapshotSlot + 1);
   const range = { ...committed, head: damageEnd, firstSlot };
   const state = readRing(path, native, { identity, records }, range);
-  // Every later slot must still have a record. A record whose value is corrupt is enough.
+  // Every slot from `firstSlot` on must still have a record with an intact header.
   const neededThrough = Math.max(end.votes.through, highestSlot);
   for (let slot = firstSlot; slot <= neededThrough; slot += 1)
     if (state.find(slot) === undefined && !state.lostValues.isDamaged(slot)) return false;

@@ -56,7 +56,7 @@ class RingInspector {
     await this.#flush(head);
     for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#area.identity.gaps)) {
       if (gap !== undefined) {
-        // A gap is a range whose records were lost. Visit the metadata that replaces them.
+        // A gap is a range whose records were lost. Visit the metadata that was restored for it.
         forEachRestoredRecord(gap, onRecord);
         await this.#flush(from);
         continue;
@@ -81,9 +81,9 @@ class RingInspector {
     if (isSlotRecord(header)) return this.#addValue(memory, header, position);
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
-    // Skip promises made before the log's ID last changed (at position `lifeFrom`). A new ID makes
-    // the replica a new acceptor.
-    if (record.kind !== 'promise' || position >= this.#area.identity.lifeFrom)
+    // Skip promises from before the store ID last changed, which made the replica a new acceptor.
+    const { lifeFrom: idChangePosition } = this.#area.identity;
+    if (record.kind !== 'promise' || position >= idChangePosition)
       this.#addMetadata(record, position);
   }
 
@@ -95,12 +95,12 @@ class RingInspector {
 
   #addValue(memory: ByteView, header: RecordHeader, position: number): void {
     const { checksum, isValueCorrupt, length: bytes, slot } = header;
-    const { formerThrough, lifeFrom } = this.#area.identity;
+    const { formerThrough: decidedAtIdChange, lifeFrom: idChangePosition } = this.#area.identity;
     const ballot = ballotOf(memory, header);
-    // A vote cast before the log's ID changed implies no promise. It remains valid only if its slot
-    // was decided by then, which is true of the slots up to `formerThrough`.
-    const isFormerVote = ballot !== undefined && position < lifeFrom;
-    if (!isFormerVote || slot <= formerThrough)
+    // A vote cast before the store ID changed implies no promise. It remains valid only if its slot
+    // was decided by then.
+    const isFormerVote = ballot !== undefined && position < idChangePosition;
+    if (!isFormerVote || slot <= decidedAtIdChange)
       this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
     if (isValueCorrupt)
       this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`);
@@ -115,7 +115,7 @@ class RingInspector {
 
   /**
    * Passes the collected records to the visitor. Unlike a file log, the ring does not record where
-   * an append ends, so the visitor is called once per chunk read instead of once per append.
+   * an append ends, so the records are grouped by chunk instead of by append.
    */
   async #flush(offset: number): Promise<void> {
     const records = this.#batch;

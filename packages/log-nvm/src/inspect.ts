@@ -10,11 +10,11 @@ import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { openExistingLog } from './offline.ts';
 import { checkIdentity } from './open-log.ts';
 
-/** A locked log. Each method works like the function of the same name in @rsl/log-file. */
+/** A locked log. The `…Log` methods work like the functions of the same name in @rsl/log-file. */
 export interface LockedNvmLog {
   /** Reports the stored state and any damage. Offsets are positions in the ring buffer. */
   inspectLog(options?: InspectLogOptions): Promise<LogReport>;
-  /** Opens the decided prefix for `replay`. It can be read until the lock is released. */
+  /** Opens the decided slots for `replay`. They can be read until the lock is released. */
   openDecidedLog(options?: DecidedLogOptions): Promise<DecidedLog>;
   /**
    * Opens the log for disaster recovery, treating its last votes as decided. This is safe only if

@@ -8,15 +8,15 @@ export const layout = {
   magic: 0x474f_4c56_4e4c_5352n,
 
   // The file has two headers, and the 8-byte *commit word* says which one is current. The
-  // superblock and the commit word are stored twice (A and B). Each of these six structures has its
-  // own page, so that a media error affects only one of them.
+  // superblock and the commit word each have two copies, A and B. Every header and copy has its own
+  // page, so that a media error affects only one of them.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
   header1At: 0x3000,
   commitWordBAt: 0x4000,
   superblockBAt: 0x5000,
-  /** The start of the two metadata areas, which hold the state that survives truncation. */
+  /** The start of the two metadata areas, whose contents are retained when the log is truncated. */
   retainedAt: 0x6000,
 
   /** The size of a CPU cache line. Every record in the ring buffer is aligned to it. */

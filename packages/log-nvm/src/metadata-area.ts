@@ -31,8 +31,8 @@ export function encodeMetadataArea(
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
   writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
-  // If the contents are too large, omit `identity.end`, which is used to repair a damaged log. This
-  // is safe: a log that then loses its last records fails to open instead of being repaired.
+  // If the contents are too large, omit `identity.end`, the record of where the log ends. This is
+  // safe: a log that then loses its last records fails to open instead of being repaired.
   if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
     return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;

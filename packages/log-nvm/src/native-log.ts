@@ -1,7 +1,7 @@
 /**
  * The TypeScript interface of the native addon. A log is a ring buffer of records from `head` to
- * `tail`, plus a metadata area (the "retained area") for the state that survives truncation. A
- * position is a byte offset that keeps growing, instead of restarting, when the ring wraps around.
+ * `tail`, plus a metadata area for the state that survives truncation. A position is a byte offset
+ * that keeps growing, instead of restarting, when the ring wraps around.
  */
 import { loadAddon } from '@rsl/addon';
 
@@ -15,7 +15,7 @@ export interface NativeLog {
   open(): NativeStatus;
   /** Returns the log's bounds as of the last commit. */
   readState(): CommittedState;
-  /** Returns the metadata area, or undefined if it is corrupt. */
+  /** Returns the metadata area, which is retained across truncations, or undefined if corrupt. */
   readRetainedArea(): Uint8Array | undefined;
   /**
    * Atomically appends `records` and sets `head`, `firstSlot` and, if given, `metadata`. If `done`
@@ -31,9 +31,9 @@ export interface NativeLog {
     done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records in [from, to), marks any corrupt values, and returns the byte count. If
-   * the first record does not fit, returns its size as a negative number. If the first record's
-   * header is corrupt, returns 0.
+   * Copies whole records in [from, to), and returns the byte count. Sets a flag in each copied
+   * record whose value is corrupt. If the first record does not fit, returns its size as a negative
+   * number. If the first record's header is corrupt, returns 0.
    */
   scan(from: number, to: number, into: Uint8Array): number;
   /** Copies the value of the record at `position`. Returns false if the record is corrupt. */

@@ -84,7 +84,8 @@ export class NvmLogStore implements LogStore {
       }
       const record = readRecord(memory, header);
       // Skip promises from before the last `changeStoreId`, which made this replica a new acceptor.
-      const isObsoletePromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
+      const { lifeFrom: idChangePosition } = state.identity;
+      const isObsoletePromise = record?.kind === 'promise' && position < idChangePosition;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });
   }
@@ -101,8 +102,7 @@ export class NvmLogStore implements LogStore {
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
-      // A damaged slot's latest value is corrupt and has no intact replacement. Fail the read,
-      // rather than return an older vote.
+      // If the slot's latest value is corrupt, fail rather than return an older vote.
       if (lostValues.isDamaged(slot)) throw this.#corruptValueError(slot, 0);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;

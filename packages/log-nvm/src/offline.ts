@@ -55,7 +55,7 @@ export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): N
       if (record !== undefined) visit?.(record);
     };
     for (const { from, to, gap } of splitAtGaps(state, identity.gaps)) {
-      // A gap is a range whose records were lost. Visit the records that replace them.
+      // A gap is a range whose records were lost. Visit the metadata records saved in their place.
       if (gap !== undefined) {
         forEachRestoredRecord(gap, collect);
         continue;
@@ -90,6 +90,7 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
       // `origin` is the ID of the log's original file, so a log in any other file is a copy. Update
       // `origin` only if this log is the original. A copy must stay detectable, because another
       // replica may be voting with the original.
+      // The result 'files' means that the two IDs belong to different files.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
@@ -122,7 +123,7 @@ function copyRecords(
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // Clear the flag that reading sets on a corrupt value. Its checksum still reveals the damage.
+    // `readChunks` flags corrupt values. Clear that flag; the checksum still reveals the damage.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });

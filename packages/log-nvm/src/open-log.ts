@@ -115,8 +115,9 @@ async function readOrRepairRing(
 
 /**
  * Repairs a ring that is unreadable from position `from` to its tail, and returns whether it did.
- * The range is durably replaced with the records of the end marker, which is a separate copy of the
- * promise and other metadata. The marker must have been written at the current tail.
+ * The repair needs the *end marker*, a separate copy of the promise and other metadata records.
+ * Those records durably replace the unreadable range, but only if nothing was appended after the
+ * marker was written.
  */
 function repairLostTail(
   path: string,

@@ -23,8 +23,8 @@ export interface NvmLogOptions {
   readonly assumePmem?: boolean;
   /**
    * Declares that the file was moved here rather than copied. A replica stops voting if its log
-   * appears to be a copy, and this option prevents that. Unsafe if a replica has voted using the
-   * original file, or another copy, since this file was made. Defaults to false.
+   * appears to be a copy, and this option prevents that. Unsafe if, after this file was made, a
+   * replica voted using the original file or another copy. Defaults to false.
    */
   readonly moved?: boolean;
 }

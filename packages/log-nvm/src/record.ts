@@ -1,6 +1,7 @@
 /**
  * Encodes records for the ring buffer of the persistent-memory log: a header of one cache line,
- * then the value, padded to whole lines. The addon fills in each header's position and checksum.
+ * then the value, padded to whole lines. The native addon later fills in two header fields: the
+ * record's position and the checksum of the header itself.
  */
 import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
@@ -107,16 +108,16 @@ function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8
     case 'lease':
       return writeSlot(view, at, record.leaseMs);
     default:
-      writeChecksum(view, at, crc32(value));
+      writeValueChecksum(view, at, crc32(value));
   }
 }
 
 function writeSlot(view: DataView, at: number, slot: number, checksum = 0): void {
   setUint53(view, at + layout.slotAt, slot);
-  writeChecksum(view, at, checksum);
+  writeValueChecksum(view, at, checksum);
 }
 
-export function writeChecksum(view: DataView, at: number, checksum: number): void {
+export function writeValueChecksum(view: DataView, at: number, checksum: number): void {
   view.setUint32(at + layout.checksumAt, checksum, true);
 }
 

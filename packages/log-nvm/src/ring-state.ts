@@ -1,7 +1,9 @@
 /**
- * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. The
- * log has a random *store ID*. When that ID changes, the replica becomes a new acceptor.
- * `identity.lifeFrom` is the byte position at which the current ID took effect.
+ * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit.
+ *
+ * The log has a random *store ID*, which identifies the replica as an acceptor. Changing the ID
+ * discards the promise and the undecided votes. Records at or after the byte position
+ * `identity.lifeFrom` were written under the current ID.
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
@@ -22,11 +24,11 @@ interface Span {
   readonly from: number; // The byte position of the first record.
   /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
-  /** The metadata (such as the promise) to save if the records before this span are reclaimed. */
+  /** The log's metadata, such as the promise, as it was at the start of this span. */
   metadata: readonly LogRecord[];
 }
 
-/** A possible head (start) of the log, and the metadata to save from the records before it. */
+/** A possible head (start) of the log, and the log's metadata as of that position. */
 export type RingHead = Pick<Span, 'from' | 'metadata'>;
 
 export class RingState {
@@ -117,8 +119,8 @@ export class RingState {
   }
 
   /**
-   * Records that the value at `position` is corrupt. If the index points to another record for the
-   * slot, tells `lostValues` about that intact record too, because it may replace the lost one.
+   * Records that the value at `position` is corrupt. If the slot also has an intact record, reports
+   * that record to `lostValues`, which decides whether it makes up for the loss.
    */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
@@ -179,8 +181,8 @@ export class RingState {
 
   /** Returns the identity record with an end marker for the current tail. */
   identityWithEndMarker(): NvmIdentity {
-    // Omit `decided-through`. If the log lost a slot's decided value, restoring that record could
-    // mark a surviving older vote as decided.
+    // Omit `decided-through`. If the log lost a slot's decided value but kept an older vote for
+    // that slot, restoring `decided-through` could make the older vote look decided.
     const packed = packRecords(
       this.#metadata.records().filter(({ kind }) => kind !== 'decided-through'),
     );

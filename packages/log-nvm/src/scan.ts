@@ -79,9 +79,10 @@ export function scanRing(
 }
 
 /**
- * Visits the metadata records that replace a gap's lost records. Recovery ignores a promise that
- * precedes a change of the log's ID, and such a change may lie within the gap. These records must
- * still apply, so they are reported at the gap's last position.
+ * Visits the metadata records, such as the promise, that replace a gap's lost records.
+ *
+ * They are reported at the end of the gap, in case the log's ID changed within the gap. At an
+ * earlier position, recovery would discard the promise as belonging to the old ID.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,

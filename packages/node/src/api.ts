@@ -99,9 +99,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly listen?: string;
   /**
    * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`.
-   * This option is rejected if `transport` or `clients` is a custom factory. With a custom
-   * transport, use `clients: { tls }` to secure the clients. With a custom listener, use
-   * `transport: { tls }` to secure the peers.
+   * This option is rejected if `transport` or `clients` is a custom factory. If `transport` is
+   * custom, secure the clients with `clients: { tls }`. If `clients` is custom, secure the peers
+   * with `transport: { tls }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */
@@ -209,7 +209,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
   /** Tries to make this node the leader, and resolves once it leads; see `Replica.campaign`. */
   campaign(options?: CallOptions): Promise<void>;
-  /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
+  /** Sets the text that other members see while this node leads; see `Replica.setLeaderCookie`. */
   setLeaderCookie(cookie: string | undefined): void;
   /**
    * Sets an application-defined number that the leader's status shows for this node; see

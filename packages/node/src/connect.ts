@@ -46,13 +46,13 @@ export interface ConnectOptions<M extends Machine = Machine>
    * `group`. A client that authenticates with a password needs only `{ ca }`.
    */
   readonly tls?: TlsOptions | undefined;
-  /** Maps a node's address to the address to connect to. By default, only DNS is used. */
+  /** Maps a node's address to the address to connect to. By default, the address is used as is. */
   readonly resolve?: AddressResolver | undefined;
   /** Options for the TCP connection, or a custom connector to use instead. */
   readonly transport?: TcpClientOptions | ClientConnector;
 }
 
-/** A connection to a group, as in `RslClient<typeof bank>`. */
+/** A connection to a group. `M` is the type of the group's `defineMachine` definition. */
 export interface RslClient<M extends Machine = Machine> extends TlsControl {
   /**
    * One function for each command of the machine. The client resends a command across leader
@@ -91,9 +91,9 @@ const optionNames: OptionNames<ConnectOptions> = {
 };
 
 /**
- * Creates a client for the group at `addresses`, as in `connect<typeof bank>({ addresses })`. It
- * connects in the background and reconnects until it is closed, and calls wait for the connection.
- * Throws RSL_INVALID_OPTION.
+ * Creates a client for the group at `addresses`, as in `connect<typeof myMachine>({ addresses })`.
+ * The client connects in the background and reconnects until it is closed. Any call made while it
+ * is disconnected waits for the connection. Throws RSL_INVALID_OPTION.
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);

@@ -67,9 +67,9 @@ export class GroupFinder {
 
   async #createGroup(): Promise<void> {
     const { bootstrap, logger, members } = this.#options;
-    // Wait before creating the group, in case it already exists. If each node in `members` has lost
-    // its data, only members that were added later know of the group. They keep dialing this node,
-    // so give them time to connect.
+    // Wait before creating the group, in case it already exists. Even if all nodes in `members`
+    // have lost their data, members that were added later may still be running the group. Those
+    // members keep dialing this node, so give them time to connect.
     if (bootstrap === undefined && this.#needsGroup) await this.#sleep(contactWaitMs);
     while (this.#needsGroup) {
       try {

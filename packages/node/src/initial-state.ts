@@ -13,7 +13,7 @@ export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
   readonly group?: string;
 }
 
-/** A snapshot file, or a snapshot directory from which the newest snapshot is used. */
+/** A snapshot file, or a directory of snapshots, in which case the newest is used. */
 export type BackupSource = Pick<offline.RestoreBackupOptions, 'backup'>;
 
 /**

@@ -46,9 +46,9 @@ export interface MembersChangeResult {
   /** The number of the configuration (the set of members) that the group has now. */
   readonly configuration: number;
   /**
-   * The members that have not caught up, usually because they are down. Keep any removed members
-   * running until these members have caught up. A change that removes a member waits, up to its
-   * timeout, for all members to catch up.
+   * The members that have not caught up, usually because they are down. Keep any removed nodes
+   * running until every member in this list has caught up. A change that removes a member waits, up
+   * to its timeout, for all members to catch up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -58,7 +58,7 @@ export interface MembersChangeResult {
  * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. A
  * change rejects with:
  * - RSL_INVALID_OPTION if an argument is invalid.
- * - RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed.
+ * - RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if the change was refused and had no effect.
  * - RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
  */
 export interface Members {
@@ -85,7 +85,7 @@ export interface Members {
     ids: ReplicaId | readonly ReplicaId[],
     options?: ChangeCallOptions,
   ): Promise<MembersChangeResult>;
-  /** Changes the addresses of members. Succeeds without a change if they already have them. */
+  /** Changes the addresses of members. Does nothing if the addresses are already up to date. */
   move(members: MemberAddresses, options?: ChangeCallOptions): Promise<MembersChangeResult>;
   /** Lets members vote again after their data was lost, copied or rolled back. */
   renew(
@@ -159,9 +159,8 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
  * True if another change probably caused `error`, so that a retry may succeed. The other change may
  * be one that has just timed out, which the leader drops shortly afterwards.
  *
- * `from-member` means that this node is not a member. It is included because the node has just
- * passed a read barrier, and a non-member can usually read only while another change is adding or
- * renewing it.
+ * The `from-member` rule fails if this node is not a member. Yet the group has just allowed the
+ * node's read barrier, which usually means that another change is adding or renewing the node.
  */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&

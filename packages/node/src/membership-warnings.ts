@@ -21,8 +21,8 @@ export function logMembershipProblems(
     const member = members.find(({ id }) => id === self);
     if (member === undefined) {
       if (wasMember) return; // The node was removed, and will stop.
-      // Log only at the info level, because a membership change may be adding this node. If not,
-      // the group refuses the node, and the replica raises an alarm.
+      // This is not a warning, because a membership change may be adding this node. If the group
+      // refuses the node instead, the replica raises an alarm.
       return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;

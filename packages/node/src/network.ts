@@ -19,7 +19,10 @@ import { hasMethod, withOptionPrefix } from './options.ts';
 export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
-  /** True if the client listener's address may already be bound by a custom transport. */
+  /**
+   * If true, a node that cannot bind the client address logs a warning and serves no clients. Set
+   * when a custom transport may have bound the same address.
+   */
   readonly toleratesClientPortInUse?: boolean;
   /** The transports and listeners that use TLS. They all have the same TLS options. */
   readonly tlsControls: readonly TlsControl[];
@@ -101,7 +104,7 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
   return options.tls;
 }
 
-/** Combines the TLS controls of a node's transport and listener, or wraps that of a client. */
+/** Combines `controls` into one `TlsControl`. The list is empty if TLS is not in use. */
 export function controlTls(controls: readonly TlsControl[]): TlsControl {
   return {
     async reloadTls(changes) {

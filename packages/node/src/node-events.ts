@@ -31,10 +31,10 @@ export class NodeEventEmitter extends EventEmitter {
   readonly #conditions = new Map<EventName, Condition>();
   readonly #replica: EventEmitter;
   readonly #logger: Logger;
-  readonly #stopForwarders = {
+  readonly #shutdownEventListeners = {
     error: (error: unknown) => this.#emitInOrder('error', [error]),
     stopped: (stopped: unknown) => {
-      if (!this.#conditions.has('stopped')) this.begin('stopped', [stopped]);
+      if (!this.#conditions.has('stopped')) this.emitCondition('stopped', [stopped]);
     },
   };
 
@@ -44,7 +44,7 @@ export class NodeEventEmitter extends EventEmitter {
     this.#logger = logger;
     this.#replica = replica as EventEmitter;
     const whileLeading = (event: 'leading' | 'recovered') => (leadership: Leadership) =>
-      this.begin(event, [leadership], leadership.signal);
+      this.emitCondition(event, [leadership], leadership.signal);
     replica.on('leading', whileLeading('leading'));
     replica.on('recovered', whileLeading('recovered'));
     for (const event of ['following', 'configuration', 'peer'] as const)
@@ -56,9 +56,9 @@ export class NodeEventEmitter extends EventEmitter {
    * them. A failed replica ends the process if neither event has a listener, and a permanent
    * subscription would prevent that.
    */
-  #updateStopForwarders(): this {
+  #updateShutdownSubscriptions(): this {
     for (const event of ['error', 'stopped'] as const) {
-      const forward = this.#stopForwarders[event];
+      const forward = this.#shutdownEventListeners[event];
       if (this.listenerCount(event) === 0) this.#replica.off(event, forward);
       else if (!this.#replica.listeners(event).includes(forward)) this.#replica.on(event, forward);
     }
@@ -66,7 +66,7 @@ export class NodeEventEmitter extends EventEmitter {
   }
 
   /** Emits an event that reports a condition, which lasts until `signal` aborts. */
-  protected begin(event: EventName, args: unknown[], signal?: AbortSignal): void {
+  protected emitCondition(event: EventName, args: unknown[], signal?: AbortSignal): void {
     const notified = new WeakSet<object>(this.listeners(event));
     const condition = { args, signal, notified, late: new Set<Listener>(), isEmitting: true };
     this.#notifyLateListeners();
@@ -116,16 +116,16 @@ export class NodeEventEmitter extends EventEmitter {
 
   override removeListener(event: string | symbol, listener: Listener): this {
     super.removeListener(event, listener);
-    return this.#updateStopForwarders();
+    return this.#updateShutdownSubscriptions();
   }
 
   override removeAllListeners(...event: [unknown?]): this {
     super.removeAllListeners(...(event as []));
-    return this.#updateStopForwarders();
+    return this.#updateShutdownSubscriptions();
   }
 
   #onListenerAdded(event: EventName, listener: Listener): this {
-    this.#updateStopForwarders();
+    this.#updateShutdownSubscriptions();
     const condition = this.#conditions.get(event);
     if (condition === undefined || condition.isEmitting) return this;
     if (condition.notified.has(listener.listener ?? listener)) return this;

@@ -117,7 +117,7 @@ export interface ResolvedMachine {
 }
 
 export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
-  // Do not use `hasMethod` here. It rejects iterables, and a state machine may be iterable.
+  // A state machine may be iterable, so `hasMethod`, which rules out iterables, cannot be used.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
   if (!hasMethod(machine, 'create')) {

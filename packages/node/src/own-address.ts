@@ -46,9 +46,9 @@ function isCorrection(
   const isSameEntry = !wasListed || haveSameAddresses(history.listed, listed);
   if (history !== undefined && isSameEntry && history.listen === listen) return false;
   if (listen === address || address === peerAddressOf(stored)) return true;
-  // The node does not listen on the listed address, so it may be unreachable there. Treat the entry
-  // as outdated if the node listens on the stored address, or if an earlier start listed the same
-  // address.
+  // The node does not listen on the listed address, so it may be unreachable there. Treat that
+  // address as outdated if it was already listed at an earlier start, or if the node listens on the
+  // stored address.
   return listen !== peerAddressOf(stored) && history?.former.includes(address) !== true;
 }
 
@@ -136,9 +136,9 @@ export class OwnAddressUpdater {
   async #run(isFirstStart: boolean): Promise<void> {
     while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
     const { addresses: stored, store } = this.#member;
-    // At its first start, a new member keeps the address that `members.add` gave it. A member that
-    // has lost its data also appears to start for the first time, but it may be on a new machine.
-    // It is recognized by a `store` ID that differs from the one in the configuration.
+    // At its first start, a new member keeps the address that `members.add` gave it. However, if
+    // the configuration has a different `store` ID, this is an existing member that has lost its
+    // data, and it may now be on another host.
     const mayHaveMoved = !isFirstStart || store !== this.#replica.status().store;
     if (mayHaveMoved && this.#file !== undefined) {
       const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);

@@ -26,8 +26,8 @@ import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
 /**
- * A node's replica, typed for a machine from `defineMachine`. A byte-level state machine has a
- * different command type, which is harmless because the node only forwards commands.
+ * A node's replica. Its command type is exact only for a machine from `defineMachine`. The node
+ * forwards commands without reading them, so byte-level state machines work too.
  */
 export type NodeReplica = Replica<Invocation, unknown>;
 
@@ -74,7 +74,7 @@ export class RunningNode extends NodeEventEmitter {
 
   /** Emits `retired`: this node was removed, and no member needs its log any more. */
   onRetired(): void {
-    this.begin('retired', []);
+    this.emitCondition('retired', []);
   }
 
   reloadUsers(contents: string | Uint8Array): void {
@@ -133,7 +133,7 @@ export class RunningNode extends NodeEventEmitter {
   }
 
   async close(options?: CloseOptions): Promise<void> {
-    // Start closing the clients first, so that they resend their commands to another node.
+    // Start closing the client server first, so that clients resend commands to another node.
     await Promise.all([this.clients?.close(), this.replica.close(options)]);
   }
 

@@ -37,7 +37,7 @@ export const simulateMachine = <M extends Machine>(
 ): Promise<MachineReport<M>> => simulateMachineWithLayers(machine, options, createLayers);
 
 /**
- * Configures a simulated replica to save snapshots often and to retain no log slots before them.
+ * Configures a simulated replica to save snapshots often and to truncate its log as far as it can.
  * After even a short outage, a replica then needs a peer's snapshot to catch up.
  */
 const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {

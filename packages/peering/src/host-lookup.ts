@@ -17,7 +17,7 @@ const silenceMsMax = 30_000;
  * pending lookups.
  *
  * A limit on processes or memory can keep the helper's thread pool from starting. The helper
- * therefore runs one task on the pool (`randomBytes`), then sends an empty key to report success.
+ * therefore runs one task on the pool (`randomBytes`), then reports success with an empty `Answer`.
  */
 const helperScript = `
 const dns = require('node:dns');

@@ -57,7 +57,7 @@ export type SnapshotMessage =
    * on disk ('store'). For 'state', a receiver that has no such snapshot saves one.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
-  /** The sender's snapshots, newest first. The receiver prefers to download from a follower. */
+  /** The sender's snapshots, newest first. `isLeader` lets the receiver prefer a follower. */
   | {
       readonly kind: 'offer';
       readonly snapshots: readonly SnapshotMeta[];
@@ -127,7 +127,7 @@ export type SnapshotRequest =
   | { readonly kind: 'commit' }
   /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** Asks for a save: a peer needs `neededSlot`, which has executed but is in no snapshot yet. */
+  /** Asks for a save, because a peer needs `neededSlot` and no local snapshot includes it yet. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
   /** The log is filling up. `SpacePressure` defines the levels. */
   | {
@@ -154,7 +154,10 @@ export type SnapshotRequest =
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
   | { readonly kind: 'install'; readonly meta: SnapshotMeta };
 
-/** From `SnapshotService` to the protocol. Failures carry the code of an `RslError`. */
+/**
+ * Responses and unsolicited events, from `SnapshotService` to the protocol. Failures carry the code
+ * of an `RslError`.
+ */
 export type SnapshotResponse =
   /** The committed snapshots, newest first. Sent at startup and on every change. */
   | {
@@ -175,7 +178,10 @@ export type SnapshotResponse =
    * the amount that the current save has written.
    */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
-  /** A `saveNow` call has succeeded. Sent only if the store may share its volume with the log. */
+  /**
+   * A `saveNow` call has succeeded. Used to divide disk space between the log and the snapshots, so
+   * it is sent only if they may share a volume.
+   */
   | { readonly kind: 'saved-on-request' }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }

@@ -61,14 +61,15 @@ export interface Snapshots extends Layer {
   pauseSaving(): void;
   /** Resumes automatic saves. A save that is due starts immediately. */
   resumeSaving(): void;
-  /** The committed snapshots, newest first. Empty before the replica starts. */
+  /** The complete, durable snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /** The operations in progress, at most one of each kind. */
   readonly operations: readonly SnapshotOperation[];
   /**
    * Opens a snapshot, for example to back it up while the replica runs. The reader works until it
    * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE if the snapshot does
-   * not exist, RSL_CLOSED if the replica is not running, or RSL_DIVERGED if its state may be wrong.
+   * not exist, RSL_CLOSED if the replica is not running, or RSL_DIVERGED if the replica's state may
+   * be wrong.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }

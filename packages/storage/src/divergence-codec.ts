@@ -1,7 +1,7 @@
 /**
- * Encodes the value of a `divergence` log record, which stores a difference found between replicas.
- * The value is two little-endian 64-bit slot numbers, followed by one byte that says what differs.
- * A record that clears the difference has an empty value.
+ * Encodes the value of a `divergence` log record, which stores a difference found between replicas
+ * in the slots `(after, slot]`. The value is `after` and `slot` (little-endian, 64 bits each), and
+ * one byte that says what differs. A record that clears the difference has an empty value.
  */
 import type { LogRecord } from '@rsl/core/protocol';
 import { getUint53, setUint53 } from './byte-view.ts';

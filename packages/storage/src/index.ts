@@ -2,9 +2,8 @@
  * Building blocks for durable storage: in-memory log state, binary encoding and damage reports.
  * This private package is bundled into @rsl/log-file, @rsl/log-nvm and @rsl/snapshot.
  *
- * The directory lock and direct I/O have separate entry points. Unlike this file, the entry points
- * `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a worker thread can import them
- * cheaply.
+ * The separate entry points `byte-view`, `direct-io` and `file-id` do not load @rsl/core, so a
+ * worker thread can import them cheaply.
  */
 export { DamageList } from './damage-list.ts';
 export { decodeDivergence } from './divergence-codec.ts';

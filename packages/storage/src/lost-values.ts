@@ -7,10 +7,10 @@ import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 
 interface SlotState {
   /** The highest ballot among the votes whose value is lost. */
-  lostVote?: Ballot | undefined;
+  lostBallot?: Ballot | undefined;
   isDecidedLost?: boolean;
   /** The highest ballot among the votes whose value is intact. */
-  intactVote?: Ballot | undefined;
+  intactBallot?: Ballot | undefined;
   isDecidedIntact?: boolean;
 }
 
@@ -26,7 +26,7 @@ export class LostValues {
     const state = this.#bySlot.get(slot) ?? {};
     this.#bySlot.set(slot, state);
     if (ballot === undefined) state.isDecidedLost = true;
-    else state.lostVote = maxBallot(state.lostVote, ballot);
+    else state.lostBallot = maxBallot(state.lostBallot, ballot);
   }
 
   /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */
@@ -34,7 +34,7 @@ export class LostValues {
     const state = this.#bySlot.get(slot);
     if (state === undefined) return;
     if (ballot === undefined) state.isDecidedIntact = true;
-    else state.intactVote = maxBallot(state.intactVote, ballot);
+    else state.intactBallot = maxBallot(state.intactBallot, ballot);
   }
 
   /** True if the slot has a lost value and no intact replacement. */
@@ -51,19 +51,24 @@ export class LostValues {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
-      // Even if the decided value is lost, the ballot of an intact vote must still be reported.
-      const { lostVote, intactVote, isDecidedLost } = state;
-      const vote = isDecidedLost && intactVote ? maxBallot(lostVote, intactVote) : lostVote;
-      damaged.set(slot, vote ?? zeroBallot);
+      // If the decided value is lost, the slot's highest vote may be an intact one.
+      const { lostBallot, intactBallot, isDecidedLost } = state;
+      const ballot =
+        isDecidedLost && intactBallot ? maxBallot(lostBallot, intactBallot) : lostBallot;
+      damaged.set(slot, ballot ?? zeroBallot);
     }
     return damaged;
   }
 
-  /** Forgets the votes above slot `through`. Called when the replica becomes a new acceptor. */
+  /**
+   * Forgets the votes above slot `through`. Called when the log gets a new store ID, after which
+   * its replica counts as a different acceptor.
+   */
   dropVotesAbove(through: Slot): void {
     for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;
-      if (state.isDecidedLost) Object.assign(state, { lostVote: undefined, intactVote: undefined });
+      if (state.isDecidedLost)
+        Object.assign(state, { lostBallot: undefined, intactBallot: undefined });
       else this.#bySlot.delete(slot);
     }
   }
@@ -77,10 +82,15 @@ export class LostValues {
  * replaced by a vote in the same ballot (which has the same value) or in a higher ballot (which
  * supersedes it).
  */
-function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: SlotState): boolean {
+function isDamaged({
+  lostBallot,
+  isDecidedLost,
+  intactBallot,
+  isDecidedIntact,
+}: SlotState): boolean {
   if (isDecidedIntact) return false;
-  if (isDecidedLost || lostVote === undefined) return true;
-  return intactVote === undefined || compareBallots(intactVote, lostVote) < 0;
+  if (isDecidedLost || lostBallot === undefined) return true;
+  return intactBallot === undefined || compareBallots(intactBallot, lostBallot) < 0;
 }
 
 const maxBallot = (a: Ballot | undefined, b: Ballot): Ballot =>

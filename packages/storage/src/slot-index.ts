@@ -22,9 +22,9 @@ export interface SlotIndexEntry extends ValueLocation {
   readonly relocated: boolean;
 }
 
-/** A special ballot index that marks a decided value. */
+/** Stored instead of an index into `#ballots`, to mark a decided value. */
 const noBallot = 0x7fff_ffff;
-/** A special ballot index that marks an entry as a placeholder for a slot with no value yet. */
+/** Stored instead of an index into `#ballots`, to mark a slot that has no value yet. */
 const vacant = noBallot - 1;
 const relocatedBit = 0x8000_0000;
 const capacityMin = 16;

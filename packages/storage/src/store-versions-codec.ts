@@ -26,9 +26,9 @@ function parseStoreVersion(value: unknown): StoreVersion | undefined {
   if (!Array.isArray(value) || value.length !== 4) return undefined;
   const [store, count, nonce, position] = value as readonly unknown[];
   if (typeof store !== 'string' || !/^[0-9a-f]{16}$/.test(store)) return undefined;
-  if (!isCount(count) || !isCount(nonce) || !isCount(position)) return undefined;
+  if (!isUnsigned(count) || !isUnsigned(nonce) || !isUnsigned(position)) return undefined;
   return { store, count, nonce, position };
 }
 
-const isCount = (value: unknown): value is number =>
+const isUnsigned = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0;

@@ -192,7 +192,10 @@ class Network : public Napi::ObjectWrap<Network> {
     watcher_->schedule_work();
   }
 
-  /** privateData(lane): returns the peer's private data, or an empty buffer for a closed lane. */
+  /**
+   * privateData(lane): returns the bytes that the peer passed to `dial` or `accept`, or an empty
+   * buffer for a closed lane.
+   */
   Napi::Value private_data(const Napi::CallbackInfo &info) {
     const std::vector<uint8_t> *data = endpoint().private_data(to_uint32(info[0]));
     if (data == nullptr) return Napi::Buffer<uint8_t>::New(info.Env(), 0);

@@ -1,5 +1,5 @@
-// Opens and closes an RDMA endpoint. If opening fails, `probe` diagnoses the cause. A lane is one
-// connection, and the slab is the registered memory that holds the buffers of all lanes.
+// Opens and closes an RDMA endpoint. A lane is one connection, and the slab is the registered
+// memory that holds the buffers of all lanes.
 #include <fcntl.h>
 #include <sys/mman.h>
 #include <unistd.h>

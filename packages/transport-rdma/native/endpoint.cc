@@ -14,7 +14,7 @@ namespace {
 constexpr int resolve_ms = 2000;
 constexpr size_t events_max = 1024;
 constexpr uint32_t index_mask = 0xffff;  // The bits of a token that index `lanes_`.
-/** Code 12 means retry 0.64 ms after a receiver-not-ready error. The default is 655 ms. */
+/** The retry delay after a receiver-not-ready error. 12 encodes 0.64 ms; the default is 655 ms. */
 constexpr uint8_t receiver_not_ready_timer = 12;
 
 /**
@@ -153,11 +153,14 @@ void Endpoint::poll() {
   }
 }
 
-/** Passes the queued events to `deliver`, then releases the buffers of the delivered messages. */
-void Endpoint::deliver(const std::function<void(std::vector<Event> &)> &deliver) {
+/**
+ * Passes the queued events to `callback`, then releases the buffer of each `kMessage` event, whose
+ * offset is in `arg1`. To keep a buffer until `release`, the callback marks its event `kRetained`.
+ */
+void Endpoint::deliver(const std::function<void(std::vector<Event> &)> &callback) {
   std::vector<Event> events;
   events.swap(events_);
-  if (!events.empty()) deliver(events);
+  if (!events.empty()) callback(events);
   for (const Event &event : events) {
     Lane *lane = event.kind == kMessage ? lane_of(event.lane) : nullptr;
     if (lane != nullptr && !lane->release(slot_at(event.arg1))) fail_lane(*lane, kBroken, errno);

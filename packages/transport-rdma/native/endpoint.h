@@ -3,9 +3,9 @@
 // into message buffers (slots). The endpoint produces a list of events. It never blocks, starts a
 // thread or calls JavaScript.
 //
-// The endpoint does not read the device's asynchronous events. librdmacm opens each device once per
-// process, so all endpoints would share those events. The failures that they report also show up as
-// error completions, connection manager events or timeouts.
+// The endpoint does not call ibv_get_async_event: librdmacm opens each device once per process, so
+// all endpoints would share that queue. The failures that it reports also show up as error
+// completions, connection manager events or timeouts.
 #pragma once
 
 #include <netinet/in.h>
@@ -107,7 +107,7 @@ class Endpoint {
   /** Whether `poll` or `deliver` must run even if no descriptor becomes readable. */
   bool has_work() const { return needs_poll_ || closed_lanes_ > 0 || !events_.empty(); }
   /** Passes all events to the callback, then frees the slots of messages not marked kRetained. */
-  void deliver(const std::function<void(std::vector<Event> &)> &deliver);
+  void deliver(const std::function<void(std::vector<Event> &)> &callback);
 
   Counts counts;
 

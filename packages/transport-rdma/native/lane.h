@@ -163,7 +163,7 @@ class Lane {
     return post(Kind::end, 0);
   }
 
-  /** Returns true once after a partial `send`, when sending can continue. */
+  /** Returns true if a partial `send` can now continue. Reports this only once per stall. */
   bool became_writable() {
     if (!send_blocked_ || credits_ == 0 || free_sends() <= Layout::spare_sends) return false;
     send_blocked_ = false;

@@ -41,8 +41,8 @@ std::vector<Port> list_ports(const Verbs &verbs, ibv_device *device) {
   std::vector<Port> ports;
   for (uint8_t number = 1; number <= attributes.phys_port_cnt; number++) {
     ibv_port_attr port_attr = {};
-    // We call the library's exported function, which takes the compat type, so cast as the inline
-    // wrapper in <infiniband/verbs.h> does.
+    // The library's `ibv_query_port` is declared with a different struct type. The inline wrapper
+    // in <infiniband/verbs.h> makes the same cast.
     auto *compat = reinterpret_cast<_compat_ibv_port_attr *>(&port_attr);
     if (verbs.ibv_query_port(context.get(), number, compat) != 0) throw_errno("no-device", name);
     const bool is_infiniband = port_attr.link_layer != IBV_LINK_LAYER_ETHERNET;

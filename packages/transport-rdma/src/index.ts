@@ -26,9 +26,9 @@ export interface RdmaTransport extends Transport {
 }
 
 /**
- * Returns a factory for an RDMA transport on one device, or throws RSL_INVALID_OPTION. The
- * factory's `open` method starts listening. `open` rejects with RSL_LISTEN_FAILED, or with
- * RSL_DEVICE_UNAVAILABLE and a message that names the missing prerequisite.
+ * Returns a factory for an RDMA transport on one device. Throws RSL_INVALID_OPTION for invalid
+ * options. The factory's `open` method starts listening, and can reject with RSL_LISTEN_FAILED or
+ * RSL_DEVICE_UNAVAILABLE. The message of the latter says which prerequisite is missing.
  */
 export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);

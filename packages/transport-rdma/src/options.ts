@@ -42,7 +42,10 @@ export interface RdmaOptions {
   readonly spinMicroseconds?: number;
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
   readonly libraryFolder?: string;
-  /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
+  /**
+   * Maximum inbound connections, across all groups; two per peer process. Each connection is a
+   * lane, so `lanesMax` also applies. Defaults to 256.
+   */
   readonly connectionsMax?: number;
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
   readonly handshakesMax?: number;

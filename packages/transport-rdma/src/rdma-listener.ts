@@ -1,6 +1,6 @@
 /**
- * Listens on the RDMA device that owns an address. If the device is removed, the listener releases
- * it and retries with backoff until the address exists again. A lane is an RDMA queue pair.
+ * Listens on the RDMA device that owns an address, and accepts *lanes* (RDMA queue pairs). If the
+ * device is removed, the listener releases it and retries with backoff until it can listen again.
  */
 import { FrameError } from '@rsl/core';
 import {

@@ -48,8 +48,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   #writes: PendingWrite[] = [];
   /** How many bytes of the first pending write have been sent. */
   #writeOffset = 0;
-  /** An encrypted message that is waiting to be sent, and the length of its plaintext. */
-  #unsentEncrypted: { readonly message: Uint8Array; readonly bytes: number } | undefined;
+  /** An encrypted message that is waiting to be sent. */
+  #unsentEncrypted: { readonly message: Uint8Array; readonly plaintextBytes: number } | undefined;
   #corkDepth = 0;
   #ending = false;
   readonly #endedSides = new Set<'local' | 'remote'>();
@@ -129,8 +129,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   }
 
   /**
-   * Delivers or queues a message. If it queues the message, it returns 'retained', and the caller
-   * must not reuse the message's buffer.
+   * Delivers a message, or queues it and returns 'retained'. The caller must not reuse the buffer
+   * of a retained message.
    */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
@@ -213,7 +213,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       this.#writeOffset += sentBytes;
       this.writableLength -= sentBytes;
       if (this.#writeOffset < first.bytes.length) {
-        // Wait for `onWritable`, unless `#sendSome` merely finished one encrypted message.
+        // If the lane is full, wait for `onWritable`. With encryption, `#sendSome` stops after each
+        // message, so the lane is known to be full only if nothing was sent.
         if (sentBytes === 0 || this.seal === undefined) return;
         continue;
       }
@@ -227,15 +228,18 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#network.end(lane);
   }
 
-  /** Sends from `#writeOffset` on (one message, if encrypting). Returns the bytes consumed. */
+  /** Sends part of `bytes`, starting at `#writeOffset`. Returns the number of bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
     const { seal } = this;
     if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
     // Encrypt each message only once, even if the send is retried: encrypting advances the nonce.
     const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
-    const sealed = this.#unsentEncrypted ?? { message: seal.sealer.seal(part), bytes: part.length };
+    const sealed = this.#unsentEncrypted ?? {
+      message: seal.sealer.seal(part),
+      plaintextBytes: part.length,
+    };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;
     this.#unsentEncrypted = isSent ? undefined : sealed;
-    return isSent ? sealed.bytes : 0;
+    return isSent ? sealed.plaintextBytes : 0;
   }
 }

@@ -24,8 +24,8 @@ export interface TcpClientOptions {
    */
   readonly frameBytesMax?: number;
   /**
-   * Maximum bytes queued per connection. Defaults to at least 16 MiB on a listener, and to about 32
-   * MiB on a client.
+   * Maximum bytes queued per connection. On a listener, the default is 16 MiB, or more if the
+   * maximum message size requires it. On a client, the default is about 32 MiB.
    */
   readonly sendQueueBytesMax?: number;
 }
@@ -47,7 +47,7 @@ export interface TcpListenerOptions extends TcpClientOptions {
 export interface TcpConnectorOptions extends TcpClientOptions {
   /** Connects over TLS, and only to members of the client's group. */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a replica to the address to connect to. By default, only DNS is used. */
+  /** Maps a replica's address to the address to connect to. By default, it is not changed. */
   readonly resolve?: AddressResolver | undefined;
   /** Defaults to the system clock. */
   readonly clock?: Clock;

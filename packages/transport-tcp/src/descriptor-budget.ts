@@ -25,8 +25,8 @@ interface TrackedSocket {
   readonly descriptor: number;
   readonly socket: InboundSocket;
   /**
-   * The remote host plus the local port. `chooseEvicted` groups connections by this key, so that a
-   * flood on one port does not evict the host's connections to another port.
+   * The key by which `chooseEvicted` groups connections. Besides the remote address, it includes
+   * the local port, so that a flood on one port does not evict the host's connections to another.
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
@@ -92,9 +92,9 @@ export class DescriptorBudget {
    * Tracks a newly accepted socket. Until `admit` is called, the socket may be evicted (closed) to
    * free its descriptor, in which case `onEvicted` is called.
    *
-   * When descriptors are scarce, tracked sockets are capped at `reserve / 2`. Once half of the
-   * reserve is in use, the cap drops to `reserve / 8`, because another thread's sockets or the
-   * application's files may be using that half.
+   * If the new descriptor is near or in the reserve, tracked sockets are capped at `reserve / 2`.
+   * If it is in the upper half of the reserve, the cap drops to `reserve / 8`, because another
+   * thread's sockets or the application's files may be using the lower half.
    *
    * Above the cap, the host with the most sockets loses its oldest socket. Refusing the newest
    * socket instead would let idle sockets keep a peer from connecting.

@@ -33,8 +33,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   dialPhase: DialPhase = 'connecting';
   readonly #onBytes: (bytes: Uint8Array) => void;
   /**
-   * Whether to use TLS, fixed when the dial starts. A TLS reload must not switch the dial to
-   * plaintext, because the caller may already have decided that it is safe to send a password.
+   * Whether to use TLS, fixed when the dial starts. Reloading the TLS options must not switch the
+   * dial to plaintext, because the caller may already have decided to send a password.
    */
   readonly #isTls: boolean;
   #socket: Socket | undefined;
@@ -118,7 +118,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
           remote,
           group,
           onread,
-          sendsNotice: true,
+          sendsRefusalReason: true,
           onSecured: (session) => this.#onOpen(session),
           onRefused: (error) => this.#onRefused(error),
         })

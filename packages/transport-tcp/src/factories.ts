@@ -102,7 +102,7 @@ export function tcpListener(
 
 /** The two factories that share the port of a {@link tcpEndpoint}. */
 export interface TcpEndpoint extends TlsControl {
-  /** Listens on the port. Pass it to `startReplica`, `openRuntime` or `lanes`. */
+  /** Listens on the port. Pass it wherever a transport is expected, such as to `startReplica`. */
   readonly transport: Factory<TcpTransport, ProcessContext>;
   /**
    * The client listener, for the `listen` option of `serveClients`. Its `open` rejects with

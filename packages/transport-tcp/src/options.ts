@@ -22,7 +22,7 @@ export interface TcpOptions {
   readonly listen: string;
   /** Encrypts and authenticates all connections, as in `{ key, cert, ca }`. */
   readonly tls?: TlsOptions | undefined;
-  /** Maps the address of a peer to the address to connect to. By default, only DNS is used. */
+  /** Maps a peer's address to the address to connect to. By default, the address is used as is. */
   readonly resolve?: AddressResolver | undefined;
   /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
@@ -42,7 +42,10 @@ export interface TcpOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** How fast a peer must answer a ping when a second process claims its ID. Defaults to 1500. */
+  /**
+   * If a second process claims a connected peer's ID, the peer is pinged and has this long to
+   * answer. Defaults to 1500.
+   */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -85,7 +88,8 @@ export function parseTcpOptions(
   const listen = parseListenAddress(options, factoryName);
   validatePeeringSettings(settings);
   const { resolve: _, tls, ...rest } = options;
-  // The worker validates `rawOptions` again without `tls`, so it needs `allowPlaintext`.
+  // The worker validates `rawOptions` again. Because they omit `tls`, a non-loopback address would
+  // be rejected without `allowPlaintext`.
   return { settings, listen, rawOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 

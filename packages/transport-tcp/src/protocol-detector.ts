@@ -7,7 +7,7 @@ import type { ClientIdentity } from '@rsl/core';
 import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 
-/** A client's identity in `group`, as checked by a listener that has the `tls` option. */
+/** What a listener with the `tls` option has established about a client of `group`. */
 export interface CheckedClient {
   readonly group: string;
   readonly identity: ClientIdentity | undefined;

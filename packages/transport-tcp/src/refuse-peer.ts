@@ -8,6 +8,7 @@ export function refusePeer(reason: keyof typeof refusalReasons): Refusal {
     reason: refusalReasons[reason].code,
     versionMin: protocolVersion,
     versionMax: protocolVersion,
+    // The remaining fields are placeholders.
     lane: 'votes',
     flags: 0,
     frameBytesMax: 0,

@@ -1,2 +1,2 @@
-/** The module that a replica's worker thread imports; see `Factory.remote`. */
+/** A replica's worker thread imports this module to recreate the TCP transport's factory. */
 export { remoteTcp } from './factories.ts';

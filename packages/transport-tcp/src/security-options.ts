@@ -1,7 +1,8 @@
 /**
- * Holds the `tls` and `resolve` options of one factory, on the *owner* thread, which created the
- * factory. The factory's transports and listeners get their TLS settings from the owner, even if
- * they run on a worker. The user's `authorize` and `resolve` hooks always run on the owner.
+ * Holds the `tls` and `resolve` options of a transport, listener or connector. The options stay on
+ * the *owner* thread, where the user passed them in. A transport or listener that runs on a worker
+ * gets its TLS settings from the owner. The user's `authorize` and `resolve` hooks always run on
+ * the owner.
  */
 import { randomUUID } from 'node:crypto';
 import { InvalidOptionError } from '@rsl/core';
@@ -58,8 +59,8 @@ interface WorkerMethods {
  */
 const hookTimeoutMs = 3_000;
 /**
- * How long to wait for a worker to confirm a TLS reload, in case it has crashed. The timeout is
- * long because the worker first reopens its connections.
+ * How long to wait for a worker to confirm a TLS reload. The timeout is long because the worker
+ * first reopens its connections.
  */
 const workerTimeoutMs = 300_000;
 

@@ -21,13 +21,16 @@ export interface SharedPortData {
   readonly clientsMax: number;
 }
 
-/** The index of each 32-bit word in the shared memory's header. The address and group follow. */
+/**
+ * The index of each 32-bit word in the shared memory's header. After the header come two strings:
+ * the listen address and the group name.
+ */
 const word = {
   /** The ID of the open client listener, or 0 if there is none. Each ID has a separate relay. */
   listener: 0,
   /** 1 while the client listener accepts clients. */
   isServing: 1,
-  /** The last ID that was assigned to a listener or a stream. */
+  /** The last ID that was assigned to a listener or a relayed connection. */
   lastId: 2,
   /** The length of the bound address, or 0 while no transport listens. */
   addressBytes: 3,

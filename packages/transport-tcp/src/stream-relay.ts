@@ -1,7 +1,7 @@
 /**
  * Carries byte streams between two threads, because Node cannot move a socket to another thread.
- * The relay uses a BroadcastChannel, which is identified by a name. Unlike a MessagePort, a name
- * can be cloned to a worker as part of the transport's options.
+ * The relay uses a BroadcastChannel, because the channel's name can be cloned to a worker with the
+ * transport's options. A MessagePort cannot be cloned.
  */
 import { Duplex } from 'node:stream';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -22,7 +22,7 @@ type RelayMessage = { readonly id: number } & (
   | { readonly kind: 'close'; readonly error: { message: string; code: unknown } | undefined }
 );
 
-/** A writer waits while the reader has this many bytes left to consume. */
+/** A writer pauses once it is this many bytes ahead of the reader. */
 export const windowBytes = 256 * 1024;
 
 /** One thread's end of a relayed stream. */
@@ -129,8 +129,8 @@ export class StreamRelay {
   }
 
   /**
-   * The number of streams that the other thread has not closed. A limit on this number also bounds
-   * the messages that queue up while that thread is blocked, because it closes no streams then.
+   * The number of streams that the other thread has not closed. A blocked thread closes no streams,
+   * so limiting this number also limits the messages that queue up for that thread.
    */
   get size(): number {
     return this.#streams.size;

@@ -71,7 +71,7 @@ function createPeerListener(
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
     const connection = startHandshake(pending, inbound);
-    // Once a group accepts the peer, its socket is no longer closed to free a file descriptor.
+    // Until a group accepts the peer, its socket may be closed if file descriptors run short.
     descriptorBudget.admit(inbound.stream, () => connection.isAdmitted);
     return undefined;
   });
@@ -164,7 +164,7 @@ export class SocketListener {
     const { tls } = port.security;
     this.#context = context;
     this.#security = port.security;
-    // Refuse a client if descriptors are so scarce that its socket took a reserved one.
+    // Refuse clients when the process is close to its limit of open files.
     const routeOrRefuse: Router = (protocol, inbound) =>
       protocol === 'client' && descriptorBudget.isInReserve(inbound.stream)
         ? refuseForDescriptors()

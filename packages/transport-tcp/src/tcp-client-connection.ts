@@ -38,8 +38,8 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
   /**
-   * Whether an inbound connection uses TLS. The value comes from the thread that accepted the
-   * socket, because a stream relayed from that thread has no TLS session to inspect.
+   * Whether an inbound connection uses TLS. It cannot be read from the stream, because another
+   * thread may handle TLS and relay only the decrypted bytes.
    */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;

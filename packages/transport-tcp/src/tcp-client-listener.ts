@@ -35,7 +35,7 @@ import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
-/** The origin of connections: a dedicated port, or a port shared with replica traffic. */
+/** The port on which clients connect. It may be shared with replica traffic. */
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
@@ -136,7 +136,7 @@ export class TcpClientListener
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
       },
     });
-    // Keep the socket from being evicted for its file descriptor, unless it is awaiting a login.
+    // If file descriptors run short, this socket may be evicted, but only while it awaits a login.
     descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;

@@ -61,8 +61,8 @@ const startup: readonly Mutant[] = [
     rule: 'S6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [diskFaultsTest],
-    find: "this.#isAwaitingSnapshot ? 'verify' : 'verified'",
-    replace: "'verified'",
+    find: "this.#isAwaitingSnapshot ? 'verify' : 'skip-verify'",
+    replace: "'skip-verify'",
   },
   {
     name: 'awaits a snapshot without belonging to a group',

@@ -85,7 +85,7 @@ export const clientAccessMutants: readonly Mutant[] = [
   ...mutate(`${core}/client/replica-connection.ts`, accessTest, [
     [
       'follows a redirect that would expose the password',
-      'if (!canDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);',
+      'if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);',
       '',
     ],
     ['retries a wrong password', 'this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;', ''],

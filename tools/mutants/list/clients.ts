@@ -379,7 +379,7 @@ const resentCommands = inFile(
     {
       name: 'forgets the earlier copy of a command when it requeues the latest one',
       rule: 'P9',
-      find: 'this.#possiblyExecuted.has(sequence) ? stateRetry : stateQueued;',
+      find: 'this.#possiblyExecuted.has(sequence) ? stateResend : stateQueued;',
       replace: 'state;',
     },
   ],

@@ -47,14 +47,14 @@ const lease = inFile(
     {
       name: 'holds a lease with a single grant instead of a quorum',
       rule: 'Q2, P5',
-      find: 'return this.#quorum.highestReached(grantedAt) +',
-      replace: 'return Math.max(...this.#grantedAtMs.values(), -Infinity) +',
+      find: 'return this.#quorum.highestReached(grantStartOf) +',
+      replace: 'return Math.max(...this.#grantStartMs.values(), -Infinity) +',
       killers: ['packages/core/src/paxos/reads/lease.test.ts'],
     },
     {
       name: 'lets a late lease grant replace a newer one',
       rule: 'Q2, L6',
-      find: 'Math.max(this.#grantedAtMs.get(from) ?? -Infinity, sentAtMs)',
+      find: 'Math.max(this.#grantStartMs.get(from) ?? -Infinity, sentAtMs)',
       replace: 'sentAtMs',
     },
   ],

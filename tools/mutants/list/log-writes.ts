@@ -169,14 +169,14 @@ const valueLookup = [
       {
         name: 'lets an older vote replace a lost one in the log',
         rule: 'S3',
-        find: 'return intactVote === undefined || compareBallots(intactVote, lostVote) < 0;',
-        replace: 'return intactVote === undefined;',
+        find: 'return intactBallot === undefined || compareBallots(intactBallot, lostBallot) < 0;',
+        replace: 'return intactBallot === undefined;',
       },
       {
         name: 'lets a vote replace a lost decided value',
         rule: 'P11, S3',
-        find: 'if (isDecidedLost || lostVote === undefined) return true;',
-        replace: 'if (lostVote === undefined) return true;',
+        find: 'if (isDecidedLost || lostBallot === undefined) return true;',
+        replace: 'if (lostBallot === undefined) return true;',
       },
       {
         name: 'reports a lost vote although the slot’s decided value is intact',

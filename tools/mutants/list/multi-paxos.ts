@@ -60,19 +60,19 @@ const leadership = inFile(
     {
       name: 'campaigns again after a nack although the quorum is lost',
       rule: 'L1',
-      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
-      replace: 'if (!this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
+      replace: 'if (!this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
     },
     {
       name: 'steps down after a nack although a quorum is in contact',
       rule: 'L1',
-      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
       replace: 'if (nowMs < 0) this.#campaign(nowMs);',
     },
     {
       name: 'campaigns against the target of its own leadership transfer',
       rule: 'L3, L4',
-      find: 'if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);',
+      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
       replace: 'if (hasQuorum) this.#campaign(nowMs);',
       killers: [nextLeaderTest],
     },

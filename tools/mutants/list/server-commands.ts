@@ -18,7 +18,7 @@ const execute = inFile(
       name: 'does not record the errors of commands in a transaction',
       rule: 'P7',
       find: 'this.#replyWithError(error, start);',
-      replace: 'this.#isSkippableRead ||= isNested; this.#replyWithError(error, start);',
+      replace: 'this.#isSkippableRead ||= isInTransaction; this.#replyWithError(error, start);',
     },
     {
       name: 'records the errors of a bundle only if its result is wanted',

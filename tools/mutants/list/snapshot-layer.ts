@@ -285,8 +285,8 @@ const fetching: readonly Mutant[] = [
       {
         name: 'requests more bytes than the window allows',
         rule: 'S5',
-        find: 'this.inFlightBytes + bytes > this.#windowBytes',
-        replace: 'this.inFlightBytes > this.#windowBytes',
+        find: 'this.unwrittenBytes + bytes > this.#windowBytes',
+        replace: 'this.unwrittenBytes > this.#windowBytes',
       },
       {
         name: 'retries chunks that are still in flight on a slow link',

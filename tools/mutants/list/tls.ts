@@ -26,10 +26,10 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: "joins a process with another member's certificate",
         rule: 'TLS',
-        find: 'checkCertificate(link.votes, local.group, this.id, context);',
+        find: 'checkCertificate(link.votesLane, local.group, this.id, context);',
         replace:
-          'checkCertificate(link.votes, local.group, this.id, context) ' +
-          '&& checkCertificate(link.votes, local.group, 3, context);',
+          'checkCertificate(link.votesLane, local.group, this.id, context) ' +
+          '&& checkCertificate(link.votesLane, local.group, 3, context);',
       },
     ],
   ),

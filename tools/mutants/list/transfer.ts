@@ -56,7 +56,7 @@ const multiPaxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTest
   {
     name: 'starts a pre-vote right after its successor’s nack',
     rule: 'L3',
-    find: 'if (this.#transfer.isInProgress(nowMs)) this.election.onSteppedDown(nowMs);',
+    find: 'if (this.#transfer.expectsSuccessor(nowMs)) this.election.onSteppedDown(nowMs);',
     replace: '',
   },
   {

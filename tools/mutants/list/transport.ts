@@ -94,8 +94,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'queues join replies without a limit',
         rule: 'bounds',
-        find: 'if (this.votes.controlBytes > controlBytesMax) {',
-        replace: 'if (this.votes.controlBytes < 0) {',
+        find: 'if (this.votesLane.controlBytes > controlBytesMax) {',
+        replace: 'if (this.votesLane.controlBytes < 0) {',
         killers: [floodTest],
       },
       {

@@ -23,12 +23,12 @@ export interface LogThreadOptions {
 }
 
 interface ThreadData extends LogThreadOptions {
-  readonly memory: SharedArrayBuffer;
+  readonly sharedBuffers: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
 }
 
 export function runWriteLoop(): void {
-  const { control: controlBuffer, file, isSynced, memory } = workerData as ThreadData;
+  const { control: controlBuffer, file, isSynced, sharedBuffers } = workerData as ThreadData;
   const { O_CREAT, O_DSYNC, O_RDWR } = constants;
   const zeroes = new Uint8Array(4 * MiB);
   const initFd = openSync(file, O_RDWR | O_CREAT);
@@ -40,7 +40,7 @@ export function runWriteLoop(): void {
   for (let [writeCount, position] = [0, 0]; ; writeCount += 1) {
     Atomics.wait(control, writeCountIndex, writeCount);
     const length = control[lengthIndex] ?? 0;
-    const buffer = new Uint8Array(memory, (writeCount % 2) * bufferBytes, length);
+    const buffer = new Uint8Array(sharedBuffers, (writeCount % 2) * bufferBytes, length);
     if (position + length > fileBytes) position = 0;
     for (let written = 0; written < length; ) {
       written += writeSync(fd, buffer, written, length - written, position + written);
@@ -66,7 +66,7 @@ export class LogThread {
   constructor(options: LogThreadOptions, onDurable: (bytes: number) => void) {
     const data: ThreadData = {
       ...options,
-      memory: this.#sharedBuffers,
+      sharedBuffers: this.#sharedBuffers,
       control: this.#control.buffer,
     };
     this.#worker = new Worker(programPath(), {

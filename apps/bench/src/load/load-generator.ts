@@ -62,6 +62,7 @@ export class LoadStats {
   /** Records a command's timing for tracing. `commandId` is undefined if it was not sampled. */
   recordSampledCommand(commandId: number | undefined, startMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
+    // Convert from `performance.now()` to `nowMs()`, the clock that all processes share.
     const completedMs = nowMs();
     const sentMs = completedMs - (performance.now() - startMs);
     this.sampledCommands.push({ commandId, sentMs, completedMs });

@@ -10,7 +10,7 @@ import { isSampled } from '../tracing/tracer.ts';
  */
 const commandsPerSessionMax = 16_384;
 const bytesPerSessionMax = 64 * 1024 * 1024;
-/** The limit on all lists together. With more, garbage collection would distort the results. */
+/** Limits all lists together, so that garbage collection does not distort the results. */
 const commandsPerProcessMax = 65_536;
 
 export class RandomCommands {

@@ -26,10 +26,10 @@ const stats = new LoadStats();
 const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let generators: readonly LoadGenerator[] = [];
-/** With `--group`, the keys that each client uses on the running `rsl-server`. Otherwise empty. */
+/** The keys that each client uses. Empty unless the benchmark targets `rsl-server` (`--group`). */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
-let resume = (): void => {};
+let startSending = (): void => {};
 
 /** The RPC functions of a `client` child process. */
 export const clientFunctions = {
@@ -52,7 +52,7 @@ export const clientFunctions = {
     schedule?.stop();
     await Promise.all(generators.map((generator) => generator.drain()));
   },
-  resume: async (): Promise<void> => resume(),
+  resume: async (): Promise<void> => startSending(),
 
   /** Stops the load and deletes the keys it used. Returns how many keys had a wrong value. */
   finish: async (): Promise<number> => {
@@ -102,8 +102,8 @@ export function startLoad(senders: readonly SendCommands[], workload: Workload, 
     return new LoadGenerator(send, keySets[i] ?? new RandomCommands(payloadBytes, options), stats);
   });
   const share = shareOf(perSecond ?? inFlight, index, workload.clients);
-  resume = () => (perSecond === undefined ? startClosedLoop(share) : startOpenLoop(share));
-  resume();
+  startSending = () => (perSecond === undefined ? startClosedLoop(share) : startOpenLoop(share));
+  startSending();
 }
 
 function startClosedLoop(inFlight: number): void {

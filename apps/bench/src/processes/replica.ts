@@ -30,7 +30,7 @@ export const replicaFunctions = {
     await replicas[0]?.bootstrap(members);
   },
 
-  /** Generates the whole load in this process, on the replica `id`. */
+  /** Runs the workload's clients in this process. They propose directly to the replica `id`. */
   startLoad: async (id: number, workload: Workload): Promise<void> => {
     const { proposeMany } = replicas.find((replica) => replica.id === id) as BenchReplica;
     (await import('./client.ts')).startLoad([proposeMany], workload);

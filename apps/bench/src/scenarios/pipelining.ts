@@ -35,6 +35,7 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
     ),
   );
   const elected = new Promise<Replica>((resolve) => {
+    // A new leader emits `recovered` once it has executed all earlier slots.
     for (const replica of replicas) replica.on('recovered', () => resolve(replica));
   });
   await replicas[0]?.bootstrap(members);

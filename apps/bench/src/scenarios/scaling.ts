@@ -13,7 +13,7 @@ const dimensions = {
   payload: [
     '--payload 16',
     '--payload 1024',
-    // Keep only 4 MiB in flight, because a client allows at most 16 MiB of pending commands.
+    // Keep fewer large commands in flight, to stay below a client's limit of 16 MiB.
     '--payload 65536 --in-flight 64',
     '--payload 1048576 --in-flight 4',
   ],
@@ -29,6 +29,7 @@ export async function run(flags: { readonly small?: boolean }, names: string[]):
     .map((options) => ({ options, ...toRow(runBenchProcess(`${options} ${durationFlags}`)) }));
   console.table(rows);
   console.log(JSON.stringify(rows));
+  // This scenario has no speed target.
   return { isCorrect: rows.every(({ errors }) => errors === 0), isFast: true };
 }
 

@@ -91,7 +91,7 @@ async function measure(replicas: readonly ReplicaProcess[], settings: Settings):
   await leader.rpc.fill(0, keys);
   await waitForCatchUp([leader, ...replicas]);
 
-  const load = { commandBytes, keys, perSecond: 0 };
+  const load = { commandBytes, keys, perSecond: 0 }; // The rate is set once the peak is known.
   const perSecondMax = await leader.rpc.measureMaxThroughput(load, saturationMs);
   await waitForCatchUp([leader, ...replicas]);
   const perSecond = Math.floor(perSecondMax / 2);

@@ -93,7 +93,7 @@ function addSnapshotScenarios(add: AddScenario): void {
       'size of the state (default: 1024, or 32 with --small)',
       parseMebibytes,
     )
-    // The default is half the library's default, because three replicas share one disk here.
+    // 16 is half of the library's default rate, because three replicas share one disk here.
     .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', parseMebibytes, 16)
     .option(
       '--quiet-seconds <n>',

@@ -23,13 +23,14 @@ export interface RecordedTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** Returns n such that one command in every n is traced, given the number of commands in flight. */
+/** Returns the sampling interval. An interval of n traces one command in n. */
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * Whether to trace the command with this random ID. The answer depends only on the ID, so clients
- * and replicas sample the same commands. Tests the ID's high bits, because the low bits repeat in a
- * short cycle and would always select the same positions in a batch.
+ * Whether to trace the command with this random 32-bit ID. The answer depends only on the ID, so
+ * clients and replicas sample the same commands. Selects the lowest `1 / interval` of all IDs.
+ * Testing `id % interval` would always select the same positions in a batch, because the low bits
+ * repeat in a short cycle.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

@@ -1,7 +1,7 @@
 /**
- * `rsl-bench --api typed`: measures calls to a machine from `defineMachine`, made on the leader and
- * from a remote client. For comparison, it measures a second group whose commands are raw bytes.
- * Only one load runs at a time.
+ * `rsl-bench --api typed`: measures calls to a state machine built with `defineMachine`, both from
+ * the leader's process and from a remote client. For comparison, it measures a second group whose
+ * commands are raw bytes. Each kind of call is a separate *load*, and loads run one at a time.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -29,7 +29,7 @@ export function measureTypedApi(options: RunOptions): Promise<TypedSummary> {
       await createSetups(workload, join(tempDir, 'typed')),
     );
     try {
-      // Only the errors of the warm-up and profiling runs are reported, not their timings.
+      // The warm-up and profiling runs contribute errors to the report, but no timings.
       const unmeasured = Object.values(await groups.run(workload.warmUpMs / loadNames.length));
       const runs = [];
       for (let i = 0; i < options.runs; i += 1) runs.push(await groups.run(workload.measureMs));

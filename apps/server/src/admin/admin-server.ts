@@ -41,7 +41,7 @@ interface Connection extends AcceptedConnection {
   /** `stream.bytesRead` when the last response ended. Any further bytes belong to a new request. */
   bytesReadAtLastResponse: number | undefined;
   lastRequest?: http.IncomingMessage;
-  /** The response to invalid input. It must follow the responses to the earlier requests. */
+  /** The response to invalid input, held here until the earlier requests have been answered. */
   refusal?: string;
 }
 
@@ -86,8 +86,8 @@ export class AdminServer {
     const expel = (socket: Socket): void => this.#expel(socket);
     this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
     this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
-    // This class checks the Host and Expect headers and refuses CONNECT itself. Node's built-in
-    // refusals have no message, and would be neither logged nor counted in `pendingResponses`.
+    // This class, rather than Node, refuses CONNECT and bad Host or Expect headers. Node's refusals
+    // have no message, and would be neither logged nor counted in `pendingResponses`.
     this.#http = http.createServer({
       maxHeaderSize: limits.headerBytesMax,
       requireHostHeader: false,
@@ -139,7 +139,9 @@ export class AdminServer {
     return this.#connections.get(socket) as Connection;
   }
 
-  /** Queues a TLS handshake. The rate is limited, as each blocks the thread for milliseconds. */
+  /**
+   * Queues a TLS handshake. Handshakes are rate-limited, because each takes milliseconds of CPU.
+   */
   #queueHandshake(socket: Socket, tls: TlsAcceptor): void {
     const host = socket.remoteAddress;
     const start = (): void => {

@@ -15,7 +15,7 @@ import type { AdminServer } from './admin-server.ts';
  */
 export function createAdminHandler(
   { members, replica, snapshots }: RslNode<StateMachine>,
-  { acceptor, users }: ServerSecurity,
+  { tlsAcceptor, users }: ServerSecurity,
   settings: Pick<StartSettings, 'admin' | 'adminHost'>,
   server: AdminServer | undefined,
   logger: Logger,
@@ -25,7 +25,7 @@ export function createAdminHandler(
   const listenHost = settings.admin?.host ?? 'localhost';
   const hosts = [...settings.adminHost, ...(isIP(listenHost) === 0 ? [listenHost] : [])];
   return adminHandler(
-    { replica, snapshots, members: { ...members, add }, users, tlsStatus: acceptor?.tlsStatus },
+    { replica, snapshots, members: { ...members, add }, users, tlsStatus: tlsAcceptor?.tlsStatus },
     { authenticate: server?.authenticate, hosts, logger, version: serverVersion.rsl },
   );
 }

@@ -39,7 +39,7 @@ export class Pacer {
     const earned = ((nowMs - this.#refilledAtMs) * this.#turnsPerSecond) / 1_000;
     this.#refilledAtMs = nowMs;
     this.#tokens = Math.min(burstTurnsMax, this.#tokens + earned) - 1;
-    // If the balance is now negative, wait until it has refilled to zero.
+    // If `#tokens` is now negative, wait until it has refilled to zero.
     if (this.#tokens >= 0) setImmediate(() => this.#grant());
     else setTimeout(() => this.#grant(), (-1_000 * this.#tokens) / this.#turnsPerSecond);
   }

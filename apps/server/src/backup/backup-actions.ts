@@ -1,4 +1,4 @@
-/** Implements `rsl-server backup`, `restore` and `replay`. Each prints its result as JSON. */
+/** Implements `rsl-server backup`, `restore`, `replay` and `recover`. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';

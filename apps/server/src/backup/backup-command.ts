@@ -1,4 +1,4 @@
-/** Registers `backup`, `restore`, `replay` and `recover`. The help texts describe their options. */
+/** Defines the `backup`, `restore`, `replay` and `recover` subcommands. */
 import type { HostPort } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import {
@@ -27,7 +27,7 @@ export interface RestoreOptions {
 export interface ReplayOptions {
   /** The replica's data directory. Replay does not modify it. */
   readonly data: string;
-  /** The file of a log on persistent memory. Defaults to the file log in `data`. */
+  /** The log's path, if it is on persistent memory. By default, the log is read from `data`. */
   readonly log?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;

@@ -24,7 +24,7 @@ interface Server {
 }
 
 export interface BlockedCommandListener {
-  /** Receives the reply. Called once, unless `error` is called or the command is abandoned. */
+  /** Receives the reply, unless the command fails or is abandoned. `index` is always 0. */
   result(index: number, bytes: Uint8Array): void;
   error(index: number, error: unknown): void;
   /** Called each time the command starts to wait for an item. */
@@ -40,8 +40,8 @@ export class BlockedCommand implements Waiter {
   readonly #bundle: BundleWriter;
   readonly #abortController = new AbortController();
   #listener: BlockedCommandListener | undefined;
-  /** The state is `calling` while an attempt, a barrier or a deferred reply is pending. */
-  #state: 'queued' | 'calling' | 'waiting' | 'done' = 'queued';
+  /** The state is `busy` while an attempt, a read barrier or a deferred reply is pending. */
+  #state: 'queued' | 'busy' | 'waiting' | 'done' = 'queued';
   #timer: NodeJS.Timeout | undefined;
   #hasTimedOut = false;
 
@@ -78,7 +78,7 @@ export class BlockedCommand implements Waiter {
     if (!isContended) return this.attempt();
     // An attempt now could take an item from a client that has waited longer. Instead, wait until
     // the local state is up to date, and then inspect the keys.
-    this.#state = 'calling';
+    this.#state = 'busy';
     replica.barrier('linearizable', { timeoutMs: limits.timeoutMs }).then(
       () => this.#onBarrierResolved(),
       (error: RslError) => this.fail(error),
@@ -88,7 +88,7 @@ export class BlockedCommand implements Waiter {
   attempt(): void {
     const { limits, replica } = this.#server;
     const { signal } = this.#abortController;
-    this.#state = 'calling';
+    this.#state = 'busy';
     replica.propose(this.#bundle.bytes, { signal, timeoutMs: limits.timeoutMs }).then(
       (bytes) => {
         if (nullReplies.some((reply) => reply.equals(bytes))) this.#wait();
@@ -104,7 +104,7 @@ export class BlockedCommand implements Waiter {
 
   /** Ends the wait with `error` or, if there is none, with a null reply. Requires `isWaiting`. */
   unblock(error: Error | undefined): void {
-    this.#state = 'calling';
+    this.#state = 'busy';
     // Defer the reply. Replying resumes this client's later commands, which must not run in the
     // middle of the command that unblocked it.
     queueMicrotask(() => (error === undefined ? this.#replyWithNull() : this.fail(error)));
@@ -126,7 +126,8 @@ export class BlockedCommand implements Waiter {
   #onBarrierResolved(): void {
     if (this.isDone) return;
     const found = this.#server.waiters.peek(this.request);
-    // An attempt produces the WRONGTYPE error, or pops an item instead of timing out.
+    // Skip the queue in two cases: to get the WRONGTYPE error, and to avoid reporting a timeout
+    // although there are items.
     if (found === 'wrong-type' || (found === 'items' && this.#hasTimedOut)) this.attempt();
     else this.#wait();
   }
@@ -150,7 +151,7 @@ export class BlockedCommand implements Waiter {
     this.#hasTimedOut = true;
     if (!this.isWaiting) return;
     // A null reply tells the client that the keys were empty. If there are items, make a last
-    // attempt, even if the items were being held for other clients.
+    // attempt, even if other clients are ahead in the queue.
     if (this.#server.waiters.peek(this.request) === 'items') this.attempt();
     else this.#replyWithNull();
   }

@@ -6,7 +6,7 @@
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
-/** How long an item stays reserved. It is short, as the claiming client may have disconnected. */
+/** How long a claim can delay other clients. Kept short, as its client may have disconnected. */
 const holdMs = 50;
 /** The maximum number of claims. Beyond this limit, the claim that was added first is evicted. */
 const claimsMax = 4_096;

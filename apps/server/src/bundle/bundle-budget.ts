@@ -53,9 +53,9 @@ export class BundleBudget {
    * charged for the cost of estimating it.
    */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Charge for the replies of scripts that have run since the last check. Charging afterwards is
-    // safe: the step limit caps script replies at 13 MB per command or transaction, so the bundle's
-    // result stays within its size limit.
+    // Charge for the replies of scripts that have run since the last check. Charging late can
+    // overshoot `replyBytesMax`, but the step limit caps the excess at 13 MB, which still fits in
+    // the bundle's result.
     this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
     keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);

@@ -5,8 +5,8 @@ import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /**
  * Returns the highest version that any command up to the cursor's end requires, or undefined if a
- * command is unknown. Throws MalformedError for invalid bytes. Does not allocate or decode
- * arguments.
+ * command is unknown. Throws MalformedError for invalid bytes. Allocates nothing, and skips the
+ * commands' arguments.
  */
 export function bundleVersionOf(cursor: Cursor): number | undefined {
   let version = 1;
@@ -25,7 +25,8 @@ function versionOfNextCommand(cursor: Cursor, isInTransaction: boolean): number 
   const { end } = cursor;
   let version = 1;
   if (id === execCommandId && !isInTransaction) {
-    for (let count = skipWatchedKeys(cursor); count > 0; count -= 1) {
+    const commandCount = skipWatchedKeys(cursor);
+    for (let i = 0; i < commandCount; i += 1) {
       version = Math.max(version, versionOfNextCommand(cursor, true));
     }
   } else version = stateCommandById[id]?.version ?? unknownVersion;

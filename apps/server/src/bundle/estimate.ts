@@ -27,7 +27,10 @@ export const isFastById = hasFlagById('fast').map(
 
 const scratchArgs = new Args();
 
-/** Returns false if the command's estimate is always zero steps, regardless of the state. */
+/**
+ * Returns false if the command's estimate is zero steps in every state, as for a SET without
+ * options.
+ */
 export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
 

@@ -38,8 +38,8 @@ export class BundleExecutor {
   #index = 0; // The bundle's index in `#results`.
   #cheapStepsPerBundle = 0;
   /**
-   * True once the bundle is so costly that replicas, when checking for divergence, compare a
-   * summary instead of the bundle's replies.
+   * True once the bundle is too costly for every replica to compute its replies. To detect
+   * divergence, replicas then compare a summary: the step count, and counters of the keyspace.
    */
   #isSummarized = false;
   /**
@@ -47,8 +47,8 @@ export class BundleExecutor {
    * errors are not recorded for comparison.
    */
   #isSkippableRead = false;
-  #admitsFastCommandsUnchecked = false;
-  /** The work that the reads and the writes of the current transaction may still do. */
+  #skipsCostCheckIfFast = false;
+  /** The steps left in the current transaction, counted separately for reads and writes. */
   readonly #stepsLeft = { reads: 0, writes: 0 };
 
   constructor(onRefusal: (refusal: Refusal) => void) {
@@ -67,7 +67,7 @@ export class BundleExecutor {
 
   /**
    * Executes a logged bundle, starting at `cursor`. `index` is the bundle's position in its slot.
-   * The effects and the recorded errors are the same whether or not `reply` keeps the replies.
+   * The effects and the recorded errors are the same even if `reply` discards its output.
    */
   executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number): void {
     const { keyspace } = this;
@@ -86,11 +86,14 @@ export class BundleExecutor {
     while (cursor.offset < cursor.end) this.#executeNext(cursor, false);
   }
 
-  /** Executes one read-only command. The caller limits the size of `reply`. */
+  /**
+   * Executes one read-only command. Commands with Redis's `fast` flag skip the cost check. The
+   * caller limits the size of `reply`.
+   */
   executeRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, 0, 0);
     this.#begin(reply, undefined);
-    this.#admitsFastCommandsUnchecked = true;
+    this.#skipsCostCheckIfFast = true;
     this.#executeNext(cursor, false);
   }
 
@@ -99,14 +102,14 @@ export class BundleExecutor {
     this.#results = results;
     this.keyspace.scripts.unchargedReplyBytes = 0;
     this.#isSummarized = false;
-    this.#admitsFastCommandsUnchecked = false;
+    this.#skipsCostCheckIfFast = false;
   }
 
   /**
    * Executes the command at the cursor and advances past it. Writes exactly one reply, which is an
    * error if the command throws. If the command's length is invalid, skips the rest of the bundle.
    */
-  #executeNext(cursor: Cursor, isNested: boolean): void {
+  #executeNext(cursor: Cursor, isInTransaction: boolean): void {
     const { end: outerEnd, offset: start } = cursor;
     const replyStart = this.#reply.length;
     let end = outerEnd;
@@ -114,8 +117,8 @@ export class BundleExecutor {
     try {
       const id = enterCommand(cursor);
       end = cursor.end;
-      if (id === execCommandId && !isNested) this.#executeTransaction(cursor);
-      else this.#executeCommand(id, cursor, isNested);
+      if (id === execCommandId && !isInTransaction) this.#executeTransaction(cursor);
+      else this.#executeCommand(id, cursor, isInTransaction);
     } catch (error) {
       // Rethrow to stop this replica. Other replicas may have executed the command, so continuing
       // could make this replica diverge.
@@ -152,7 +155,7 @@ export class BundleExecutor {
     );
   }
 
-  #executeCommand(id: number, cursor: Cursor, isNested: boolean): void {
+  #executeCommand(id: number, cursor: Cursor, isInTransaction: boolean): void {
     const { keyspace } = this;
     const command = stateCommandById[id];
     if (command === undefined) throw new MalformedError(`unknown command ID ${id}`);
@@ -168,8 +171,8 @@ export class BundleExecutor {
     readArguments(cursor, args);
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
-    if (isNested) this.#admitNested(command);
-    else if (!this.#admitsFastCommandsUnchecked || isFastById[id] !== true) this.#admit(command);
+    if (isInTransaction) this.#admitInTransaction(command);
+    else if (!this.#skipsCostCheckIfFast || isFastById[id] !== true) this.#admit(command);
     this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
     command.execute(keyspace, args, this.#reply);
@@ -193,7 +196,7 @@ export class BundleExecutor {
    * error. Writes have a separate, larger allowance of steps, so that reads cannot make a write
    * fail for lack of steps.
    */
-  #admitNested(command: StateCommand): void {
+  #admitInTransaction(command: StateCommand): void {
     if (command.estimate === 'arguments' && isFarFromLimit(this.keyspace, args)) return;
     const kind = command.kind === 'write' ? 'writes' : 'reads';
     const stepsLeft = Math.max(0, this.#stepsLeft[kind]);

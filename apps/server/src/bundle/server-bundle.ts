@@ -13,7 +13,8 @@ export function encodeServerBundle(
   args.clear(Buffer.from(words.join(''), 'latin1'));
   let end = 0;
   for (const { length } of words) args.add(end, (end += length));
-  const bundle = new BundleWriter(2, 0);
+  const [respVersion, initialCapacity] = [2, 0] as const;
+  const bundle = new BundleWriter(respVersion, initialCapacity);
   bundle.add(command.id, args);
   return bundle.bytes;
 }

@@ -10,7 +10,7 @@ import type { CertificateRequest, KeyAndCertificate } from '@rsl/certificates';
 import { InvalidOptionError } from '@rsl/core';
 import { replaceFile } from '../cli-common/replace-file.ts';
 
-export interface Holder {
+export interface IssuedCertificate {
   /** The base name of the holder's files, such as `member-1`. */
   readonly name: string;
   readonly certificate: X509Certificate;
@@ -49,7 +49,7 @@ export class CertificateDirectory {
     throw new InvalidOptionError('--dir', `${reason}; restore the files that belong together`);
   }
 
-  readHolders(): Holder[] {
+  readIssued(): IssuedCertificate[] {
     const files = readdirSync(this.#directory).filter((file) =>
       /^(member|client)-.+\.crt$/.test(file),
     );

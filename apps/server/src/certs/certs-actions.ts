@@ -82,7 +82,7 @@ export function list({ dir }: DirectoryOptions): void {
     fingerprint: fingerprint256,
   });
   for (const ca of directory.readTrusted()) printJson({ file: 'ca.crt', ...summarize(ca) });
-  for (const { certificate, name, request } of directory.readHolders()) {
+  for (const { certificate, name, request } of directory.readIssued()) {
     const { hosts, uris } = request;
     printJson({ file: `${name}.crt`, identities: uris, hosts, ...summarize(certificate) });
   }
@@ -106,7 +106,7 @@ export async function rotateAuthority({ dir }: DirectoryOptions): Promise<void> 
 export async function renew({ days, dir }: IssueOptions): Promise<void> {
   const directory = new CertificateDirectory(dir);
   const authority = directory.readAuthority();
-  for (const { name, request } of directory.readHolders()) {
+  for (const { name, request } of directory.readIssued()) {
     const issued = await issueCertificate(authority, { ...request, notAfter: expiryIn(days) });
     directory.write(name, issued);
     printLine(`Replaced ${directory.pathOf(`${name}.crt`)} and its key.`);
@@ -123,7 +123,7 @@ export function retireAuthority({ dir }: DirectoryOptions): void {
     throw new InvalidOptionError('--dir', `${dir} has only one CA; run \`certs rotate-ca\` first`);
   }
   const { publicKey } = new X509Certificate(cert);
-  const stale = directory.readHolders().filter(({ certificate }) => !certificate.verify(publicKey));
+  const stale = directory.readIssued().filter(({ certificate }) => !certificate.verify(publicKey));
   if (stale.length > 0) {
     const names = stale.map(({ name }) => name).join(', ');
     throw new InvalidOptionError('--dir', `the old CA signed ${names}; run \`certs renew\` first`);
@@ -148,9 +148,9 @@ function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): 
   return { directory, authority, common };
 }
 
-/** Returns the group that all certificates in the directory are for. Throws if there is none. */
+/** Returns the group that the certificates are for. Throws unless they all name the same group. */
 function findGroup(directory: CertificateDirectory): string {
-  const uris = directory.readHolders().flatMap(({ request }) => request.uris);
+  const uris = directory.readIssued().flatMap(({ request }) => request.uris);
   const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
   if (group !== undefined && group !== '*' && others.length === 0) return decodeURIComponent(group);
   throw new InvalidOptionError('--group', 'required, since the certificates name no single group');

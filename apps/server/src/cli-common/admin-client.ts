@@ -23,7 +23,7 @@ export interface ServerAddress extends HostPort {
 
 const replyTimeoutMs = 5_000;
 const pollIntervalMs = 250;
-/** A limit that exceeds the size of any valid reply to an admin command. */
+/** No valid reply to an admin command is this large. */
 const replyBytesMax = 16 * 1024 * 1024;
 
 type RequestArgs = readonly (string | number)[];
@@ -45,7 +45,7 @@ export class AdminClient {
     this.#socket.setNoDelay(true);
     this.#socket.on('data', (chunk) => this.#onData(chunk));
     this.#socket.on('error', (error: NodeJS.ErrnoException) => {
-      // Fall back to the code: if the host name has several addresses, Node's error has no message.
+      // The message is empty if Node tried several addresses for the host name.
       this.#fail(error.message || String(error.code));
     });
     this.#socket.on('close', () => this.#fail('connection closed'));

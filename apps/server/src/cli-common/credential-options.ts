@@ -20,9 +20,9 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
 
 /**
- * Adds the TLS and password options to `command` and its subcommands, wherever `--client` is the
- * address of a server to connect to (a `ServerOption`). Each such command's action then receives
- * `client` as a `ServerAddress`, ready for `withAdminClient`.
+ * Adds the TLS and password options to `command` and its subcommands. Skips commands that do not
+ * connect to a server, that is, whose `--client` is not a `ServerOption`. A command's action
+ * receives `client` as a `ServerAddress`, which includes the credentials.
  */
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
@@ -50,8 +50,8 @@ export const addPasswordOptions = (command: Command): Command =>
     .option('--password-file <path>', 'file with the password (default: $RSL_PASSWORD)');
 
 /**
- * Replaces a wildcard host with the loopback address. A subcommand that shares its settings with a
- * server may be given the server's listen address, such as 0.0.0.0.
+ * Replaces a wildcard host, such as 0.0.0.0, with the loopback address, so that a local server's
+ * listen address can be dialed.
  */
 export function toDialAddress({ host, port }: HostPort): HostPort {
   if (host === '0.0.0.0') return { host: '127.0.0.1', port };
@@ -60,7 +60,7 @@ export function toDialAddress({ host, port }: HostPort): HostPort {
 
 /**
  * Returns the address to dial, with the TLS settings and password that `flags` specify. Throws
- * RSL_INVALID_OPTION.
+ * RSL_INVALID_OPTION if the flags are invalid or would expose the password.
  */
 export function withCredentials(
   listenAddress: HostPort,

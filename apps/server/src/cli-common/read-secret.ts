@@ -7,8 +7,8 @@ import { InvalidOptionError } from '@rsl/core';
 import { formatBytes } from './format.ts';
 
 /**
- * Options whose secret cannot be told apart from a path. Error messages omit the option's value, in
- * case the user passed the secret itself.
+ * A user might pass these options the secret itself instead of a path. A password or key can look
+ * like a path, so a failure to read the file is reported without the option's value.
  */
 const bareSecretOptions = new Set(['--password-file', '--shared-key-file']);
 
@@ -45,8 +45,8 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
 function readUpTo(path: string, bytesMax: number): Buffer {
   const descriptor = openSync(path, 'r');
   try {
-    // `bigint` avoids a Node bug: after a plain `fstat` of a pipe, the next import does not resolve
-    // symbolic links.
+    // `bigint: true` avoids a Node bug: without it, an `fstat` of a pipe stops the next `import`
+    // from resolving symbolic links.
     if (!fstatSync(descriptor, { bigint: true }).isFile()) pipesRead++;
     const chunks: Buffer[] = [];
     for (let bytesLeft = bytesMax; bytesLeft > 0; ) {

@@ -9,7 +9,7 @@ const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::
 
 /**
  * Returns the address that clients should use for the listen address `bound`. A wildcard host is
- * replaced by the first usable one of these:
+ * replaced by one of the following, in order of preference:
  * 1. This server's host in the `current` membership.
  * 2. This server's host in `--members`.
  * 3. The machine's host name.

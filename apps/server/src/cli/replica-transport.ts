@@ -20,7 +20,9 @@ export function createTransportFactory(
   const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
   const { tls } = security;
   const createTcp = (): Factory<Transport, ProcessContext> =>
-    security.watch(tcp({ listen: formatAddress(listen), allowPlaintext, ...(tls && { tls }) }));
+    security.registerPort(
+      tcp({ listen: formatAddress(listen), allowPlaintext, ...(tls && { tls }) }),
+    );
   if (transport === 'tcp') return createTcp();
   const overRdma = rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(sharedKeyFile) });
   // With `both`, small messages such as votes use RDMA, and commands and snapshots use TCP.

@@ -1,4 +1,4 @@
-/** `rsl-server reset-time`: sets a group's replicated time back to the clocks of a quorum. */
+/** `rsl-server reset-time`: corrects a group's replicated time after it ran ahead of the clocks. */
 import type { HostPort } from '@rsl/transport-tcp';
 import { withAdminClient } from '../cli-common/admin-client.ts';
 import { printLine } from '../cli-common/output.ts';

@@ -84,6 +84,6 @@ export interface StartSettings extends SecuritySettings {
  * needed if this server has a certificate.
  */
 export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'>, PasswordFlags {
-  /** The address on which any existing member serves Redis clients. */
+  /** The Redis address of one of the existing members. */
   readonly member: HostPort;
 }

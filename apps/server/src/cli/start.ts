@@ -38,9 +38,9 @@ const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
 /**
- * How long to wait for a removed replica to stop by itself. If the replica is still running after
- * this time, it was added back to the group. The server no longer serves clients by then, so the
- * process exits with code 1 and needs a restart.
+ * How long to wait for a removed replica to stop by itself. A replica that is still running after
+ * this time has been added back to the group. The server has already stopped serving clients, so it
+ * exits with code 1 and must be restarted.
  */
 const retireTimeoutMs = 15_000;
 
@@ -185,7 +185,7 @@ function createSessionListener(
   if (sessionListen === undefined) return false;
   const { tls } = security;
   const options = { allowPlaintext, connectionsMax, ...(tls && { tls }) };
-  return security.watch(tcpListener(formatAddress(sessionListen), options));
+  return security.registerPort(tcpListener(formatAddress(sessionListen), options));
 }
 
 interface StartContext {
@@ -200,7 +200,7 @@ interface StartContext {
 
 function serveRedis(
   { settings, ...rest }: StartContext,
-  { acceptor, users }: ServerSecurity,
+  { tlsAcceptor, users }: ServerSecurity,
 ): Promise<RespServer> {
   const limits = {
     ...defaultClientLimits,
@@ -215,7 +215,7 @@ function serveRedis(
   return RespServer.listen({
     listen: settings.client,
     advertise,
-    tls: acceptor,
+    tls: tlsAcceptor,
     users,
     limits,
     ...rest,

@@ -43,14 +43,16 @@ function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
 /** Encodes the command as a *bundle*, the format in which the server replicates Redis commands. */
 function encode(command: Command, isQuery: boolean): Uint8Array {
   const respVersion = 2;
-  const bundle = new BundleWriter(respVersion, 0);
+  const initialCapacity = 0;
+  const bundle = new BundleWriter(respVersion, initialCapacity);
   if (!('multi' in command)) {
     addCommand(command, bundle, isQuery);
     return bundle.bytes;
   }
-  const queued = new BundleWriter(respVersion, 0);
+  const queued = new BundleWriter(respVersion, initialCapacity);
   for (const words of command.multi) addCommand(words, queued, isQuery);
-  bundle.addExec(new Map(), queued);
+  const noWatchedKeys = new Map<string, number>();
+  bundle.addExec(noWatchedKeys, queued);
   return bundle.bytes;
 }
 

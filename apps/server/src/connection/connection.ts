@@ -39,13 +39,15 @@ import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
-export const checksPerStall = 3;
+export const stalledChecksMax = 3;
 
 const serverFullMessage = 'ERR max number of clients reached';
 /**
  * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
  */
 const lingerPeriodsMax = 10;
+/** The bytes that each item counts towards a size limit, in addition to its length. */
+const overheadBytes = { queuedCommand: 8, watchedKey: 16, topic: 64, argument: 16 } as const;
 
 /**
  * Applies the server's connection limits to one connection. A *guest* is a connection that has not
@@ -61,8 +63,8 @@ export interface Admission {
   admitOperator(): void;
   /** Counts and logs that the connection was refused for lack of room. */
   onRefused(): void;
-  /** Counts the connection as a guest again. */
-  demote(): void;
+  /** Counts the connection as a guest again, after its client has logged out. */
+  countAsGuest(): void;
 }
 
 /** What all connections of a server share. */
@@ -117,10 +119,7 @@ export class Connection implements ClientContext {
   #isClosed = false;
   readonly #account: BufferAccount;
   #lingerTimer: NodeJS.Timeout | undefined;
-  /**
-   * The progress counter at the last stall check: the output's `progress` if there was unsent
-   * output, and otherwise the number of bytes read.
-   */
+  /** The value of `progress` in the previous call of `closeIfStalled`. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -177,9 +176,9 @@ export class Connection implements ClientContext {
 
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
-    // If this connection exceeds its share of memory, pause parsing while a command runs or output
-    // drains. Otherwise keep parsing, so that commands are sent in full batches. The input occupies
-    // memory whether or not it is parsed.
+    // A connection that exceeds its share of memory pauses only while a command runs or output
+    // drains. Pausing earlier would make batches smaller without saving memory, because unparsed
+    // input occupies memory too.
     if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
@@ -189,6 +188,7 @@ export class Connection implements ClientContext {
     return this.#access.principal;
   }
 
+  /** The blocking command, such as BLPOP, that the client is waiting on, if any. */
   get blocked(): BlockedCommand | undefined {
     return this.#pipeline.blocked;
   }
@@ -216,7 +216,7 @@ export class Connection implements ClientContext {
     this.respVersion = 2;
     this.readLevel = 'linearizable';
     this.#access.logOut();
-    if (isGuest(this.principal)) this.#admission.demote();
+    if (isGuest(this.principal)) this.#admission.countAsGuest();
     this.#updateGuestLimits();
   }
 
@@ -257,7 +257,7 @@ export class Connection implements ClientContext {
     const isStalled = isWaitingForClient && progress === this.#lastProgress;
     this.#lastProgress = progress;
     this.#stalledChecks = isStalled ? this.#stalledChecks + 1 : 0;
-    if (this.#stalledChecks >= checksPerStall) this.#destroy('stalled');
+    if (this.#stalledChecks >= stalledChecksMax) this.#destroy('stalled');
   }
 
   /** Parses commands while there is capacity, advances the pipeline, and applies backpressure. */
@@ -293,9 +293,9 @@ export class Connection implements ClientContext {
   }
 
   /**
-   * Fails a blocked command if the connection is closing or too much input is queued behind the
-   * command. A client that has closed its sending side may be gone, so an item popped for it could
-   * be lost.
+   * Fails a blocked command if too much input is queued behind it, or if the connection is closing.
+   * A half-closed connection counts as closing: its client may be gone, and an item popped for that
+   * client would be lost.
    */
   #checkBlocked(): void {
     const { blocked } = this;
@@ -333,8 +333,8 @@ export class Connection implements ClientContext {
   }
 
   /**
-   * Throws ProtocolError if a guest has sent too much. `unparsedBytes` are not counted, since they
-   * may follow a successful AUTH.
+   * Throws ProtocolError if a guest has sent too much. `unparsedBytes` are not counted, because a
+   * client may pipeline AUTH and many commands after it.
    */
   #checkGuestUsage(unparsedBytes: number): void {
     const usage = this.#guestUsage;
@@ -462,8 +462,8 @@ export class Connection implements ClientContext {
       case 'write':
         if (command.parseBlocking) return this.#enqueueBlocking(command.id, command.parseBlocking);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
-      // TTL and PTTL need the current time. To get a timestamp, linearizable ones go through the
-      // log like writes.
+      // TTL and PTTL need the current time. At the linearizable level, they go through the log like
+      // writes, which gives them a timestamp.
       case 'timed-read':
         if (this.readLevel !== 'linearizable') return this.#enqueueRead(command);
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
@@ -526,7 +526,7 @@ export class Connection implements ClientContext {
     const error = findSubcommandError(command, args);
     if (error !== undefined) return this.#rejectCommand(command, error);
     const { commandBytesMax } = this.server.limits;
-    if (queued.length + commandLength(args) + 8 > commandBytesMax) {
+    if (queued.length + commandLength(args) + overheadBytes.queuedCommand > commandBytesMax) {
       this.#isTransactionAborted = true;
       return this.#replyError(`ERR a transaction may have at most ${commandBytesMax} bytes`);
     }
@@ -555,7 +555,10 @@ export class Connection implements ClientContext {
 
   #watch(): void {
     const keys = this.#parser.args.texts(0);
-    const bytes = keys.reduce((sum, key) => sum + key.length + 16, this.#watches.bytes);
+    const bytes = keys.reduce(
+      (sum, key) => sum + key.length + overheadBytes.watchedKey,
+      this.#watches.bytes,
+    );
     const { commandBytesMax } = this.server.limits;
     if (bytes > commandBytesMax / 4) {
       return this.#replyError(`ERR watched keys may have at most ${commandBytesMax / 4} bytes`);
@@ -596,7 +599,7 @@ export class Connection implements ClientContext {
 
   #changeSubscriptions(command: SubscriptionCommand): void {
     const names = this.#parser.args.texts(0);
-    const bytes = names.reduce((sum, name) => sum + name.length + 64, 0);
+    const bytes = names.reduce((sum, name) => sum + name.length + overheadBytes.topic, 0);
     this.#isChangingSubscriptions = true;
     const change = async (): Promise<() => void> => {
       await this.server.broker
@@ -617,7 +620,7 @@ export class Connection implements ClientContext {
     args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
     for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));
-    const bytes = end + 16 * args.count;
+    const bytes = end + overheadBytes.argument * args.count;
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }
 

@@ -65,8 +65,8 @@ export class OutputBuffer {
   }
 
   /**
-   * The memory held by unsent replies. Replies are allocated from large buffers called slabs. The
-   * size of one slab is not counted, because connections usually share the current slab.
+   * The memory held by unsent replies, including the large buffers (slabs) that they keep alive.
+   * One slab is subtracted, because connections usually share the newest slab.
    */
   get memoryBytes(): number {
     const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
@@ -107,7 +107,7 @@ export class OutputBuffer {
     this.scheduleFlush();
   }
 
-  /** Like `append`, for a range that is valid only during the call. */
+  /** Like `append`, but copies the range, so the caller may reuse `bytes`. */
   appendCopy(bytes: Uint8Array, start: number, end: number): void {
     if (end - start > copiedBytesMax) return this.append(Buffer.from(bytes.subarray(start, end)));
     this.reply.appendEncoded(bytes.subarray(start, end));

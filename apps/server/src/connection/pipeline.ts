@@ -59,7 +59,10 @@ export class Pipeline implements ResultListener {
   #currentRun: CommandRun | undefined;
   #isAdvancing = false;
   #isClosed = false;
-  /** Aborts a pending transaction when the client disconnects, to avoid computing its replies. */
+  /**
+   * Stops waiting for a transaction when the client disconnects. The transaction may still execute,
+   * but its replies then need not be computed.
+   */
   #abortController: AbortController | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
@@ -216,7 +219,7 @@ export class Pipeline implements ResultListener {
     this.#isWaitingForClient = false;
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    // Call `barrier` again, so that the reads fail if the replica has since diverged or stopped.
+    // Check again that the replica is readable. It may have diverged or stopped during the pause.
     if (run !== undefined) {
       this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
     }
@@ -237,11 +240,11 @@ export class Pipeline implements ResultListener {
   }
 
   /** Receives the replies to the current run's writes. `bytes` is empty if they were too large. */
-  result(_: number, bytes: Uint8Array): void {
+  result(_index: number, bytes: Uint8Array): void {
     this.resultRange(0, bytes, 0, bytes.length);
   }
 
-  resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
+  resultRange(_index: number, bytes: Uint8Array, start: number, end: number): void {
     if (this.#isClosed) return;
     const isTooLong = end - start > this.#limits.outputBytesMax;
     if (start === end || isTooLong) return this.#callbacks.onReplyOverflow();
@@ -254,7 +257,7 @@ export class Pipeline implements ResultListener {
     this.#callbacks.onProgress();
   }
 
-  error(_: number, error: unknown): void {
+  error(_index: number, error: unknown): void {
     if (!this.#isClosed) this.#failRun(error);
   }
 
@@ -270,10 +273,11 @@ export class Pipeline implements ResultListener {
   }
 
   /**
-   * Returns true if a command that needs `applicationVersion` may join `bundle`. The group refuses
-   * a whole bundle if one of its commands is too new, so such a command may share a bundle only
-   * with commands of the same version. The command is still proposed, because the group may have
-   * upgraded without this replica knowing.
+   * Returns true if a command that needs `applicationVersion` may join `bundle`.
+   *
+   * A command that is newer than `groupVersion` is still proposed, because the group may have
+   * upgraded without this replica knowing. If it has not, it refuses the whole bundle. Such a
+   * command therefore shares a bundle only with commands of the same version.
    */
   #isVersionCompatible(bundle: BundleWriter, applicationVersion: number): boolean {
     const { groupVersion } = this.#machine.keyspace;
@@ -321,7 +325,7 @@ export class Pipeline implements ResultListener {
   }
 
   #startRun(run: CommandRun): void {
-    // Fail an expired run now. If proposed, a write would execute but still report a timeout.
+    // Do not start an expired run. Its writes could execute although the client gets a timeout.
     if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
     switch (run.kind) {
       case 'write':

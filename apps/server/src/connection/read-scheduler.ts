@@ -36,7 +36,7 @@ class QueuedReadAllowance implements ReadAllowance {
 
 type Resume = (allowance: ReadAllowance) => Promise<void>;
 
-/** Acts as the allowance for new reads, and queues the reads that exceed that allowance. */
+/** Admits new reads, and queues those that do not fit. Queued reads have a separate allowance. */
 class ReadScheduler implements ReadAllowance {
   #spentSteps = 0;
   #isResetScheduled = false;

@@ -22,14 +22,14 @@ import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { Connection, checksPerStall, type SharedResources } from './connection.ts';
+import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
 import { GuestPool } from './guest-pool.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
   /** Performs the TLS handshakes. Closing the server also closes this acceptor. */
   readonly tls?: TlsAcceptor | undefined;
-  /** The user accounts. Without them, a client that connects in plaintext may run every command. */
+  /** The user accounts. With neither accounts nor TLS, every client may run every command. */
   readonly users?: Users | undefined;
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
@@ -120,7 +120,7 @@ export class RespServer {
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
     server.on('error', (error) => refusals.add('accept-failed', { error: error.message }));
-    this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / checksPerStall);
+    this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / stalledChecksMax);
     this.#stallTimer.unref();
     warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
   }
@@ -191,7 +191,7 @@ export class RespServer {
           descriptorBudget.admit(socket);
         },
         onRefused: () => this.#onRefused(socket, connection.address),
-        demote: () => {
+        countAsGuest: () => {
           this.#removeFromAdmitted(socket);
           this.#guests.add(socket);
         },
@@ -214,7 +214,7 @@ export class RespServer {
   /** Moves `socket` from its pool to `#admitted`. Returns false if there is no room. */
   #admit(socket: Socket): boolean {
     const { counters, limits } = this.#context;
-    // The server is also full if the socket uses one of the reserved file descriptors.
+    // The server is also full if only the file descriptors reserved for the replica are left.
     const isFull =
       this.#admitted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
     if (isFull && !this.#admitted.has(socket)) return false;

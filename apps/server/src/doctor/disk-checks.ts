@@ -19,15 +19,15 @@ const memoryFileSystems = new Set([0x01021994, 0x858458f6]);
 const noDataDirectory = skipped('no data directory is given', 'pass --data');
 
 export async function checkFsync(settings: DoctorSettings): Promise<readonly Finding[]> {
-  const { data, electionTimeoutMs, log } = settings;
+  const { data, electionTimeoutMs, log: nvmLog } = settings;
   if (data === undefined) return [noDataDirectory];
   for (const name of ['log', 'snapshots']) {
     fs.accessSync(nearestDirectory(join(data, name)), fs.constants.W_OK);
   }
-  if (log !== undefined) {
+  if (nvmLog !== undefined) {
     return [skipped('the log is on persistent memory', 'omit --log to measure the disk')];
   }
-  const directory = volumeOf(data, 'log');
+  const directory = directoryOnVolumeOf(data, 'log');
   const durationsMs = (await measureFsync(directory)).toSorted((a, b) => a - b);
   const samples = durationsMs.length;
   const [p50Ms = 0, p99Ms = 0] = [0.5, 0.99].map((p) => durationsMs[Math.ceil(p * samples) - 1]);
@@ -78,20 +78,21 @@ async function measureFsync(directory: string): Promise<readonly number[]> {
 }
 
 export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly Finding[]> {
-  const { batchBytes: batchBytesMax, data, log, window: slotsInFlightMax } = settings;
+  const { batchBytes: batchBytesMax, data, log: nvmLog, window: slotsInFlightMax } = settings;
   if (data === undefined) return [noDataDirectory];
   const { logReserveBytes } = resolveLimits({ batchBytesMax, slotsInFlightMax });
   const snapshotBytes = await newestSnapshotBytes(join(data, 'snapshots'));
-  const snapshotVolume = volumeOf(data, 'snapshots');
-  const logVolume = log === undefined ? volumeOf(data, 'log') : undefined;
+  const snapshotVolume = directoryOnVolumeOf(data, 'snapshots');
+  const logVolume = nvmLog === undefined ? directoryOnVolumeOf(data, 'log') : undefined;
   return [...new Set([logVolume ?? snapshotVolume, snapshotVolume])].map((directory) => {
     const { bavail, blocks, bsize } = fs.statfsSync(directory);
     if (blocks === 0) return skipped(`${directory} reports no size`, 'check its space by hand');
     const freeBytes = bavail * bsize;
-    const saveBytes = directory === snapshotVolume ? snapshotBytes : 0;
+    const nextSnapshotBytes = directory === snapshotVolume ? snapshotBytes : 0;
     const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
-    const neededBytes = 2 * logReserveBytes + saveBytes;
-    const advisedBytes = neededBytes + saveBytes + logGrowthBytes;
+    // The log keeps its reserve free for elections, and needs as much again for commands.
+    const neededBytes = 2 * logReserveBytes + nextSnapshotBytes;
+    const advisedBytes = neededBytes + nextSnapshotBytes + logGrowthBytes;
     return gradeMeasurement(
       { fails: freeBytes < neededBytes, warns: freeBytes < advisedBytes },
       {
@@ -107,7 +108,7 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
   try {
     return (await inspectSnapshots(directory)).snapshots[0]?.fileBytes ?? 0;
   } catch (error) {
-    // There are no snapshots yet: the directory is missing, or is the root of a new volume.
+    // This error means that the directory is missing or holds no snapshots yet.
     if ((error as NodeJS.ErrnoException).code === 'RSL_INVALID_OPTION') return 0;
     throw error;
   }
@@ -117,7 +118,7 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
  * Returns an existing directory on the same volume as `data/name`. Prefers `data`, or its nearest
  * existing ancestor, to the subdirectory.
  */
-function volumeOf(data: string, name: string): string {
+function directoryOnVolumeOf(data: string, name: string): string {
   const [outer, inner] = [nearestDirectory(data), nearestDirectory(join(data, name))];
   return fs.statSync(outer).dev === fs.statSync(inner).dev ? outer : inner;
 }

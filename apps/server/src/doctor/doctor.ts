@@ -94,7 +94,7 @@ async function checkSettings(
   if (hasLog(settings)) await checkLogOwner(settings);
   // Create these objects only to validate the files that they read. No port is opened.
   const security = new ServerSecurity(settings, silentLogger);
-  security.acceptor?.close();
+  security.tlsAcceptor?.close();
   createTransportFactory(settings, security);
   const warnings = findIgnoredFlags(settings).map(({ option, reason }) =>
     warn(`${option} is ignored: ${reason}`, 'remove it'),

@@ -10,6 +10,7 @@ export interface DoctorSettings
   extends Omit<StartSettings, OptionalFlags | 'skipSlots' | 'unskipSlots'>,
     Partial<Pick<StartSettings, OptionalFlags>>,
     PasswordFlags {
+  /** The client address of a running member. */
   readonly member?: HostPort;
   readonly json: boolean;
 }

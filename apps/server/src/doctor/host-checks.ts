@@ -104,10 +104,7 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   return findings;
 }
 
-/**
- * Warns if a certificate expires soon. The result is never `fail`, because `tlsAcceptor` has
- * already reported an error if expiry has made the certificate unusable.
- */
+/** Warns if a certificate expires soon. `tlsAcceptor` reports unusable certificates as errors. */
 function gradeExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);

@@ -31,9 +31,11 @@ export async function checkPorts(
   servers: RunningServers,
 ): Promise<readonly Finding[]> {
   const { admin, client, id, members, sessionListen, transport } = settings;
-  const refusal = servers.localError?.message ?? '';
-  if (/^(NOAUTH|NOPERM|WRONGPASS) /.test(refusal)) {
-    return [warn(`the server at --client replied ${refusal}`, 'pass --user and --password-file')];
+  const errorMessage = servers.localError?.message ?? '';
+  if (/^(NOAUTH|NOPERM|WRONGPASS) /.test(errorMessage)) {
+    return [
+      warn(`the server at --client replied ${errorMessage}`, 'pass --user and --password-file'),
+    ];
   }
   const ownAddress = members?.find((member) => member.id === id)?.addresses['tcp'];
   const listen = settings.listen ?? parseAddress(ownAddress ?? '');
@@ -99,8 +101,8 @@ export async function checkReachability(
 ): Promise<readonly Finding[]> {
   const { local, memberError, peers } = servers;
   const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
-  // Only warn about `--member` if this server already runs, because the flag is needed only to join
-  // the group.
+  // `--member` is needed only to join the group, so for a running server its error is just a
+  // warning.
   const failOrWarn = local === undefined ? fail : warn;
   if (memberError) findings.push(failOrWarn(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;

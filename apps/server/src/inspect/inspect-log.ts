@@ -43,7 +43,7 @@ function filterByGroup(report: LogReport, group: string): LogReport {
   throw new InvalidOptionError('group', `${problem}; its groups are ${names.join(', ')}${more}`);
 }
 
-/** Prints the records of one atomic append, a "write group" (unrelated to a replica group). */
+/** Prints the records of one *write group*: the records that were written as one atomic unit. */
 async function printRecords(
   { file, records }: InspectedWriteGroup,
   options: InspectLogOptions,

@@ -58,6 +58,6 @@ function* formatSnapshot(snapshot: InspectedSnapshot): Generator<string> {
 function formatPartialCopy({ bytes, digest, file, fileBytes, slot }: InspectedCopy): string {
   const validNote = bytes === undefined ? '' : ` (${bytes} bytes of valid content)`;
   // Shorten `copy-<16-digit slot>-<digest>` by dropping the digest, which is printed separately.
-  const name = `${path.basename(file).slice(0, 21)}…`;
+  const name = `${path.basename(file).slice(0, 'copy-'.length + 16)}…`;
   return `${name}  partial copy, slot ${slot}, ${fileBytes} bytes${validNote}; SHA-256 ${digest}`;
 }

@@ -45,7 +45,7 @@ export const electionSubcommands = {
   },
   evict: {
     description:
-      "Withholds this server's votes from members. To evict a leader, run it on a majority.",
+      "Withholds this server's votes from these members. To evict a leader, run it on a majority.",
     argNames: ['<ids|all|none>'],
     parse([text = '']: readonly string[]) {
       const from = parseTargets(text);

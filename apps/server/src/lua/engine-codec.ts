@@ -83,7 +83,7 @@ export function decodeList(bytes: Buffer): string[] {
 
 /** Encodes the reply of a command for the script that called it. */
 export class LuaReplyWriter implements ReplySink {
-  version: 2 | 3 = 2;
+  version: 2 | 3 = 2; // The RESP version.
   length = 0;
   #bytes = Buffer.allocUnsafe(256);
 

@@ -1,7 +1,9 @@
 /**
  * Function indexes and addresses in the lua-redis-wasm binary, found with `disassemble-wasm` from
- * wasmparser. All replicas must count the same number of instructions for a script, and another
- * binary could count differently. Changing the binary therefore requires a new application version.
+ * wasmparser.
+ *
+ * Changing the binary requires a new application version. A script may run only a limited number of
+ * WebAssembly instructions, so replicas with different binaries could stop it at different points.
  */
 export const engineLayout = {
   sha256: 'c95b450f963b03479fe34da98bfecff67f277708dff89893ce2e40f898a0b42a',

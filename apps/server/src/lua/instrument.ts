@@ -16,12 +16,12 @@ const op = {
   call: 0x10,
   callIndirect: 0x11,
   select: 0x1b,
-  get: 0x23,
-  set: 0x24,
+  globalGet: 0x23,
+  globalSet: 0x24,
   store8: 0x3a,
-  i32: 0x41,
-  f32: 0x43,
-  f64: 0x44,
+  i32Const: 0x41,
+  f32Const: 0x43,
+  f64Const: 0x44,
   lessThan: 0x48,
   equalF32: 0x5b,
   equalF64: 0x61,
@@ -47,23 +47,23 @@ const globals = {
 /** The arithmetic and conversions whose NaN results differ between processors. */
 const mayGiveNanF32 = (code: number): boolean => (code >= 0x8d && code <= 0x97) || code === 0xb6;
 const mayGiveNanF64 = (code: number): boolean => (code >= 0x9b && code <= 0xa5) || code === 0xbb;
-const nanF32 = [op.f32, 0, 0, 0xc0, 0xff];
-const nanF64 = [op.f64, 0, 0, 0, 0, 0, 0, 0xf8, 0xff];
+const nanF32 = [op.f32Const, 0, 0, 0xc0, 0xff];
+const nanF64 = [op.f64Const, 0, 0, 0, 0, 0, 0, 0xf8, 0xff];
 
 /** Encodes a non-negative number, in a form that is valid as signed and as unsigned LEB128. */
 const leb = (value: number): number[] =>
   value < 64 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)];
-const constant = (value: number): number[] => [op.i32, ...leb(value)];
+const constant = (value: number): number[] => [op.i32Const, ...leb(value)];
 const withLength = (bytes: Uint8Array): Buffer =>
   Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
 
 function updateGlobal(global: number, operator: number, operand: number[]): number[] {
-  return [op.get, global, ...operand, operator, op.set, global];
+  return [op.globalGet, global, ...operand, operator, op.globalSet, global];
 }
 
 function trapIfBelow(global: number, limit: number): number[] {
   return [
-    op.get,
+    op.globalGet,
     global,
     ...constant(limit),
     op.lessThan,
@@ -74,10 +74,10 @@ function trapIfBelow(global: number, limit: number): number[] {
   ];
 }
 
-/** Returns code that replaces any NaN on top of the stack with `nan`. The test is `x == x`. */
+/** Returns code that replaces `x`, the top of the stack, with `x == x ? x : nan`. */
 function replaceNan(scratch: number, nan: number[], equal: number): number[] {
-  const value = [op.get, scratch];
-  return [op.set, scratch, ...value, ...nan, ...value, ...value, equal, op.select];
+  const value = [op.globalGet, scratch];
+  return [op.globalSet, scratch, ...value, ...nan, ...value, ...value, equal, op.select];
 }
 
 export function instrument(original: Uint8Array): Buffer {
@@ -126,7 +126,7 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
 
 function rewriteCode(reader: WasmParser.BinaryReader): Buffer {
   const bodies: Buffer[] = [];
-  // The reader has no result at the end of a function or section.
+  // `reader.result` is null at the end of a function or section.
   while (reader.read() && reader.result !== null) {
     bodies.push(withLength(rewriteFunction(reader, engineLayout.importCount + bodies.length)));
   }
@@ -186,14 +186,14 @@ function rewriteOperator(code: number, bytes: number[]): number[] {
       ...updateGlobal(depthLeft, op.add, constant(1)),
     ];
   }
-  if (code === op.set && bytes[1] === stackPointer) {
+  if (code === op.globalSet && bytes[1] === stackPointer) {
     return [...bytes, ...trapIfBelow(stackPointer, engineLayout.stackAddressMin)];
   }
   if (code === op.memoryCopy || code === op.memoryFill) {
     // Charge one unit of fuel per 4 bytes.
-    const length = [op.get, scratchI32];
+    const length = [op.globalGet, scratchI32];
     const charge = updateGlobal(fuel, op.subtract, [...length, ...constant(2), op.shiftRight]);
-    return [op.set, scratchI32, ...charge, ...trapIfBelow(fuel, 0), ...length, ...bytes];
+    return [op.globalSet, scratchI32, ...charge, ...trapIfBelow(fuel, 0), ...length, ...bytes];
   }
   if (mayGiveNanF32(code)) return [...bytes, ...replaceNan(scratchF32, nanF32, op.equalF32)];
   if (mayGiveNanF64(code)) return [...bytes, ...replaceNan(scratchF64, nanF64, op.equalF64)];

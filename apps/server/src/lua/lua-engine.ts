@@ -1,7 +1,7 @@
 /**
  * Runs Lua in WebAssembly. The whole memory is restored from a saved image before each script, so
- * no script can affect the next. *Fuel* counts WebAssembly instructions, and *steps* are the
- * server's unit of work.
+ * no script can affect the next. A script's work budget is given in *steps*, and converted to
+ * *fuel*, which counts WebAssembly instructions.
  */
 import { createHash } from 'node:crypto';
 import { IncompatibleError } from '@rsl/core';
@@ -36,7 +36,7 @@ declare const WebAssembly: {
 export interface ScriptHost {
   /** Executes an encoded command, and returns its encoded reply. Throws only ScriptAbort. */
   call(request: Buffer): Buffer;
-  setVersion(version: 2 | 3): void;
+  setRespVersion(version: 2 | 3): void;
 }
 
 const fuelPerStep = 256;
@@ -182,9 +182,9 @@ export class LuaEngine {
       host_redis_call: call,
       host_redis_pcall: call,
       host_redis_props: (result) => void this.#view(result, 8).fill(0),
-      host_redis_setresp: (version) => this.#host?.setVersion(version === 3 ? 3 : 2),
-      // Logs nothing. During setup, when there is no host, the prelude uses this import to set a
-      // table's read-only flag. The message is "table: <address>".
+      host_redis_setresp: (version) => this.#host?.setRespVersion(version === 3 ? 3 : 2),
+      // `redis.log` does nothing in a script. The setup code in prelude.ts repurposes it to set a
+      // table's read-only flag, and passes the table as the string "table: <address>".
       host_redis_log: (flag, address, length) => {
         if (this.#host !== undefined) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));

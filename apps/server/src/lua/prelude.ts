@@ -1,14 +1,16 @@
 /**
  * Lua code that completes the `redis` table and defines how a script is run. This code runs once.
- * The Lua engine's memory is then saved, and every script starts from that saved memory. While this
- * code runs, `redis.log` does not log: it sets or clears the read-only flag of a table.
+ * The Lua engine's memory is then saved, and every script starts from that saved memory.
+ *
+ * `protect` sets or clears the read-only flag of the built-in tables. It calls `redis.log`, which
+ * `LuaEngine` repurposes for that task during this setup.
  *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
  * last two items of ARGV are the script's source and a random seed. If the seed is empty, the
  * script is only compiled. The result is a flat list of pairs, each consisting of a reply kind and
  * a string or integer.
  */
-import { wideIntegers } from './wide-integers.ts';
+import { wideIntegerWrappers } from './wide-integers.ts';
 
 export const prelude = `
 local type, rawget, next, rawpcall, format = type, rawget, next, pcall, string.format
@@ -17,7 +19,7 @@ local function protect(flag)
   for _, t in ipairs({_G, meta, redis, string, struct}) do redis.log(flag, tostring(t)) end
 end
 protect(0)
-do ${wideIntegers} end
+do ${wideIntegerWrappers} end
 
 local version, out, size = 2, {}, 0
 local badArgument = 'ERR Lua redis lib command arguments must be strings or integers'

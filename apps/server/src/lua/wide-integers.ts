@@ -3,7 +3,7 @@
  * WebAssembly, so the original functions silently clamp larger numbers, such as a time in
  * milliseconds.
  */
-export const wideIntegers = `
+export const wideIntegerWrappers = `
 local format, parse, floor = string.format, tonumber, math.floor
 
 local function formatInteger(value, flags, width, precision, kind)

@@ -20,13 +20,13 @@ export interface MembersState extends GroupStatus {
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
   readonly members: readonly (MembersState['members'][number] & {
-    /** The highest version that the member allows, if it has reported one. */
+    /** The highest version that the member lets the group upgrade to, if it has reported one. */
     readonly applicationVersion: number | undefined;
   })[];
 }
 
 export class MembersAdmin {
-  /** The plugin that implements membership changes. */
+  /** Implements membership changes. */
   readonly layer: ConfigChange;
   readonly #logger: Logger;
   #lagging: readonly LaggingMember[] = [];

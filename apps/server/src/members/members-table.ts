@@ -9,8 +9,8 @@ const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'versi
  * Formats the report. The `store` column shows the random ID of each member's log. The cookie is
  * application-defined text that is stored with the configuration.
  */
-export function formatMembersTable(state: MembersReport): string {
-  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
+export function formatMembersTable(report: MembersReport): string {
+  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = report;
   const rows = members.map(
     ({ addresses, applicationVersion, lagSlots, id, role, silentMs, store }) => [
       String(id),
@@ -30,7 +30,7 @@ export function formatMembersTable(state: MembersReport): string {
     ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
     ...(laggingIds.length === 0 ? [] : [`change is waiting for: ${laggingIds.join(', ')}`]),
     ...(waitingFor.length === 0 ? [] : [`still catching up: ${waitingFor.join(', ')}`]),
-    `the group runs application version ${state.settings.applicationVersion}`,
-    ...state.alarms.map(({ kind, message }) => `alarm ${kind}: ${message}`),
+    `the group runs application version ${report.settings.applicationVersion}`,
+    ...report.alarms.map(({ kind, message }) => `alarm ${kind}: ${message}`),
   ].join('\n');
 }

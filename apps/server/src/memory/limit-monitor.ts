@@ -51,7 +51,7 @@ export class LimitMonitor {
     const { byMember, bytesMax: maxMemory } = memoryLimits;
     for (const refusal of Object.keys(refusalMessages) as Refusal[]) {
       const count = this.#machine.refusals[refusal] - this.#loggedRefusals[refusal];
-      if (count === 0 || !this.#tryStartWarning(refusal, nowMs)) continue;
+      if (count === 0 || !this.#allowWarning(refusal, nowMs)) continue;
       this.#loggedRefusals[refusal] += count;
       const limitedBy = [...byMember.keys()].filter((id) => byMember.get(id) === maxMemory);
       const fields =
@@ -62,15 +62,15 @@ export class LimitMonitor {
     }
     const { bytesMax, safeBytesMax } = this.#plan;
     const expectedBytesMax = hardLimitBytesOf(Math.max(bytesMax, safeBytesMax));
-    if (usedBytes <= expectedBytesMax || !this.#tryStartWarning('heap', nowMs)) return;
+    if (usedBytes <= expectedBytesMax || !this.#allowWarning('heap', nowMs)) return;
     this.#logger.warn(
       { event: 'heap-too-small', usedBytes, safeBytesMax, heapBytes: heapBytesFor(usedBytes) },
       "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",
     );
   }
 
-  /** Returns false if `kind` was logged recently. Otherwise records that it is logged now. */
-  #tryStartWarning(kind: string, nowMs: number): boolean {
+  /** Rate-limits each kind of warning. A result of true starts a new `warningIntervalMs`. */
+  #allowWarning(kind: string, nowMs: number): boolean {
     if (nowMs - (this.#warnedAtMs.get(kind) ?? -Infinity) < warningIntervalMs) return false;
     this.#warnedAtMs.set(kind, nowMs);
     return true;

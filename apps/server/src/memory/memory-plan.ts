@@ -4,14 +4,14 @@ import { getHeapStatistics } from 'node:v8';
 
 const MiB = 1024 * 1024;
 
-/** Heap space reserved for code, connections and sessions, on top of an eighth of the heap. */
+/** An eighth of the heap plus this many bytes is reserved for code, connections and sessions. */
 const reservedHeapBytes = 16 * MiB;
 /** The maximum memory reserved outside the heap for client, session, peer and log buffers. */
 const bufferBytesMax = 1024 * MiB;
 /**
  * The heap capacity divided by this number is a safe memory limit. At worst, the heap holds three
- * copies of the data: the live copy, one being saved to a snapshot, and one being loaded or
- * compared. Each copy may exceed the limit by an eighth, and 3 × 9/8 rounds up to 4.
+ * copies of the data: the live copy, one being saved to a snapshot, and one being loaded or checked
+ * for divergence. Each copy may exceed the limit by an eighth, and 3 × 9/8 rounds up to 4.
  */
 const capacityToLimitRatio = 4;
 

@@ -10,7 +10,7 @@ import { parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts'
 import { printJson, printToStderr, stderrLogger } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
 
-/** A log store. `log` is the path of a log on persistent memory, and is absent for the file log. */
+/** Where a log is stored: on persistent memory at the path `log`, or else in the data directory. */
 interface Store {
   readonly log?: string;
 }

@@ -64,9 +64,9 @@ export class Broker implements PubSubListener {
   /** Messages to deliver, and callbacks that confirm subscription changes. */
   #queue: (Message | (() => void))[] = [];
   #queuedBytes = 0;
-  /** With `#queuedChannelBytes`, measures the queued messages that patterns could match. */
-  #queuedMessages = 0;
-  #queuedChannelBytes = 0;
+  /** The number of queued messages that patterns could match, and their total channel length. */
+  #matchableMessages = 0;
+  #matchableChannelBytes = 0;
   #task: Task | undefined;
   /** The channels of the messages that did not fit in the queue. */
   readonly #overflowedChannels = new Set<Topic>();
@@ -237,8 +237,8 @@ export class Broker implements PubSubListener {
   #updateQueueTotals(message: Message, sign: 1 | -1): void {
     this.#queuedBytes += sign * memoryBytesOf(message);
     if (message.kind === topicKinds.shard) return;
-    this.#queuedMessages += sign;
-    this.#queuedChannelBytes += sign * message.channel.length;
+    this.#matchableMessages += sign;
+    this.#matchableChannelBytes += sign * message.channel.length;
   }
 
   /**
@@ -247,15 +247,15 @@ export class Broker implements PubSubListener {
    */
   #disconnectCostliestIfBehind(): void {
     const stepsOf = ({ id }: Topic): number =>
-      globSteps(id.slice(1), this.#queuedMessages, this.#queuedChannelBytes);
+      globSteps(id.slice(1), this.#matchableMessages, this.#matchableChannelBytes);
     let backlogSteps = 0;
     for (const pattern of this.#patterns) backlogSteps += stepsOf(pattern);
     if (backlogSteps <= backlogStepsMax) return;
     const costs = new Map<Subscriber, number>();
     for (const pattern of this.#patterns) {
       const steps = stepsOf(pattern);
-      for (const each of new Set([...pattern.requested, ...pattern.confirmed])) {
-        costs.set(each, (costs.get(each) ?? 0) + steps);
+      for (const subscriber of new Set([...pattern.requested, ...pattern.confirmed])) {
+        costs.set(subscriber, (costs.get(subscriber) ?? 0) + steps);
       }
     }
     const [costliest] = [...costs].reduce((a, b) => (b[1] > a[1] ? b : a));

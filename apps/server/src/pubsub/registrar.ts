@@ -1,7 +1,7 @@
 /**
- * Keeps this server's subscriber count for each pub/sub topic (channel or pattern) in the
- * replicated state. Proposes one numbered update at a time, and retries it until its outcome is
- * known.
+ * Replicates how many subscribers this server has for each pub/sub topic (channel or pattern). The
+ * replicated counts expire unless they are updated regularly. The registrar proposes one numbered
+ * update at a time, and retries it until its outcome is known.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,7 +15,7 @@ const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** How much the topics in `#pendingCounts` count toward the limit on subscriptions. */
+  /** The total weight of the topics in `#pendingCounts`. Subscriptions are limited by weight. */
   pendingWeight = 0;
   /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
@@ -79,7 +79,8 @@ export class Registrar {
       this.#pendingCallbacks.clear();
       for (const pairs of updates) {
         if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
-        // Unlike OPEN, UPDATE fails if the counts that this server registered earlier have expired.
+        // The mode UPDATE fails if this server's earlier counts have expired. OPEN starts afresh in
+        // that case.
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
         const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
         const reply = await this.#propose(encodeServerBundle(registerCommand, words));

@@ -13,7 +13,7 @@ export interface SubscriberConnection {
 /** A channel or pattern that has subscribers on this server. */
 export interface Topic {
   readonly id: TopicId;
-  /** The subscribers that the topic will have once all pending commands are confirmed. */
+  /** The subscribers that the topic will have once pending subscribes and unsubscribes complete. */
   readonly requested: Set<Subscriber>;
   /** The subscribers that receive messages. */
   readonly confirmed: Set<Subscriber>;
@@ -36,7 +36,7 @@ export class Subscriber {
     return this.topics.size > 0;
   }
 
-  /** The estimated memory use. It allows for each subscription's entries in three sets. */
+  /** The estimated memory of this subscriber's entries in `topics`, `requested` and `confirmed`. */
   get memoryBytes(): number {
     return 128 * this.topics.size;
   }

@@ -10,7 +10,9 @@ import {
 export interface RecoverOptions {
   /** The data directory of the surviving replica. */
   readonly data: string;
-  /** The file of a log on persistent memory. Defaults to the file log in `data`. */
+  /**
+   * The path of the log, if it is on persistent memory. By default, the log is read from `data`.
+   */
   readonly log?: string;
   /** The data directory for the new group's first replica. Must be empty or missing. */
   readonly to: string;

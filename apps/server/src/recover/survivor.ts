@@ -32,7 +32,8 @@ export async function loadSurvivor(
     snapshot: newestSnapshot,
     onProgress: showLogProgress,
   });
-  const stateMachine = new KeyValueMachine(0); // No queries run, so their reply limit is 0.
+  const queryReplyBytesMax = 0; // Replaying runs no queries.
+  const stateMachine = new KeyValueMachine(queryReplyBytesMax);
   const options = {
     log,
     stateMachine,

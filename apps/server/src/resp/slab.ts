@@ -21,10 +21,10 @@ export class Slab {
     return start;
   }
 
-  /** Moves a range's end to `newEnd`. Succeeds only if it is the latest range and still fits. */
+  /** Moves the end of the latest range. Returns false for any other range, or if out of space. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
-    // Never shrink a range in an oversized slab. A small range could then be placed in the freed
-    // space, and would keep the whole slab alive.
+    // Never resize in an oversized slab. Shrinking would make room for a small range, which would
+    // keep the whole slab alive.
     if (bytes.length > slabBytes) return false;
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

@@ -16,7 +16,7 @@ export class ServerSecurity {
   /** The `tls` option for the peer and session ports, as of startup. Undefined without TLS. */
   readonly tls: TlsOptions | undefined;
   /** Performs the TLS handshakes on the Redis port. Undefined without TLS. */
-  readonly acceptor: TlsAcceptor | undefined;
+  readonly tlsAcceptor: TlsAcceptor | undefined;
   readonly users: Users | undefined;
   readonly #settings: SecuritySettings & { readonly group: string };
   readonly #logger: Logger;
@@ -37,7 +37,7 @@ export class ServerSecurity {
       const formatRefusal = (description: string): string => `-ERR TLS: ${description}\r\n`;
       const options = { tls, group, logger, formatRefusal, acceptsMembers: true };
       this.tls = tls;
-      this.acceptor = this.watch(tlsAcceptor(options));
+      this.tlsAcceptor = this.registerPort(tlsAcceptor(options));
     } catch (error) {
       throw toFlagError(error);
     }
@@ -51,11 +51,11 @@ export class ServerSecurity {
     const tls = { ...this.tls, requiresClientCertificate: false };
     const { group } = this.#settings;
     const logger = this.#logger;
-    return this.watch(tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }));
+    return this.registerPort(tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }));
   }
 
   /** Registers `port` to receive the new certificates on every reload, and returns it. */
-  watch<Port extends TlsControl>(port: Port): Port {
+  registerPort<Port extends TlsControl>(port: Port): Port {
     this.#ports.push(port);
     return port;
   }
@@ -89,7 +89,11 @@ export class ServerSecurity {
       }
     }
     if (hasFailed) return;
-    const fields = { event: 'reloaded', users: this.users?.size, tls: this.acceptor?.tlsStatus() };
+    const fields = {
+      event: 'reloaded',
+      users: this.users?.size,
+      tls: this.tlsAcceptor?.tlsStatus(),
+    };
     const hasFiles = (this.users ?? this.tls) !== undefined;
     this.#logger.info(fields, hasFiles ? 'reloaded the files' : 'there are no files to reload');
   }

@@ -29,7 +29,8 @@ export const loginCommands: readonly LoginCommand[] = [
     name: 'auth',
     arity: -2,
     summary: 'Authenticates the connection. Without a user name, the user is `default`.',
-    difference: 'Without `--users-file`, every password is refused, even for the user `default`.',
+    differenceFromRedis:
+      'Without `--users-file`, every password is refused, even for the user `default`.',
     parse: parseAuth,
   },
   {
@@ -38,7 +39,7 @@ export const loginCommands: readonly LoginCommand[] = [
     name: 'hello',
     arity: -1,
     summary: 'Selects the protocol version, authenticates, and returns server properties.',
-    difference:
+    differenceFromRedis:
       'Reports the role `master` on every replica. A syntax error does not quote the option.',
     parse: parseHello,
   },
@@ -53,7 +54,7 @@ export const aclCommand: ConnectionCommand = {
   group: 'server',
   role: 'read-only',
   summary: 'Returns the name of the current user. Only WHOAMI is supported.',
-  difference: 'Has only `WHOAMI`. Manage users with `rsl-server users`.',
+  differenceFromRedis: 'Has only `WHOAMI`. Manage users with `rsl-server users`.',
   run({ principal }, args, reply) {
     if (args.count === 1 && args.is(0, 'WHOAMI')) return reply.bulk(toLatin1(principal.name));
     throw new CommandError('ERR only ACL WHOAMI is supported; use `rsl-server users` instead');

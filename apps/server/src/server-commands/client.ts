@@ -12,9 +12,14 @@ const textBytesMax = 256;
 
 type Subcommand = (context: ClientContext, args: Args, reply: ReplySink) => void;
 
-type Entry = readonly [role: Role, requiredArgs: number, run: Subcommand, optionalArgs?: number];
+type SubcommandSpec = readonly [
+  role: Role,
+  requiredArgs: number,
+  run: Subcommand,
+  optionalArgs?: number,
+];
 
-const subcommands: Readonly<Record<string, Entry>> = {
+const subcommands: Readonly<Record<string, SubcommandSpec>> = {
   ID: ['read-only', 0, ({ id }, _, reply) => reply.integer(id)],
   SETNAME: ['read-only', 1, handleSetName],
   GETNAME: [
@@ -42,7 +47,7 @@ export const clientCommand: ConnectionCommand = {
   group: 'connection',
   role: (args) => subcommands[args.text(0).toUpperCase()]?.[0] ?? 'read-only',
   summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
-  difference:
+  differenceFromRedis:
     `Has only ${Object.keys(subcommands)
       .map((name) => `\`${name}\``)
       .join(', ')}. ` +

@@ -4,8 +4,9 @@ import { CommandError, type CommandSpec } from '../state-commands/command.ts';
 const keyFollowsSubcommand = (name: string): boolean => name === 'object' || name === 'memory';
 
 /**
- * Whether the command has key arguments. Sharded pub/sub commands do not: they declare the channel
- * as a key only for routing by Redis Cluster clients. `keys[0]` is the position of the first key.
+ * Whether the command has key arguments. `keys[0]` is the position of the first key, or 0. Sharded
+ * pub/sub commands are excluded: they declare their channel as a key only so that Redis Cluster
+ * clients can route them.
  */
 export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
   (keys[0] > 0 && group !== 'pubsub') ||
@@ -22,7 +23,7 @@ export function keysOfCommand(command: CommandSpec, words: readonly string[]): s
   );
   if (!command.flags.includes('movablekeys') || command.name === 'sort_ro') return keys;
   return keys.concat(
-    command.name === 'sort' ? sortDestination(words) : countedKeys(command, words),
+    command.name === 'sort' ? sortDestination(words) : keysAfterNumkeys(command, words),
   );
 }
 
@@ -30,7 +31,7 @@ export function keysOfCommand(command: CommandSpec, words: readonly string[]): s
  * Returns the keys that follow a `numkeys` argument. `numkeys` is the first argument, unless the
  * command starts with a script, a timeout or a destination key.
  */
-function countedKeys({ flags, group, keys }: CommandSpec, words: readonly string[]): string[] {
+function keysAfterNumkeys({ flags, group, keys }: CommandSpec, words: readonly string[]): string[] {
   const isScript = group === 'scripting';
   const index = isScript || flags.includes('blocking') || keys[0] > 0 ? 2 : 1;
   const count = Number(words[index]);

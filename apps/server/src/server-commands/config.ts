@@ -18,7 +18,7 @@ export const configCommand: AsyncCommand = {
   group: 'server',
   role: 'admin',
   summary: 'Returns settings, or sets `notify-keyspace-events` for the whole group.',
-  difference:
+  differenceFromRedis:
     'Has only `GET`, for a few settings, and `SET notify-keyspace-events`, which is durable. ' +
     'The event classes `e`, `m`, `t` and `d` are accepted, but have no events.',
   async run(server, args) {

@@ -39,7 +39,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Serves reads on this connection from local state, which may be stale.',
-    difference: 'Selects local reads, which may be stale, on any replica.',
+    differenceFromRedis: 'Selects local reads, which may be stale, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'local';
       reply.simple('OK');
@@ -53,7 +53,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'cluster',
     role: 'read-only',
     summary: 'Makes reads on this connection linearizable, which is the default.',
-    difference: 'Selects linearizable reads, on any replica.',
+    differenceFromRedis: 'Selects linearizable reads, on any replica.',
     run(context, _, reply) {
       context.readLevel = 'linearizable';
       reply.simple('OK');
@@ -67,7 +67,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     group: 'generic',
     role: 'read-only',
     summary: 'Returns the number of voters guaranteed to have each acknowledged write, minus one.',
-    difference:
+    differenceFromRedis:
       'Never waits, because a majority has every acknowledged write. Returns the size of a ' +
       'majority minus one. Not allowed in a transaction.',
     run({ server }, args, reply) {

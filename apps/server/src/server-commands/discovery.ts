@@ -82,14 +82,16 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     ...commonFields,
     name: 'sentinel',
     summary: 'Names this server as the master, if it can reach a majority.',
-    difference: 'Supports only discovery. Accepts any master name, and lists no other servers.',
+    differenceFromRedis:
+      'Supports only discovery. Accepts any master name, and lists no other servers.',
     run: createRunner('sentinel', sentinelSubcommands),
   },
   {
     ...commonFields,
     name: 'cluster',
     summary: 'Names this server as the owner of all hash slots, if it can reach a majority.',
-    difference: 'Supports only discovery. Each server reports itself as the only cluster node.',
+    differenceFromRedis:
+      'Supports only discovery. Each server reports itself as the only cluster node.',
     run: createRunner('cluster', clusterSubcommands),
   },
 ];

@@ -45,7 +45,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     arity: 1,
     role: 'read-only',
     summary: 'Returns the role `master` and the last executed slot.',
-    difference: 'Every replica accepts writes, so each reports a master without replicas.',
+    differenceFromRedis: 'Every replica accepts writes, so each reports a master without replicas.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
@@ -156,7 +156,7 @@ const sections: Readonly<
   }),
   Security: securityInfoFields,
   Replication: (_, status) => ({
-    // Every replica accepts writes, and Sentinel clients write only to a master.
+    // Every replica accepts writes, so each reports itself as a master.
     role: 'master',
     connected_slaves: 0,
     master_repl_offset: status.executedThrough,

@@ -17,7 +17,7 @@ export const commandCommand: ConnectionCommand = {
   group: 'server',
   role: 'read-only',
   summary: `Describes the commands: ${subcommands.join(', ')}.`,
-  difference:
+  differenceFromRedis:
     'Has no `GETKEYSANDFLAGS` or `LIST FILTERBY`. Replies omit arguments, tips, key ' +
     'specifications and subcommands, and have one ACL category.',
   run({ server }, args, reply) {

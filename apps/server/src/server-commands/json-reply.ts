@@ -1,4 +1,7 @@
-/** Replies with a value as UTF-8 JSON. `reply.bulk` expects latin1, one character per byte. */
+/**
+ * Replies with a value as JSON. The UTF-8 bytes are passed as a latin1 string, because `reply.bulk`
+ * writes one byte per character.
+ */
 import type { DeferredReply } from './command-types.ts';
 
 export const jsonReply =

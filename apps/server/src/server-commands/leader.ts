@@ -5,7 +5,7 @@ import type { AsyncCommand } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
 const subcommands = new Map(Object.entries(leaderSubcommands));
-const validNames = [...subcommands.keys()].join(', ').toUpperCase();
+const subcommandNames = [...subcommands.keys()].join(', ').toUpperCase();
 
 export const leaderCommand: AsyncCommand = {
   kind: 'async',
@@ -15,7 +15,7 @@ export const leaderCommand: AsyncCommand = {
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',
-  summary: `Shows or moves the leadership (${validNames}). Option: TIMEOUT <ms>.`,
+  summary: `Shows or moves the leadership (${subcommandNames}). Option: TIMEOUT <ms>.`,
   async run({ limits, replica }, args) {
     const [name = 'show', ...words] = args.texts(0);
     const hasTimeout = words.at(-2)?.toUpperCase() === 'TIMEOUT';
@@ -33,7 +33,7 @@ function parseTimeout(text: string): number {
 function parseOperation(name: string, words: readonly string[]): LeaderOperation {
   const subcommand = subcommands.get(name.toLowerCase());
   if (subcommand === undefined)
-    throw new CommandError(`ERR unknown subcommand '${name}'. Try ${validNames}.`);
+    throw new CommandError(`ERR unknown subcommand '${name}'. Try ${subcommandNames}.`);
   const { argNames, parse } = subcommand;
   const requiredCount = argNames.filter((argName) => argName.startsWith('<')).length;
   if (words.length < requiredCount || words.length > argNames.length)

@@ -8,7 +8,9 @@ import { CommandError } from '../state-commands/command.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
-const validNames = ['list', 'init', ...Object.keys(membersSubcommands)].join(', ').toUpperCase();
+const subcommandNames = ['list', 'init', ...Object.keys(membersSubcommands)]
+  .join(', ')
+  .toUpperCase();
 const defaultTimeoutMs = 60_000;
 
 export const membersCommand: AsyncCommand = {
@@ -19,7 +21,7 @@ export const membersCommand: AsyncCommand = {
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',
-  summary: `Lists or changes the members (${validNames}). Options: FORCE, TIMEOUT <ms>.`,
+  summary: `Lists or changes the members (${subcommandNames}). Options: FORCE, TIMEOUT <ms>.`,
   async run(server, args) {
     const request = parseRequest(args);
     if (request.name === 'list') return jsonReply(list(server));
@@ -46,7 +48,7 @@ function parseRequest(args: Args): MembersRequest {
   const argCount =
     name === 'list' ? 0 : name === 'init' ? 1 : findMembersSubcommand(name)?.argNames.length;
   if (argCount === undefined) {
-    throw new CommandError(`ERR unknown subcommand '${first}'. Try ${validNames}.`);
+    throw new CommandError(`ERR unknown subcommand '${first}'. Try ${subcommandNames}.`);
   }
   if (rest.length < argCount) {
     throw new CommandError(`ERR wrong number of arguments for 'rsl.members|${name}'`);
@@ -95,7 +97,7 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // The rule `is-change` rejects an edit that changes nothing. For a move, treat that as success,
+    // An edit that changes nothing is illegal. Report success anyway for a change of address,
     // because a member that restarts at a new address usually updates the configuration itself.
     const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;

@@ -24,7 +24,7 @@ export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun])
       group: 'pubsub',
       role: 'read-only',
       summary: isSubscribe ? `Subscribes to ${noun}.` : `Unsubscribes from some or all ${noun}.`,
-      difference: 'Not allowed in a transaction.',
+      differenceFromRedis: 'Not allowed in a transaction.',
     }),
   ),
 );

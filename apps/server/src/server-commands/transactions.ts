@@ -27,7 +27,7 @@ export const transactionCommands: readonly TransactionCommand[] = [
     arity: -2,
     keys: [1, -1, 1],
     summary: 'Makes the next EXEC fail if any of the keys changes.',
-    difference:
+    differenceFromRedis:
       'For a key that stays missing, EXEC can also fail if more than 16,384 other keys are ' +
       'removed between WATCH and EXEC.',
   },

@@ -7,14 +7,14 @@ import { InvalidOptionError } from '@rsl/core';
 import { Command, InvalidArgumentError, type Option, type ParseOptions } from 'commander';
 import { type ConfigFile, describeKey, readConfigFile } from './config-file.ts';
 import { fullNameOf, listFlagsByScope, runnableCommandsOf, scopesOf } from './scopes.ts';
-import { findUnusedVariables, readVariable, variableOf } from './variables.ts';
+import { unknownVariableWarnings, readVariable, variableOf } from './variables.ts';
 
-/** The value of a flag that is not on the command line. */
+/** A flag's value, taken from an environment variable or the config file. */
 interface Setting {
   readonly value: unknown;
   /** Where the value came from, for error messages: a variable name, or a key and file name. */
   readonly source: string;
-  /** The directory of the config file. Absent for a variable. */
+  /** The directory of the config file. Absent if the value came from the environment. */
   readonly directory?: string;
 }
 
@@ -57,7 +57,7 @@ export class ConfigurableProgram extends Command {
 
   async #fillIn(command: Command): Promise<void> {
     const flagsByScope = listFlagsByScope(this);
-    for (const warning of findUnusedVariables(flagsByScope)) this.#warn(warning);
+    for (const warning of unknownVariableWarnings(flagsByScope)) this.#warn(warning);
     const { config } = this.opts<{ config?: string }>();
     const path = config ?? readVariable('RSL_CONFIG');
     if (path !== config) this.#sourceByFlag.set('--config', 'RSL_CONFIG');

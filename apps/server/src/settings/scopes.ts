@@ -5,7 +5,7 @@
  */
 import type { Command } from 'commander';
 
-/** Flags that must be set per command, not in a wider scope. Each is `FLAG` or `COMMAND --FLAG`. */
+/** Flags that must be set per command, not in a wider scope. */
 const unsharedFlags = new Set([
   // These override a safety check or grant access, so no command may inherit them.
   'force',

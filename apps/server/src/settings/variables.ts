@@ -20,8 +20,8 @@ export const variableOf = (scope: string, flag: string): string =>
 /** Reads a variable. Empty means unset, because deployment templates leave missing values empty. */
 export const readVariable = (name: string): string | undefined => process.env[name] || undefined;
 
-/** Returns a warning for each unrecognized variable, without its value, which may be a secret. */
-export function findUnusedVariables(flagsByScope: FlagsByScope): readonly string[] {
+/** Returns a warning for each unrecognized variable. Omits the values, which may be secrets. */
+export function unknownVariableWarnings(flagsByScope: FlagsByScope): readonly string[] {
   const names = Object.entries(process.env)
     .filter(([name, value]) => name.startsWith(prefix) && value !== '')
     .filter(([name, value]) => !foreignVariables.some((other) => other.test(`${name}=${value}`)))
@@ -32,10 +32,14 @@ export function findUnusedVariables(flagsByScope: FlagsByScope): readonly string
     .concat('RSL_CONFIG', 'RSL_PASSWORD');
   return names
     .filter((name) => !known.includes(name))
-    .map((name) => `ignoring ${name}: ${explainUnused(name, known, flagsByScope)}`);
+    .map((name) => `ignoring ${name}: ${explainUnknown(name, known, flagsByScope)}`);
 }
 
-function explainUnused(name: string, known: readonly string[], flagsByScope: FlagsByScope): string {
+function explainUnknown(
+  name: string,
+  known: readonly string[],
+  flagsByScope: FlagsByScope,
+): string {
   for (const [scope, flags] of flagsByScope) {
     const flag = [...flags].find((candidate) => variableOf('', candidate) === name);
     if (flag === undefined) continue;

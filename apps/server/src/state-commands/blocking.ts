@@ -21,6 +21,7 @@ import {
 } from './parsing/floats.ts';
 import { requireInteger } from './values.ts';
 
+// The parts of a blocking command that depend on the type of collection.
 const lists = {
   group: 'list',
   estimate: estimatePop,
@@ -69,7 +70,7 @@ function parseTimeoutMs(text: string): number {
   const seconds = text.length > longDoubleLengthMax ? undefined : parseSeconds(text);
   if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
-  // Like Redis, also report a timeout that overflows 64 bits as negative.
+  // Redis gives this same error for a timeout that overflows 64 bits.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
   return ms;
 }
@@ -96,20 +97,20 @@ const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): v
 
 // How these commands differ from Redis.
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
-const difference = `${orderDifference} A woken client checks all of its keys again, in order.`;
+const differenceFromRedis = `${orderDifference} A woken client checks all of its keys again, in order.`;
 const flags = ['write', 'noscript', 'blocking'];
-const popSpec = { arity: -3, keys: [1, -2, 1], flags, difference } as const;
+const popSpec = { arity: -3, keys: [1, -2, 1], flags, differenceFromRedis } as const;
 const multiPopSpec = {
   arity: -5,
   keys: [0, 0, 0],
   flags: ['write', 'blocking', 'movablekeys'],
-  difference,
+  differenceFromRedis,
 } as const;
 const moveSpec = {
   ...blockingPop(lists, 'last', parseMove, move),
   keys: [1, 2, 1],
   flags: ['write', 'denyoom', 'noscript', 'blocking'],
-  difference: orderDifference,
+  differenceFromRedis: orderDifference,
 } as const;
 
 export const blockingCommands: readonly StateCommand[] = [
@@ -193,8 +194,9 @@ export const blockingCommands: readonly StateCommand[] = [
 ];
 
 /**
- * Briefly reserves a key's next item for a blocked client. The client's server proposes this
- * internal command. Its arguments are the key and the slot at which the client began to wait.
+ * Briefly reserves a key's next item for a blocked client. This command is internal: the server
+ * that the client is connected to proposes it. Its arguments are the key and the slot at which the
+ * client began to wait.
  */
 export const claimCommand: StateCommand = {
   name: 'rsl.claim',

@@ -4,7 +4,7 @@ import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { memoryModel, withSlack } from '../state/memory-model.ts';
+import { memoryModel, withHeapOverhead } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
@@ -30,7 +30,7 @@ export interface CommandSpec {
   readonly group: string;
   readonly summary: string;
   /** How the command differs from that of Redis 7.0, for the compatibility page. */
-  readonly difference?: string;
+  readonly differenceFromRedis?: string;
 }
 
 /**
@@ -99,7 +99,7 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
   // `keys` is [first, last, step]. A negative `last` counts from the end of the arguments.
   const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
   // Add 20 bytes, because the number that a command like INCR stores can outgrow its arguments.
-  const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
+  const textBytes = withHeapOverhead(args.end(args.count - 1) - args.start(0) + 20);
   if (group === 'string') return keyCount * keyBytes + textBytes;
   return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
 }

@@ -1,13 +1,13 @@
 /**
  * The commands that read or set a key's time to live. Expiry times use the clock `keyspace.timeMs`,
- * which comes from timestamps in the log and is therefore the same on all replicas. Subtracting
- * `keyspace.timeOffsetMs` converts a time on that clock to Unix time.
+ * which comes from timestamps in the log and is therefore the same on all replicas. On that clock,
+ * the Unix epoch is at `keyspace.timeOffsetMs`.
  */
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { computeExpireAtMs, lateExpiryDifference, type TimeFormat } from './parsing/expiry-time.ts';
+import { computeExpireAtMs, expiryCapDifference, type TimeFormat } from './parsing/expiry-time.ts';
 import { requireInteger } from './values.ts';
 
 const writeDefaults = {
@@ -16,8 +16,9 @@ const writeDefaults = {
   flags: ['write', 'fast'],
   group: 'generic',
 } as const;
+const readDefaults = { ...writeDefaults, kind: 'read', flags: ['readonly', 'fast'] } as const;
 // A `timed-read` changes nothing, but goes through the log to obtain the current time.
-const readDefaults = { ...writeDefaults, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
+const timedReadDefaults = { ...readDefaults, kind: 'timed-read' } as const;
 
 export const expiryCommands: readonly StateCommand[] = [
   {
@@ -29,7 +30,7 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Sets the time to live of a key in seconds.',
     estimate: 'arguments',
     execute: createExpire('expire', 'EX'),
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
   },
   {
     ...writeDefaults,
@@ -40,10 +41,10 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Sets the time to live of a key in milliseconds.',
     estimate: 'arguments',
     execute: createExpire('pexpire', 'PX'),
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
   },
   {
-    ...readDefaults,
+    ...timedReadDefaults,
     name: 'ttl',
     id: 42,
     version: 1,
@@ -51,10 +52,10 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
     execute: (keyspace, args, reply) =>
-      reply.integer(toSeconds(expiryMsSince(keyspace.timeMs, keyspace, args))),
+      reply.integer(toSeconds(expiryRelativeTo(keyspace.timeMs, keyspace, args))),
   },
   {
-    ...readDefaults,
+    ...timedReadDefaults,
     name: 'pttl',
     id: 43,
     version: 1,
@@ -62,7 +63,7 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     estimate: 'arguments',
     execute: (keyspace, args, reply) =>
-      reply.integer(expiryMsSince(keyspace.timeMs, keyspace, args)),
+      reply.integer(expiryRelativeTo(keyspace.timeMs, keyspace, args)),
   },
   {
     ...writeDefaults,
@@ -83,7 +84,7 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 90,
     version: 1,
     arity: -3,
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
     summary: 'Sets the expiry of a key to a Unix time in seconds.',
     estimate: 'arguments',
     execute: createExpire('expireat', 'EXAT'),
@@ -94,7 +95,7 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 91,
     version: 1,
     arity: -3,
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
     summary: 'Sets the expiry of a key to a Unix time in milliseconds.',
     estimate: 'arguments',
     execute: createExpire('pexpireat', 'PXAT'),
@@ -105,11 +106,10 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 92,
     version: 1,
     arity: 2,
-    kind: 'read',
     summary: 'Returns the expiry of a key as a Unix time in seconds.',
     estimate: 'arguments',
     execute: (keyspace, args, reply) =>
-      reply.integer(toSeconds(expiryMsSince(keyspace.timeOffsetMs, keyspace, args))),
+      reply.integer(toSeconds(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args))),
   },
   {
     ...readDefaults,
@@ -117,11 +117,10 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 93,
     version: 1,
     arity: 2,
-    kind: 'read',
     summary: 'Returns the expiry of a key as a Unix time in milliseconds.',
     estimate: 'arguments',
     execute: (keyspace, args, reply) =>
-      reply.integer(expiryMsSince(keyspace.timeOffsetMs, keyspace, args)),
+      reply.integer(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args)),
   },
 ];
 
@@ -183,7 +182,7 @@ function parseCondition(args: Args): (existing: ReadonlyEntry, timeMs: number) =
 }
 
 /** Returns the key's expiry relative to `originMs`, −1 if it has none, or −2 for a missing key. */
-function expiryMsSince(originMs: number, keyspace: Keyspace, args: Args): number {
+function expiryRelativeTo(originMs: number, keyspace: Keyspace, args: Args): number {
   const entry = keyspace.find(args.text(0));
   if (entry === undefined) return -2;
   return entry.expireAtMs === 0 ? -1 : entry.expireAtMs - originMs;

@@ -14,7 +14,7 @@ import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
 
-/** A command's cost is measured in steps. Moving this many fields costs one step. */
+/** In the cost estimate of HDEL, shifting this many fields counts as one step (unit of work). */
 const movesPerStep = 3;
 
 // `keys` gives the positions of the key arguments: [first, last, step].

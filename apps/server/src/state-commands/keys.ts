@@ -6,7 +6,7 @@ import type { StateCommand } from './command.ts';
 import { deleteKeys, flush } from './keys/delete.ts';
 import { dump, estimateDump, estimateRestore, restore } from './keys/dump.ts';
 import { typeOf } from './keys/items.ts';
-import { describeMemory, describeObject, estimateDescription } from './keys/object.ts';
+import { describeMemory, describeObject, estimateObjectOrMemory } from './keys/object.ts';
 import { copy, estimateCopy, estimateRename, move, rename } from './keys/rename.ts';
 import {
   estimateKeys,
@@ -26,7 +26,7 @@ const renameDifference = 'When memory is full, a key cannot get a longer name.';
 const dumpDifference = 'Payloads have their own format, and cannot be exchanged with Redis.';
 const sortDifference =
   'ALPHA compares bytes, as Redis does in the C locale. With a BY pattern that has no `*`, ' +
-  'the members of a set are in that order too. The work limit allows about 40,000 short items.';
+  'the members of a set are sorted by bytes. The work limit allows about 40,000 short items.';
 
 export const keyCommands: readonly StateCommand[] = [
   {
@@ -130,7 +130,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     keys: [1, 2, 1],
-    difference: renameDifference,
+    differenceFromRedis: renameDifference,
     summary: 'Renames a key, and replaces any key that has the new name.',
     estimate: estimateRename,
     execute(keyspace, args, reply) {
@@ -146,7 +146,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: 3,
     keys: [1, 2, 1],
     flags: ['write', 'fast'],
-    difference: renameDifference,
+    differenceFromRedis: renameDifference,
     summary: 'Renames a key only if no key has the new name.',
     estimate: estimateRename,
     execute: (keyspace, args, reply) => reply.integer(rename(keyspace, args, 'skip') ? 1 : 0),
@@ -159,7 +159,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -3,
     keys: [1, 2, 1],
     flags: ['write', 'denyoom'],
-    difference: 'Only database 0 exists.',
+    differenceFromRedis: 'Only database 0 exists.',
     summary: 'Copies the value and the expiry of a key to another key.',
     estimate: estimateCopy,
     execute: copy,
@@ -171,7 +171,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     flags: ['write', 'fast'],
-    difference: 'Always fails, because only database 0 exists.',
+    differenceFromRedis: 'Always fails, because only database 0 exists.',
     summary: 'Moves a key to another database.',
     estimate: 'arguments',
     execute: move,
@@ -183,7 +183,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     keys: [0, 0, 0],
-    difference: 'Exceeds the work limit at a few hundred thousand keys. Use SCAN.',
+    differenceFromRedis: 'Exceeds the work limit at a few hundred thousand keys. Use SCAN.',
     summary: 'Returns all keys that match a pattern.',
     estimate: estimateKeys,
     execute: listKeys,
@@ -195,7 +195,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -2,
     keys: [0, 0, 0],
-    difference:
+    differenceFromRedis:
       'A scan can miss a key that a transaction or script deletes and creates again. After ' +
       'READONLY, it can miss keys if it continues on a replica that is further behind.',
     summary: 'Returns some keys, and a cursor from which any replica can continue.',
@@ -222,7 +222,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'denyoom', 'movablekeys'],
     summary: 'Sorts the items of a list, set or sorted set, and returns or stores them.',
-    difference: sortDifference,
+    differenceFromRedis: sortDifference,
   },
   {
     ...read,
@@ -233,7 +233,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly', 'movablekeys'],
     summary: 'Returns the sorted items of a list, set or sorted set.',
-    difference: sortDifference,
+    differenceFromRedis: sortDifference,
   },
   {
     ...read,
@@ -241,7 +241,7 @@ export const keyCommands: readonly StateCommand[] = [
     id: 107,
     version: 1,
     arity: 2,
-    difference: dumpDifference,
+    differenceFromRedis: dumpDifference,
     summary: 'Returns the value of a key as a payload for RESTORE.',
     estimate: estimateDump,
     execute: dump,
@@ -253,7 +253,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -4,
     flags: ['write', 'denyoom'],
-    difference: `${dumpDifference} IDLETIME and FREQ have no effect.`,
+    differenceFromRedis: `${dumpDifference} IDLETIME and FREQ have no effect.`,
     summary: 'Creates a key from a payload that DUMP returned.',
     estimate: estimateRestore,
     execute: restore,
@@ -267,11 +267,11 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -2,
     keys: [0, 0, 0],
     flags: [],
-    difference:
+    differenceFromRedis:
       'ENCODING depends only on the current value, and is never listpack or intset. IDLETIME is ' +
       'always 0, and REFCOUNT is always 1.',
     summary: 'Describes how the value of a key is stored.',
-    estimate: estimateDescription,
+    estimate: estimateObjectOrMemory,
     execute: describeObject,
   },
   {
@@ -284,9 +284,10 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: [],
     group: 'server',
-    difference: 'Has only USAGE and HELP. USAGE is what the key counts towards `--max-memory`.',
+    differenceFromRedis:
+      'Has only USAGE and HELP. USAGE returns the bytes counted towards `--max-memory`.',
     summary: 'Returns the memory that a key takes.',
-    estimate: estimateDescription,
+    estimate: estimateObjectOrMemory,
     execute: describeMemory,
   },
 ];

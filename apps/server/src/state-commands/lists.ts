@@ -12,9 +12,9 @@ import {
 } from './lists/ends.ts';
 import {
   estimateLindex,
-  estimateRange,
+  estimateLrange,
   estimateLset,
-  estimateTrim,
+  estimateLtrim,
   lindex,
   lrange,
   lset,
@@ -105,7 +105,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly'],
     summary: 'Returns a range of items of a list.',
-    estimate: estimateWith(parseRange, estimateRange),
+    estimate: estimateWith(parseRange, estimateLrange),
     execute: lrange,
   },
   {
@@ -153,7 +153,7 @@ export const listCommands: readonly StateCommand[] = [
     version: 1,
     arity: 4,
     summary: 'Keeps only a range of items of a list.',
-    estimate: estimateWith(parseRange, estimateTrim),
+    estimate: estimateWith(parseRange, estimateLtrim),
     execute: ltrim,
   },
   {
@@ -162,7 +162,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 195,
     version: 1,
     arity: -3,
-    difference: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.',
+    differenceFromRedis: 'A RANK of -9223372036854775808 matches nothing, instead of overflowing.',
     summary: 'Returns the indexes at which a list has an item.',
     estimate: estimateWith(parseLpos, estimateLpos),
     execute: lpos,

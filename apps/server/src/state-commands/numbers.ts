@@ -4,7 +4,7 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import { addInt64, type Integer, negateInt64 } from '../state/integers.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { wouldOverflow } from '../state/error-messages.ts';
-import { withSlack } from '../state/memory-model.ts';
+import { withHeapOverhead } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import {
@@ -96,7 +96,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   work.itemSteps +=
     longDoubleSteps(stringOrEmpty(keyspace, args.text(0))) + longDoubleSteps(args.text(1));
   work.replyBytes += longDoubleLengthMax;
-  work.growthBytes += withSlack(longDoubleLengthMax);
+  work.growthBytes += withHeapOverhead(longDoubleLengthMax);
 }
 
 function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {

@@ -26,7 +26,7 @@ export const pubsubCommands: readonly StateCommand[] = [
     arity: 3,
     flags,
     summary: 'Sends a message to the subscribers on all replicas, and returns their number.',
-    difference:
+    differenceFromRedis:
       'The subscribers of a server that has failed are counted for up to 15 s. ' +
       'If matching is too costly, all pattern subscriptions are counted.',
     estimate: 'arguments',
@@ -73,11 +73,13 @@ const internalDefaults = {
 
 /**
  * Updates a member's subscriber count for each topic (channel or pattern), and replies with the
- * member's number of topics. Repeating an update has no effect. The arguments are:
+ * member's number of topics. The counts expire unless another update renews them. Repeating an
+ * update has no effect. The arguments are:
  * - The member's ID.
  * - A random token, which changes when the member restarts or drops all its subscribers.
  * - The sequence number of the update.
- * - OPEN or UPDATE. UPDATE fails if the member's earlier counts have been dropped.
+ * - OPEN or UPDATE. If no counts are registered under the token, OPEN starts a new registration,
+ *   and UPDATE fails.
  * - Pairs of a topic and its new count.
  */
 export const registerCommand: StateCommand = {
@@ -104,7 +106,8 @@ export const eventFlagsCommand: StateCommand = {
 function publish(kind: TopicKind): StateCommand['execute'] {
   return ({ pubsub }, args, reply) => {
     const channel = args.text(0);
-    // Deliver even if the count is 0: this server may have subscribers whose counts have expired.
+    // Deliver even if no subscribers are counted. This server's registration may have expired while
+    // its subscribers are still connected.
     pubsub.listener?.onMessage(kind, channel, args.text(1));
     reply.integer(pubsub.counts.countReceivers(kind, channel));
   };
@@ -217,7 +220,9 @@ function parseChanges(args: Args): Map<TopicId, number> {
   return changes;
 }
 
-/** Parses a non-negative integer. The limit of 13 digits keeps sums over all members exact. */
+/**
+ * Parses a non-negative integer of up to 13 digits, so that sums over all members stay below 2^53.
+ */
 function requireUnsigned(args: Args, index: number): number {
   const text = args.text(index);
   if (!/^\d{1,13}$/.test(text)) throw new CommandError(notAnInteger);

@@ -49,7 +49,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Selects a database.',
-    difference: 'Only database 0 exists.',
+    differenceFromRedis: 'Only database 0 exists.',
     estimate: 'arguments',
     execute(_, args, reply) {
       const database = parseInteger(args.text(0));

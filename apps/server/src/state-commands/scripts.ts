@@ -11,8 +11,8 @@ import { checkScript, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
 /**
- * Even a read-only script is a `write`, because it updates the script cache and the work budget,
- * which are both replicated.
+ * Even a read-only script is a `write`, because it changes replicated state: the script cache, and
+ * the budget that limits how much work scripts may do.
  */
 const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'scripting' } as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
@@ -39,7 +39,8 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
   {
     ...scriptSpec,
     id: 229,
-    difference: 'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
+    differenceFromRedis:
+      'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
     estimate({ scripts }, args, work) {
       work.replyBytes += 4 * args.count;
       if (args.count === 2 && args.is(0, 'LOAD'))
@@ -56,12 +57,13 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
     summary: 'Returns the replicated time, as seconds and microseconds.',
-    difference: 'Has a resolution of 1 ms, and does not advance during a script or transaction.',
+    differenceFromRedis:
+      'Has a resolution of 1 ms, and does not advance during a script or transaction.',
     estimate(_keyspace, _args, work) {
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
-      // `keyspace.timeMs` never decreases, so subtract how far operators have set the time back.
+      // `keyspace.timeMs` is the expiry clock, which is `timeOffsetMs` ahead of replicated time.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));
@@ -85,7 +87,8 @@ function createEval(
     arity: -3,
     flags: isReadOnly ? ['readonly', ...evalFlags] : evalFlags,
     role: isReadOnly ? 'read-only' : 'read-write',
-    difference: 'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
+    differenceFromRedis:
+      'Work and memory are limited. See [Lua scripts](../guide/redis-scripts.md).',
     estimate({ scripts }, args, work) {
       work.isScriptThrottled ||= !scripts.canStart(shaOf(args));
     },

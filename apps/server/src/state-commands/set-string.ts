@@ -7,7 +7,7 @@ import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expireAt, persist } from './expiry.ts';
 import {
-  lateExpiryDifference,
+  expiryCapDifference,
   parsePositiveExpiry,
   type TimeFormat,
   timeFormats,
@@ -32,7 +32,7 @@ export const setStringCommand: StateCommand = {
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
-  difference: lateExpiryDifference,
+  differenceFromRedis: expiryCapDifference,
   estimate: estimateSet,
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);

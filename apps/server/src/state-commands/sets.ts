@@ -48,7 +48,7 @@ export const setCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     flags: ['readonly'],
-    difference: 'A small set of integers is not returned in ascending order.',
+    differenceFromRedis: 'A small set of integers is not returned in ascending order.',
     summary: 'Returns all members of a set.',
     estimate: estimateAllItems,
     execute(keyspace, args, reply) {
@@ -89,7 +89,7 @@ export const setCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     flags: ['readonly', 'fast'],
-    summary: 'Returns 1 for each member that belongs to the set, and 0 for each other.',
+    summary: 'For each member, returns 1 if it belongs to the set, and 0 otherwise.',
     estimate: 'arguments',
     execute(keyspace, args, reply) {
       const members = setOf(keyspace.find(args.text(0)));
@@ -105,7 +105,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'fast'],
     keys: [1, 2, 1],
-    difference: 'Fails if memory is full and the destination does not exist.',
+    differenceFromRedis: 'Fails if memory is full and the destination does not exist.',
     summary: 'Removes a member from one set and adds it to another.',
     ...planned(planMove),
   },

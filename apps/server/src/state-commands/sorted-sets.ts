@@ -25,10 +25,7 @@ import { sortedSetOf } from './values.ts';
 const read = { kind: 'read', keys: [1, 1, 1], group: 'sorted-set' } as const;
 const write = { ...read, kind: 'write' } as const;
 
-/**
- * Returns a function that estimates a command's cost as one tree update per member. Updating a
- * sorted set's tree takes much longer than reading the arguments.
- */
+/** Returns a function that estimates a command's cost as one tree update per member. */
 const estimateTreeUpdates =
   (argumentsPerMember: number) =>
   (_: Keyspace, args: Args, work: Work): void => {
@@ -43,7 +40,8 @@ export const sortedSetCommands: readonly StateCommand[] = [
     version: 1,
     arity: -4,
     flags: ['write', 'denyoom', 'fast'],
-    difference: 'A score of -0 is always stored as 0. Redis does that only in small sorted sets.',
+    differenceFromRedis:
+      'A score of -0 is always stored as 0. Redis does that only in small sorted sets.',
     summary: 'Sets the scores of members of a sorted set; returns how many are new.',
     estimate: estimateTreeUpdates(2),
     execute: addScores(),

@@ -5,7 +5,7 @@ import { stateLimits } from '../state/state-limits.ts';
 import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { lateExpiryDifference } from './parsing/expiry-time.ts';
+import { expiryCapDifference } from './parsing/expiry-time.ts';
 import { createSetEx, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
@@ -182,7 +182,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 81,
     version: 1,
     arity: 4,
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
     summary: 'Sets the string value of a key, and its time to live in seconds.',
     estimate: 'arguments',
     execute: createSetEx('setex', 'EX'),
@@ -193,7 +193,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 82,
     version: 1,
     arity: 4,
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
     summary: 'Sets the string value of a key, and its time to live in milliseconds.',
     estimate: 'arguments',
     execute: createSetEx('psetex', 'PX'),
@@ -205,7 +205,7 @@ export const stringCommands: readonly StateCommand[] = [
     version: 1,
     arity: -2,
     flags: ['write', 'fast'],
-    difference: lateExpiryDifference,
+    differenceFromRedis: expiryCapDifference,
     summary: 'Returns the string value of a key, and sets or removes its expiry.',
     estimate: estimateString,
     execute: getEx,
@@ -254,7 +254,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 87,
     version: 1,
     arity: 4,
-    difference: 'Takes time in proportion to the whole string, which has at most 32 MiB.',
+    differenceFromRedis: 'Takes time in proportion to the whole string, which has at most 32 MiB.',
     summary: 'Writes into a string at an offset, and fills any gap with zero bytes.',
     estimate: estimateSetRange,
     execute: setRange,
@@ -266,7 +266,7 @@ export const stringCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     keys: [1, 2, 1],
-    difference: 'The work limit allows two strings of about 4,200 bytes each.',
+    differenceFromRedis: 'The work limit allows two strings of about 4,200 bytes each.',
     summary: 'Returns the longest common subsequence of two strings.',
     estimate: estimateLcs,
     execute: lcs,

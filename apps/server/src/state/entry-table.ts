@@ -53,7 +53,7 @@ export class EntryTable {
     this.#size = 0;
   }
 
-  /** Opens a view of the current shards. The view drops each shard it yields, to free memory. */
+  /** Opens a view of the current shards. It keeps no reference to the shards already consumed. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
     return consume([...this.#shards]);

@@ -2,7 +2,12 @@
 import type { HashValue, SetValue } from './collections/item-table.ts';
 import type { SortedSet } from './collections/sorted-set.ts';
 import { List } from './list.ts';
-import { fragmentsFitEstimate, itemBytesByType, memoryModel, withSlack } from './memory-model.ts';
+import {
+  fragmentsFitEstimate,
+  itemBytesByType,
+  memoryModel,
+  withHeapOverhead,
+} from './memory-model.ts';
 
 export type ListEnd = 'left' | 'right';
 
@@ -14,7 +19,9 @@ export type Value = string | List | Collection;
 
 export type ReadonlyList = Pick<List, 'at' | 'length'>;
 
-/** An entry that a snapshot save may be reading. To modify it, call `Keyspace.makeWritable`. */
+/**
+ * An entry that may belong to a snapshot in progress. To modify it, call `Keyspace.makeWritable`.
+ */
 export interface ReadonlyEntry {
   readonly key: string;
   readonly value: string | ReadonlyList | Collection;
@@ -47,8 +54,8 @@ export class Entry implements ReadonlyEntry {
   /** The number of bytes that `Keyspace.usedBytes` currently includes for this entry. */
   countedBytes = 0;
   /**
-   * The number of snapshot saves that had begun when this entry was created. Those saves never read
-   * this entry, so it can be changed in place until another save begins.
+   * The number of snapshots that had been started when this entry was created. None of them
+   * includes this entry, so it can be changed in place until the next snapshot starts.
    */
   readonly generation: number;
 
@@ -62,8 +69,8 @@ export class Entry implements ReadonlyEntry {
   get estimatedBytes(): number {
     const { key, value } = this;
     const { keyBytes, collectionBytes } = memoryModel;
-    if (typeof value === 'string') return keyBytes + key.length + withSlack(value.length);
-    const textBytes = key.length + withSlack(this.itemTextBytes);
+    if (typeof value === 'string') return keyBytes + key.length + withHeapOverhead(value.length);
+    const textBytes = key.length + withHeapOverhead(this.itemTextBytes);
     return keyBytes + collectionBytes + textBytes + itemOverheadBytesOf(value);
   }
 
@@ -126,7 +133,8 @@ export class Entry implements ReadonlyEntry {
   }
 
   /**
-   * Returns a copy to replace this entry. Afterwards, only snapshot saves may read the original.
+   * Returns a copy to replace this entry. Afterwards, use the original only to save snapshots,
+   * because a collection gives its lookup index to the copy.
    */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
@@ -153,5 +161,5 @@ function itemOverheadBytesOf(value: Exclude<Value, string>): number {
 
 function copyValue(value: Value): Value {
   if (value instanceof List) return value.copy();
-  return typeof value === 'string' ? value : value.createSuccessor();
+  return typeof value === 'string' ? value : value.cloneForWriting();
 }

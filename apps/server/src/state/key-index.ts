@@ -3,7 +3,7 @@ import { indexKeyOf, NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 
 /**
- * The most keys to keep in the primary Map. Further keys go into a sharded map. A single Map is
+ * Up to this many keys go into one primary Map, and the rest into a sharded map. A single Map is
  * fastest, but growing it beyond this size blocks the event loop for too long.
  */
 const defaultPrimarySizeMax = 2 ** 21;

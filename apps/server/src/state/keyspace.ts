@@ -2,8 +2,8 @@
  * All keys and their values, with expiry and with point-in-time *views* for saving snapshots.
  * Entries are changed in place, except that an entry shared with an open view is copied first.
  *
- * The *generation* of a view or entry is the number of views opened up to its creation. An entry
- * may be shared with a view only if the entry's generation is lower than the view's.
+ * Opening a view starts a new *generation*. Each view and entry records the generation in which it
+ * was created, so a view can share only entries of earlier generations.
  */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
@@ -17,7 +17,7 @@ import { PubSubState } from './pubsub/pubsub-state.ts';
 import { ReplicatedRandom } from './random.ts';
 import { ScriptState } from './scripts/script-state.ts';
 import { stateLimits } from './state-limits.ts';
-import { RemovedKeys, removedKeysMin } from './watch/removed-keys.ts';
+import { RemovedKeys, rememberedKeysMin } from './watch/removed-keys.ts';
 import { workLimits, WorkMeter } from './work.ts';
 
 /** Each slot removes at most this many expired keys. Lookups ignore expired keys that remain. */
@@ -41,7 +41,7 @@ export interface KeyObserver {
   onChanged(key: string): void;
   /** A blocking command from any server has popped from the key. */
   onServed(key: string): void;
-  /** A client of any server has been blocked since `sinceSlot`, and asks for the next item. */
+  /** A client on some server, blocked since `sinceSlot`, has asked for priority on the key. */
   onClaimed(key: string, sinceSlot: number): void;
   /** A snapshot has replaced all keys. */
   onLoaded(): void;
@@ -60,7 +60,7 @@ export class Keyspace {
    * `timeOffsetMs`. It never decreases.
    */
   timeMs = 0;
-  /** How far operators have set replicated time back, in total. */
+  /** How far the expiry clock is ahead of replicated time. See `resetTime`. */
   timeOffsetMs = 0;
   changes = 0; // The number of changes to the keyspace so far.
   /** An upper estimate of the heap usage of all entries. It is the same on all replicas. */
@@ -125,8 +125,8 @@ export class Keyspace {
   }
 
   /**
-   * Creates the key, or replaces its value and keeps its expiry. If `value` is a list or a
-   * collection, it must be empty.
+   * Creates the key, or replaces its value and keeps its expiry. `value` must be a string, or an
+   * empty list, hash, set or sorted set.
    */
   put(key: string, value: Value): Entry {
     const current = this.#index.get(key);
@@ -202,7 +202,7 @@ export class Keyspace {
 
   clear(): void {
     // Record the removals for WATCH. List the keys only if `removedKeys` can remember them all.
-    if (this.size > removedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
+    if (this.size > rememberedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
         const { key, version } = this.#table.at(i);
@@ -240,7 +240,7 @@ export class Keyspace {
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
     const elapsedMs = this.timeMs - previousMs;
     const { cheapStepsPerMs, stepsPerMs, stepsPerSlot } = workLimits;
-    // Draining the meter of work done refills the budget.
+    // Refill the work budget.
     this.workMeter.drain(
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,

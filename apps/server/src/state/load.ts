@@ -9,9 +9,7 @@ import { List } from './list.ts';
 import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
 
-/**
- * An upper bound on a block's size. The last item of a block can take it far past the usual size.
- */
+/** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
 
 /**

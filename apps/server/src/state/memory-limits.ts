@@ -27,10 +27,7 @@ export class MemoryLimits {
     return this.byMember.size === 0 ? 0 : this.bytesMax;
   }
 
-  /**
-   * Returns a copy in which the limit of `member` is `bytes`. Keeps any other replica's limit only
-   * if that replica is in `members`.
-   */
+  /** Returns a copy that sets the limit of `member` and drops other replicas not in `members`. */
   with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => members.includes(id));
     return new MemoryLimits([...kept, [member, bytes]]);

@@ -1,7 +1,7 @@
 /**
  * The sizes from which the keyspace computes its memory usage. They are upper estimates for a
- * 64-bit V8 heap. They decide which writes fail, so changing them requires a new
- * `applicationVersion`.
+ * 64-bit V8 heap. All replicas must agree on which writes exceed the memory limit, so changing
+ * these sizes requires a new `applicationVersion`.
  */
 
 /** A string's 16-byte header, plus up to 8 bytes of padding. */
@@ -13,8 +13,8 @@ const tableItemBytes = stringHeaderBytes + mapSlotBytes + 48;
 
 export const memoryModel = {
   /**
-   * An `Entry`, its slots in the key Map, the entry table and the expiry heap, and the string
-   * headers of its key and value.
+   * The overhead of one key: an `Entry`; one slot each in the key Map, the entry table and the
+   * expiry heap; and the string headers of the key and the value.
    */
   keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
   /** An empty list, hash, set or sorted set. */
@@ -34,7 +34,8 @@ export const itemBytesByType = {
 } as const;
 
 /** Adds 1/16 to a size, to allow for partly used heap pages and the string fragments of APPEND. */
-export const withSlack = (textBytes: number): number => textBytes + Math.floor(textBytes / 16);
+export const withHeapOverhead = (textBytes: number): number =>
+  textBytes + Math.floor(textBytes / 16);
 
 /** V8 stores a concatenated string as a tree of fragments, each with this much overhead. */
 const fragmentBytes = 32 + stringHeaderBytes;
@@ -44,4 +45,4 @@ const fragmentBytes = 32 + stringHeaderBytes;
  * caller must copy the string into one piece.
  */
 export const fragmentsFitEstimate = (length: number, fragmentCount: number): boolean =>
-  length + fragmentCount * fragmentBytes <= withSlack(length);
+  length + fragmentCount * fragmentBytes <= withHeapOverhead(length);

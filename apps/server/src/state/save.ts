@@ -27,7 +27,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
  *
  *     header  application version, expiry clock, its offset from replicated time, number of
- *             changes so far, key count, used memory, the two levels of the `WorkMeter`,
+ *             changes so far, key count, used memory, the two counters of the `WorkMeter`,
  *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (change count at its last write), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash, member and
@@ -37,7 +37,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     scripts the records of `ScriptState`, which have the kinds 16 and 17
  *     end     kind 0, key count
  *
- * `version` is the group's application version, and selects the format. Only one format exists.
+ * `version` is the group's application version. All versions use this format.
  */
 export const saveKeyspace = (keyspace: Keyspace, version: number): Iterable<Uint8Array> =>
   encodeBlocks(keyspace.freeze(), version);

@@ -22,21 +22,21 @@ export const workLimits = {
   /** The sustained rate of work that is allowed for replicated commands. */
   stepsPerMs: 2_000,
   /**
-   * An extra allowance for each slot. The replicated clock pauses whenever it is ahead of real
-   * time, and `stepsPerMs` then adds nothing. This allowance lets commands run during such a pause.
+   * An extra allowance for each slot, so that commands can still run while the group's clock stands
+   * still and `stepsPerMs` adds nothing.
    */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,
   /**
-   * The burst size and rate of the separate budget for cheap replicated commands. The rate exceeds
-   * what a server can execute, so a steady load is slowed by flow control instead of being refused.
+   * The burst size and rate of the separate budget for cheap replicated commands. The rate is
+   * higher than a server can sustain, so this budget limits only bursts.
    */
   cheapBurstStepsMax: 400_000,
   cheapStepsPerMs: 20_000,
   /**
-   * Replicas compare a bundle's replies to detect divergence. Above this many steps, they compare
-   * only a summary.
+   * Replicas compare a bundle's replies to detect divergence. Once a bundle exceeds this many
+   * steps, they compare its step count instead.
    */
   comparedStepsMax: 4_096,
 } as const;
@@ -54,7 +54,7 @@ export class Work {
   growthBytes = 0;
   /** The steps spent on computing the estimate. Refused work is charged only these steps. */
   estimationSteps = 0;
-  /** In a transaction, how many of `steps` come from its write commands. */
+  /** For a transaction, the steps of its write commands alone. */
   writeSteps = 0;
   /** True if the work includes a script that cannot start yet because of a rate limit. */
   isScriptThrottled = false;

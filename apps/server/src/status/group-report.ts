@@ -23,13 +23,14 @@ export interface GroupReport {
   readonly endpoints: readonly EndpointResult[];
   readonly disagreements: readonly string[];
   /**
-   * 0 if all is healthy. 1 if the group is unavailable or the servers are in different groups. 3
-   * for any lesser problem.
+   * - 0: everything is healthy.
+   * - 1: the group is unavailable, or the servers are in different groups.
+   * - 3: there is a lesser problem.
    */
   readonly exitCode: 0 | 1 | 3;
 }
 
-/** Fetches one server's status. Throws RSL_INVALID_OPTION, and returns any other error as text. */
+/** Fetches one server's status. Errors are returned as text, except for RSL_INVALID_OPTION. */
 export async function askEndpoint(
   address: ServerAddress,
   timeoutMs: number,

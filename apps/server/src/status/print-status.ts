@@ -4,8 +4,9 @@ import { askEndpoint, compareAnswers } from './group-report.ts';
 import type { StatusOptions } from './status-command.ts';
 import { formatStatus } from './status-table.ts';
 
-export async function printStatus({ client, json, timeout }: StatusOptions): Promise<void> {
-  const answers = client.map((address) => askEndpoint(address, 1_000 * timeout));
+export async function printStatus(options: StatusOptions): Promise<void> {
+  const { client: addresses, json, timeout } = options;
+  const answers = addresses.map((address) => askEndpoint(address, 1_000 * timeout));
   const report = compareAnswers(await Promise.all(answers));
   const { disagreements, endpoints, exitCode, shown } = report;
   process.exitCode = exitCode;
@@ -14,6 +15,7 @@ export async function printStatus({ client, json, timeout }: StatusOptions): Pro
     printLine(JSON.stringify(document, null, 2));
   } else if (shown !== undefined) printLine(formatStatus(shown.overview, report));
   if (shown !== undefined) return;
+  // No server answered.
   for (const result of endpoints) {
     if ('error' in result) printToStderr(`rsl-server: ${result.endpoint}: ${result.error}`);
   }

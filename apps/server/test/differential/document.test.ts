@@ -54,7 +54,7 @@ const wrap = (text: string, indent = ''): string =>
 function renderGroup([group, title]: readonly [string, string]): string {
   const names = allNames().filter((name) => groupOf(name) === group);
   const noteOf = (name: string): string | undefined =>
-    allCommands.findByName(name)?.difference ?? omissions[name];
+    allCommands.findByName(name)?.differenceFromRedis ?? omissions[name];
   const notes = [...new Set(names.flatMap((name) => noteOf(name) ?? []))].map((note) =>
     wrap(`- ${formatNames(names.filter((name) => noteOf(name) === note))}: ${note}`, '  '),
   );

@@ -1,6 +1,6 @@
 /** WATCH of keys that are missing at EXEC, and EXEC with a wrong number of arguments. */
 import { expect, onTestFinished, test } from 'vitest';
-import { removedKeysMin } from '../../src/state/watch/removed-keys.ts';
+import { rememberedKeysMin } from '../../src/state/watch/removed-keys.ts';
 import { Database } from '../database.ts';
 import { respError } from '../resp-reader.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
@@ -55,13 +55,13 @@ test('an expiry is noticed before the key is removed, and after it is forgotten'
   database.run('SET', 'k', 1, 'PX', 5);
   keyspace.timeMs += 5;
   expect(keyspace.hasChangedSince('k', version)).toBe(true);
-  const keys = createKeys(database, 3 * removedKeysMin);
+  const keys = createKeys(database, 3 * rememberedKeysMin);
   expect(keyspace.hasChangedSince('k', version)).toBe(true);
   const laterVersion = keyspace.versionOf('k');
   database.run('DEL', ...keys);
   const loaded = (await database.copy()).machine.keyspace;
   expect(loaded.removedKeys.save().join()).toBe(keyspace.removedKeys.save().join());
-  expect(loaded.removedKeys.save().length).toBeLessThan(4 * removedKeysMin);
+  expect(loaded.removedKeys.save().length).toBeLessThan(4 * rememberedKeysMin);
   expect(loaded.hasChangedSince('k', version)).toBe(true);
   // The other keys were written before this WATCH, so forgetting them does no harm.
   expect(loaded.hasChangedSince('k', laterVersion)).toBe(false);
@@ -71,9 +71,9 @@ test('other keys that come and go do not count, unless too many are flushed', ()
   const database = new Database();
   const { keyspace } = database.machine;
   const version = keyspace.versionOf('k');
-  database.run('DEL', ...createKeys(database, removedKeysMin));
+  database.run('DEL', ...createKeys(database, rememberedKeysMin));
   expect(keyspace.hasChangedSince('k', version)).toBe(false);
-  createKeys(database, removedKeysMin);
+  createKeys(database, rememberedKeysMin);
   database.runBundle('SET k 1', 'FLUSHALL');
   expect(keyspace.hasChangedSince('k', version)).toBe(true);
 });

@@ -1,4 +1,4 @@
-/** Finds the route of a request, and makes every check that the route requires. */
+/** Checks each HTTP request's method, origin and user, and passes the request to its route. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { hostname } from 'node:os';
 import type { AdminOptions, AdminTarget } from '../api.ts';

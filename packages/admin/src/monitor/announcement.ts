@@ -7,12 +7,13 @@ import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';
 
 export interface Announcement {
   /**
-   * The sender's uptime. If it stops increasing, peers know that the sender's thread is blocked.
+   * The sender's uptime when it wrote this document. If the uptime stops increasing, peers know
+   * that the sender's thread is blocked.
    */
   readonly uptimeMs: number;
   readonly report: MemberReport;
   readonly measurements: Measurements;
-  /** The sender's latest events that its peers cannot observe themselves. */
+  /** The sender's latest snapshot and alarm events, which peers cannot observe directly. */
   readonly events: readonly AnnouncedEvent[];
   /** Each member's lag, by ID. Only the leader reports it, since it sees all members' progress. */
   readonly lagSlots: Readonly<Record<number, number>>;
@@ -32,9 +33,9 @@ const messageCharactersMax = 300;
 
 /**
  * Truncates `message` and replaces everything but printable ASCII with `?`. The result is safe to
- * print on a terminal, and takes at most two bytes per character in JSON.
+ * print on a terminal, and JSON escaping at most doubles its size.
  */
-export function shorten(message: string): string {
+export function sanitizeMessage(message: string): string {
   const text = message.replaceAll(/[^ -~]/g, '?');
   return text.length > messageCharactersMax
     ? `${text.slice(0, messageCharactersMax - 3)}...`
@@ -53,7 +54,7 @@ export const replicaStates = [
 const amount = v.pipe(v.number(), v.finite(), v.minValue(0));
 /** A time that `Date` can represent. */
 const time = v.pipe(amount, v.maxValue(8.64e15));
-const text = v.pipe(v.string(), v.transform(shorten));
+const text = v.pipe(v.string(), v.transform(sanitizeMessage));
 const percentiles = v.optional(v.object({ p50: amount, p90: amount, p99: amount }));
 const list = <Item extends v.GenericSchema>(item: Item, lengthMax: number) =>
   v.pipe(v.array(item), v.maxLength(lengthMax));

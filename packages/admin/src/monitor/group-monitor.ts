@@ -31,7 +31,7 @@ const readTimeoutMs = 900;
 const unansweredMsMax = 2_000;
 /** An announcement is stale if the peer's replies have repeated it for this long. */
 const unchangedMsMax = 4_000;
-/** A member is catching up if it has not executed a slot decided this many samples ago. */
+/** A member is reported as catching up if it lags behind the group by this many samples. */
 const catchUpSamples = 3;
 
 /** The latest information about one replica, local or remote. */
@@ -194,7 +194,7 @@ export class GroupMonitor {
     const gap = Math.max(0, decidedThrough - executedThrough);
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
     const previous = this.#members.find((other) => other.id === id)?.catchUp;
-    // An old reply says little about the current lag, so use one only if the member was already
+    // An old reply says little about the current lag. Rely on it only if the member was already
     // catching up.
     const canJudgeLag = ageMs < sampleIntervalMs || previous !== undefined;
     // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,

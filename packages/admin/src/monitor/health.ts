@@ -37,7 +37,8 @@ export function judgeHealth(
     return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
   }
   const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
-  // Strip any list of connections from the end of the error, since `problems` reports them too.
+  // The error may end with a heading and a list of connections. Remove both, because `problems`
+  // already describes the connections.
   const failure = readError.message.replace(/\. [^.]*:\n.*/s, '');
   const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? failure}`;
   return verdict('unavailable', `Member ${self} cannot serve linearizable reads${cause}.`);

@@ -2,7 +2,7 @@
 import type { ReplicaStatus } from '@rsl/core';
 import type { AdminTarget } from '../api.ts';
 import type { MemberReport } from '../overview.ts';
-import { announcedAlarmsMax, shorten } from './announcement.ts';
+import { announcedAlarmsMax, sanitizeMessage } from './announcement.ts';
 
 export function ownReportOf(
   target: AdminTarget,
@@ -32,7 +32,7 @@ export function ownReportOf(
     snapshotOperations: snapshots?.operations ?? [],
     alarms: alarms
       .slice(0, announcedAlarmsMax)
-      .map(({ kind, message }) => ({ kind, message: shorten(message) })),
+      .map(({ kind, message }) => ({ kind, message: sanitizeMessage(message) })),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type AnnouncedEvent,
   type Announcement,
   announcedEventsMax,
-  shorten,
+  sanitizeMessage,
 } from './announcement.ts';
 
 type Entry = Omit<TimelineEvent, 'atMs'>;
@@ -74,8 +74,8 @@ export class Timeline {
 
   /** Adds the events that are new in a peer's latest announcement, which is `ageMs` old. */
   onAnnouncement(latest: Announcement, previous: Announcement | undefined, ageMs: number): void {
-    const isSameRun = previous?.report.startedAtMs === latest.report.startedAtMs;
-    const lastKnownNumber = (isSameRun ? previous.events.at(-1)?.number : undefined) ?? 0;
+    const hasSameStartTime = previous?.report.startedAtMs === latest.report.startedAtMs;
+    const lastKnownNumber = (hasSameStartTime ? previous.events.at(-1)?.number : undefined) ?? 0;
     for (const { number, uptimeMs, ...entry } of latest.events)
       if (number > lastKnownNumber)
         this.#add(entry, ageMs + Math.max(0, latest.uptimeMs - uptimeMs));
@@ -125,7 +125,7 @@ export class Timeline {
   }
 
   #announce(kind: 'alarm' | 'snapshot', severity: Entry['severity'], phrase: string): void {
-    const entry = { kind, severity, message: shorten(`Member ${this.#self} ${phrase}.`) };
+    const entry = { kind, severity, message: sanitizeMessage(`Member ${this.#self} ${phrase}.`) };
     const number = (this.announced.at(-1)?.number ?? 0) + 1;
     const event = { ...entry, number, uptimeMs: Math.round(performance.now()) };
     this.announced = [...this.announced, event].slice(-announcedEventsMax);

@@ -68,7 +68,7 @@ function histogramSeries(
 ): Series[] {
   const metricName = `${name}_bucket`;
   const countThrough = (bound: number): number =>
-    buckets.reduce((total, bucket) => (bucket[0] <= bound ? total + bucket[1] : total), 0);
+    buckets.reduce((total, [value, samples]) => (value <= bound ? total + samples : total), 0);
   return [
     ...bounds.map((bound) => ({
       metricName,
@@ -89,6 +89,7 @@ let processRegistry: Registry | undefined;
 
 function createProcessRegistry(): Registry {
   const register = new Registry();
+  // Sample the event loop only once a minute, because those metrics are removed below.
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
   // Omit some default metrics: counting active handles is slow with many connections, and the
   // replica already measures the event loop's delay.

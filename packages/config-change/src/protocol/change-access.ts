@@ -1,6 +1,7 @@
 /**
  * Defines which classes of peers (see `PeerClass`) may send and receive each reconfiguration
- * message. `readers` may read the log, and `sources` are trusted to report what was decided.
+ * message. `readers` are the classes that may read the log. `sources` are the classes that are
+ * trusted to report what was decided.
  */
 import {
   type Membership,
@@ -26,7 +27,7 @@ const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
   change: { from: members, to: members },
   progress: { from: members, to: readers },
   refused: { from: members, to: readers },
-  // Only members may send this message, because it grants access to the replicas being added.
+  // Only members may send this, because the receiver then lets the new replicas read its log.
   'change-status': { from: members, to: readers },
 };
 

@@ -15,7 +15,7 @@ import { recipientsOf, sendersOf } from './change-access.ts';
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   status: 1,
   announce: 2,
-  poll: 3, // A non-member polls for decided slots.
+  poll: 3,
   'leader-info': 4,
   change: 5,
   progress: 6,
@@ -35,7 +35,7 @@ const unknownLag = Number.MAX_SAFE_INTEGER;
 
 export const changeCodec: LayerCodec = {
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
-  // Of the two streams (lanes) to a peer, `votes` carries small messages such as these.
+  // These messages are small, so they travel with the votes, not with bulk data.
   laneOf: () => 'votes',
   write: (message, out) => writeMessage(message as ConfigMessage, out),
   read(frame) {

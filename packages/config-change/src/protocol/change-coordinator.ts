@@ -30,7 +30,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
-  /** Whether to re-add a member that returns with a new log, and thus with a new store ID. */
+  /** Whether to restore a member automatically when it returns with a new store (log). */
   readonly renewsLostStores: boolean;
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */
@@ -41,7 +41,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   readonly electionTimeoutMs: number;
 }
 
-/** The leader waits for the peer timeout plus this margin before refusing for lack of a quorum. */
+/** Before refusing a change for lack of a quorum, wait for the peer timeout plus this margin. */
 const refusalMarginMs = 500;
 const progressIntervalMs = 250;
 

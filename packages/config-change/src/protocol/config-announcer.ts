@@ -34,8 +34,8 @@ export class ConfigAnnouncer {
   }
 
   /**
-   * Marks the sender as confirmed if it has all earlier slots. A report from this configuration
-   * counts only if `store`, the ID of the sender's log, is the one listed in the membership.
+   * Marks the sender as confirmed if it has all earlier slots. The sender must either be in a later
+   * configuration, or be in this one with the log ID (`store`) that the membership lists.
    */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;

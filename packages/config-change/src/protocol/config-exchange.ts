@@ -1,8 +1,11 @@
 /**
- * Exchanges configuration messages with peers, and reports group state to the application. A "stop"
- * is the log value that ends a configuration. A "dispatched" slot is decided and queued to execute.
- * A member is identified by its replica ID and its store ID, the random ID of its current log. A
- * `status` message reports the sender's configuration number and its last dispatched slot.
+ * Exchanges configuration messages with peers, and reports group state to the application.
+ *
+ * - A *stop* is the log value that ends a configuration.
+ * - A *dispatched* slot is decided and queued to execute.
+ * - A member is identified by its replica ID and its *store ID*, the random ID of its current log.
+ * - A `status` message reports the sender's configuration number and its last dispatched slot.
+ * - The *hand-over* to a new configuration is complete once all of its members have caught up.
  */
 import {
   type Input,
@@ -68,7 +71,7 @@ export class ConfigExchange {
   #isRetired = false;
   #reportedAtMs = -Infinity;
   #reportedThrough = 0;
-  /** True if the last `group-view` showed a change in progress, whose end must be reported too. */
+  /** True if the last `group-view` showed a change in progress, so another report must follow. */
   #isChangeReported = false;
   /** The target membership of the change that this replica last broadcast as leader. */
   #lastBroadcastTarget: Membership | undefined;
@@ -227,7 +230,7 @@ export class ConfigExchange {
       const through = next.firstSlot - 1;
       context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
     }
-    // Reply only if this replica has reached `next`. Otherwise the peer would announce it again.
+    // Do not reply while still behind `next`, because the reply would trigger another announcement.
     if (next.number <= this.#membership.number) this.#sendStatus(from);
   }
 
@@ -264,8 +267,8 @@ export class ConfigExchange {
   }
 
   /**
-   * The store ID to report. A removed replica that is shutting down reports a placeholder, so that
-   * the leader cannot add the replica back.
+   * The store ID to report. A removed replica that is shutting down hides its store ID behind a
+   * placeholder, because the leader could use the real ID to add the replica back.
    */
   get #storeToSend(): StoreId {
     return this.#isRetired ? anyStore : this.#context.layerContext.store;
@@ -312,9 +315,8 @@ export class ConfigExchange {
     if (leader === undefined) this.#lastLeaderlessAtMs = nowMs;
     const active = this.#coordinator.activeChange;
     if (active?.target !== this.#lastBroadcastTarget) {
-      // Broadcast only while leading. A deposed leader must not report that the change has ended,
-      // because the next leader may continue it. A target equal to the current membership means
-      // that the change has ended.
+      // A target equal to the current membership tells peers that the change has ended. A deposed
+      // leader must not send that, because the next leader may continue the change.
       if (role === 'phase2')
         this.#broadcast(active ?? { target: this.#membership, lagging: [] }, nowMs);
       this.#lastBroadcastTarget = active?.target;

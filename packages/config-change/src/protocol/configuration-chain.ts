@@ -129,11 +129,10 @@ export class ConfigurationChain implements Protocol {
         return this.#stepInner(input, nowMs);
       case 'tick':
         this.#stepInner(input, nowMs);
-        // Skip the exchange's periodic progress reports while awaiting or loading a snapshot. A
-        // replica that has lost its snapshots would report its truncated slots as present, so
-        // removed members could shut down while they hold the only copy of those slots.
-        // Only ticks need this check, because the snapshot layer withholds the other inputs that
-        // trigger a report, such as connections and announcements.
+        // Send no progress reports while awaiting or loading a snapshot. A report claims that this
+        // replica has every slot up to some point, which is false if it has lost its snapshots.
+        // Removed members could then shut down with the only copy of those slots. Other inputs also
+        // trigger reports, but the snapshot layer withholds them during this time.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -203,8 +202,8 @@ export class ConfigurationChain implements Protocol {
       () => wasVoter,
     );
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
-    // configuration discards votes, so record those slots as decided. After a snapshot install, the
-    // log may hold none of those slots, so pass 0 to record nothing.
+    // configuration discards votes, so record those slots as decided. Slots that came from a
+    // snapshot may be missing from the log, so they must not be recorded.
     this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
     // Keep only the promise. Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };

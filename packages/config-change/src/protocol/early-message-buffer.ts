@@ -1,7 +1,7 @@
 /**
- * Buffers messages from the next configuration's leader that arrive before this replica has entered
- * that configuration. If they were dropped, the election could take an extra timeout. Only 1a
- * messages and heartbeats are buffered, because the leader resends proposals anyway.
+ * Buffers messages that belong to a configuration that this replica has not entered yet. If they
+ * were dropped, that configuration's first election could take an extra timeout. Only 1a messages
+ * and heartbeats are buffered, because a leader resends proposals anyway.
  */
 import { fingerprintOf } from '@rsl/core/internal';
 import { type Input, type Membership, memberOf } from '@rsl/core/protocol';

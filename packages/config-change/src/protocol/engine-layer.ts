@@ -7,8 +7,8 @@ export interface ChangeEngineOptions {
   /**
    * Whether to re-add a member automatically after its data was lost or rolled back. Such a replica
    * gets a new store ID (the random ID of its log). The configuration still lists the old ID, so
-   * the replica is no longer a member. If true, the replica is re-added once it has caught up. By
-   * default, you must call `change({ renew })`.
+   * the replica is no longer a member. If true, the replica is re-added once it has caught up. If
+   * false (the default), you must call `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
   /**

@@ -67,8 +67,8 @@ export class ExtraPeers {
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;
     const isLingerOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
-    // Drop a disconnected member early. It kept access only to complete its pending commands, and
-    // if its process has stopped, those commands are gone.
+    // A leaving member now needs access only to complete its pending commands. If it has
+    // disconnected, assume that it has stopped and has none.
     const kept = this.#leaving.filter(({ id }) => !isLingerOver && peers.isConnected(id));
     if (kept.length < this.#leaving.length) this.#set(this.#joiners, kept);
   }

@@ -28,7 +28,7 @@ const requestTtlMs = 2_000;
 
 export interface MembershipChangeOptions {
   readonly target: Membership;
-  readonly isForced: boolean; // Do not wait for members to catch up or check that a quorum is up.
+  readonly isForced: boolean; // Skips the quorum check and the wait for members to catch up.
   /** True if the leader started the change itself. A caller's request preempts such a change. */
   readonly isAutomatic?: boolean;
 }
@@ -113,7 +113,7 @@ export class MembershipChange {
     return createStopValue({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
-  /** True unless `id` is already a voter with the store ID that the target specifies for it. */
+  /** True if the current configuration has no voter with this ID and the target's store ID. */
   #isNewVoter(id: ReplicaId, { current }: ChangeContext): boolean {
     return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
   }
@@ -149,7 +149,7 @@ export class MembershipChange {
 
 /**
  * Returns the store ID that the peer reported, to replace `anyStore`. Returns undefined if:
- * - The current configuration already lists the peer with that store ID.
+ * - The reported ID is already in the current configuration. `anyStore` asks for a new log.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */
@@ -170,8 +170,8 @@ function chooseNextLeader(members: readonly Member[], context: ChangeContext): R
   const { current, nowMs, peers } = context;
   const up = voters.filter(({ id }) => peers.isUp(id, nowMs));
   const incumbents = up.filter(({ id, store }) => memberOf(current, id, store)?.role === 'voter');
-  const dispatchedThroughOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
+  const progressOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
   const mostAdvanced = (candidates: readonly Member[]): Member | undefined =>
-    candidates.toSorted((a, b) => dispatchedThroughOf(b) - dispatchedThroughOf(a))[0];
+    candidates.toSorted((a, b) => progressOf(b) - progressOf(a))[0];
   return (mostAdvanced(incumbents) ?? mostAdvanced(up) ?? voters[0])?.id ?? 0;
 }

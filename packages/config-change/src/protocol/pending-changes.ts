@@ -50,8 +50,8 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
   // `latest` records the previous members but not the previous cookie (opaque application data). If
-  // those members match the target but the cookie of `latest` does not, the change may or may not
-  // have taken effect.
+  // only the cookie differs from the target, the outcome is unknown: either a competing change won,
+  // or this change won and the next one replaced its cookie.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
   const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
@@ -60,9 +60,9 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
 }
 
 /**
- * Returns whether the call must wait for member `id` to catch up. A change that removes a member
- * waits for every member, because the caller may shut down the removed member afterwards. Any other
- * change does not wait for an existing member that is down, which may never return.
+ * Returns whether the call must wait for member `id` to catch up. A call normally skips existing
+ * members that are down, because they may never return. If the change removes a member, the call
+ * waits for all members, because the caller may shut down the removed member afterwards.
  */
 function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
   const keepsAllMembers = base.members.every(
@@ -149,8 +149,8 @@ export class PendingChanges {
   }
 
   /**
-   * Answers each call that has timed out or is done. A call is done once its change is applied and
-   * it need not wait for any of `waitingFor`, the members that have not caught up.
+   * Answers each call that has timed out or is done. `waitingFor` lists the members that have not
+   * caught up. A call is done once its change is applied and the members it needs have caught up.
    */
   finishCalls(
     membership: Membership,

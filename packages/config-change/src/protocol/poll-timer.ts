@@ -1,6 +1,6 @@
 /**
- * Schedules the `poll` messages with which a non-member, which gets no heartbeats, asks for decided
- * slots. Polls go to every member, so that any future leader already knows the non-member.
+ * Schedules a non-member's `poll` messages. A non-member gets no heartbeats, so it polls for
+ * decided slots. Polls go to every member, so that any future leader already knows the non-member.
  */
 import type { Slot } from '@rsl/core/protocol';
 

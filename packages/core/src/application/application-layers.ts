@@ -61,7 +61,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
-  /** Starts every layer. The snapshot layer loads the latest snapshot when it starts. */
+  /** Loads the latest snapshot by starting every layer, including the snapshot layer. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;
@@ -75,7 +75,7 @@ export class ApplicationLayers implements SnapshotSource {
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
-        // `setDivergence` also stops a diverged replica, but first records the verdict in the log.
+        // Stop a diverged replica with `setDivergence`, which first records the cause in the log.
         fail: (error) =>
           error instanceof DivergedError && error.verdict === 'this-replica'
             ? options.setDivergence(error, channel)

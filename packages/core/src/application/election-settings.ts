@@ -127,7 +127,8 @@ export class ElectionSettings implements ElectionControls {
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // Skip members that have not reported their `election` status, because their cookie is unknown.
+    // The hook is given each candidate's `leaderCookie` (application-defined text). Skip members
+    // that have not reported their `election` status, which carries the cookie.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];

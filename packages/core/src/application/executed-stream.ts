@@ -11,7 +11,7 @@ export interface StreamOptions<C> {
   readonly from: Slot;
   readonly signal: AbortSignal | undefined;
   readonly decode: (command: Uint8Array) => C;
-  /** Replaces `decode` if one command in the log can contain several of the caller's commands. */
+  /** Used instead of `decode` if the codec can bundle several commands into one. */
   readonly decodeMany?: ((command: Uint8Array) => C[]) | undefined;
   readonly clock: Clock;
 }
@@ -44,8 +44,8 @@ export async function* streamExecutedSlots<C>(
 }
 
 /**
- * Decodes those commands in a slot that were executed. `positions` holds their indexes in the
- * batch, or is undefined if all were executed.
+ * Decodes a slot's executed commands. `positions` holds their indexes in the batch, or is undefined
+ * if the whole batch was executed.
  */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,

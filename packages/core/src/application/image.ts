@@ -6,8 +6,8 @@
  *    4  u32  CRC-32 of the header
  *    8  header: u8 format (2); the group's settings (u16 protocol version, u16 application
  *       version, u32 payload limit); u64 slot; u64 `timeMs`; `highestBatchBallot` (u32
- *       configuration, u32 round, u16 proposer); the running checksums (u8 1 if known, u32 values,
- *       u32 outcomes); the client session table
+ *       configuration, u32 round, u16 proposer); the running checksums (u8 `hasChecksums`,
+ *       u32 `values`, u32 `outcomes`); the client session table
  *    …  body: the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';

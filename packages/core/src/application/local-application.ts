@@ -50,8 +50,8 @@ export interface LocalApplicationOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   /**
-   * A mismatch with another member's state or results that was unresolved before the restart. Reads
-   * and commands are rejected until the engine clears it with `setDivergence`.
+   * Set if, before the restart, this replica's state or results differed from another member's.
+   * Reads and commands are rejected until the engine clears the mismatch with `setDivergence`.
    */
   readonly difference?: RecordedDifference | undefined;
   /** True if a layer truncates the log. */
@@ -84,7 +84,7 @@ export class LocalApplication implements Application, ProposalSink {
   #layers: ApplicationLayers | undefined;
   /** The unresolved divergences, keyed by the reporting layer's channel, or by 0 for the engine. */
   readonly #divergences = new Map<number, RslError>();
-  /** The members that a layer found to differ from a quorum, by the layer's channel. */
+  /** The errors about peers that have diverged, keyed by the reporting layer's channel. */
   readonly #divergedPeers = new Map<number, DivergedError>();
   /** Each layer's alarms other than divergences, keyed by the layer's channel. */
   readonly #layerAlarms = new Map<number, readonly Alarm[]>();
@@ -174,7 +174,7 @@ export class LocalApplication implements Application, ProposalSink {
     }
   }
 
-  /** Logs a refused call, because the operator would not see an error sent to a remote caller. */
+  /** Logs a refused call. Otherwise only the caller, which may be remote, would see the error. */
   #logOverload({ limit, message }: OverloadedError): void {
     const { clock, logger } = this.#options;
     if (clock.nowMs() - this.#overloadLoggedAtMs < overloadLogIntervalMs) return;
@@ -261,9 +261,9 @@ export class LocalApplication implements Application, ProposalSink {
     const peerAlarms = [...this.#divergedPeers.values()].flatMap(({ message, others }) =>
       others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
     );
-    const others = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
-    if (error === undefined) return others;
-    return [{ kind: 'diverged', member, message: error.message }, ...others];
+    const otherAlarms = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
+    if (error === undefined) return otherAlarms;
+    return [{ kind: 'diverged', member, message: error.message }, ...otherAlarms];
   }
 
   /** The services that the application gives to layers. */
@@ -352,10 +352,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs, explain);
   }
 
-  /**
-   * Called after each iteration of the engine's loop. Does nothing, because events need flushing
-   * only if the engine runs on another thread.
-   */
+  /** Called after each iteration of the engine's loop. This class has nothing to flush. */
   onTurnEnd(): void {}
 
   /** Rejects new calls and unsent commands. Commands that were sent may still get their results. */
@@ -367,7 +364,7 @@ export class LocalApplication implements Application, ProposalSink {
   close(failure: RslError | undefined): void {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
-    this.#proposals.failAll(failure);
+    this.#proposals.onReplicaStopped(failure);
     this.#barriers.rejectAll(closedError(failure));
     if (this.#layers !== undefined) this.#layers.failure = failure;
     this.#runner.executedSlots.close(failure);
@@ -402,8 +399,8 @@ function closedError(failure: RslError | undefined): ClosedError {
 }
 
 /**
- * Returns a function that finds the application version that a command requires. For an unknown
- * command, the function returns a version above the maximum, so every replica refuses the command.
+ * Returns a function that finds the application version that a command requires. An unknown command
+ * gets a version that no group can reach, so every replica refuses the command.
  */
 function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
   const commandVersion = machine.commandVersion?.bind(machine);

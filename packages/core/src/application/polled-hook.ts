@@ -19,7 +19,7 @@ export class PolledHook<T> {
   readonly #options: PolledHookOptions<T>;
   #answer: T;
   #callCount = 0;
-  /** The number of the call that gave `#answer`. */
+  /** The sequence number of the call that gave `#answer`. */
   #answeredCall = 0;
   #running: { readonly sinceMs: number; readonly done: Promise<void> } | undefined;
   #isFailing = false;

@@ -105,8 +105,8 @@ export class ReadBarriers {
   }
 
   /**
-   * Fails overdue waiters. Also removes the read requests whose waiters had all settled before this
-   * call, and returns their IDs.
+   * Removes the read requests that no caller awaits any longer, then fails overdue waiters. Returns
+   * the IDs of the removed requests.
    */
   expire(nowMs: number, explain: Explain = () => undefined): readonly ReadId[] {
     const abandoned: ReadId[] = [];

@@ -2,7 +2,7 @@
  * Saves and loads images. An *image* is the content of a snapshot. It holds:
  * - the state machine's state, the client sessions and the group's settings;
  * - the running checksums of all executed slots, which replicas compare to detect divergence;
- * - the replicated time, and the highest ballot of any executed batch.
+ * - the highest timestamp (`timeMs`) and the highest ballot of any executed batch.
  */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';

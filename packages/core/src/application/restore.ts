@@ -17,8 +17,8 @@ const replaySliceMs = 10;
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
   /**
-   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if slots are missing before
-   * `firstSlot` (the start of the log) and the layer will fetch a newer snapshot from a peer.
+   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if that leaves a gap before
+   * `firstSlot` (the start of the log), which the layer will fill with a snapshot from a peer.
    */
   loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
@@ -39,7 +39,7 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // The snapshot must reach the start of the log, even if the state machine persists its own
+    // The snapshot must include every truncated slot, even if the state machine persists its own
     // state. That state lacks the sessions, and the timestamp and ballot of the latest batch.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;

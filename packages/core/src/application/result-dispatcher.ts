@@ -26,8 +26,8 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
   /**
-   * True if the operator has listed slots in the `skip` option. A duplicate command may then never
-   * have executed, because the original may have been in a skipped slot.
+   * True if the operator has listed slots in the `skip` option. A duplicate then does not prove
+   * that the original command executed, because the original's slot may have been skipped.
    */
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
@@ -103,8 +103,8 @@ export class ResultDispatcher implements BatchResults {
   }
 
   /**
-   * Hashes the error `code` instead of the next result. If only one `part` of the command has
-   * failed, the result is hashed as well.
+   * Records that the current command has failed, and hashes `code` instead of its result. If the
+   * command bundles several calls, `part` identifies the failed call, and the result is hashed too.
    */
   recordError(code: string, exception?: unknown, part?: number): void {
     let hash = mixHash(this.outcomesHash, ~this.resultCount);
@@ -115,7 +115,7 @@ export class ResultDispatcher implements BatchResults {
     if (exception !== undefined) this.onException(exception, code);
   }
 
-  /** Hashes `summary` instead of the next result. */
+  /** Hashes `summary`, a cheap stand-in for the current command's result, instead of the result. */
   summarize(summary: number): void {
     this.#lastSummarized = this.resultCount;
     this.outcomesHash = mixHash(mixHash(this.outcomesHash, this.resultCount), summary);
@@ -189,8 +189,8 @@ export class ResultDispatcher implements BatchResults {
 }
 
 /**
- * The sampling budget: the number of commands, and of command bytes, to sample per slot on average.
- * A slot that is n times this size is sampled with probability 1/n.
+ * A slot within both of these limits is always sampled. A slot that is n times as large is sampled
+ * with probability 1/n, which keeps the average cost per slot about the same.
  */
 const sampledCommandsPerSlot = 2;
 const sampledBytesPerSlot = 1_024;

@@ -91,7 +91,7 @@ export class LocalSessionRelay implements SessionRelay {
     this.#api.computeDeadline(timeoutMs); // Called only to throw if the timeout is invalid.
     const options = timeoutMs === undefined ? {} : { timeoutMs };
     const sessionRef = { slot, offset, acknowledged };
-    const guarded = this.#api.guard(results);
+    const guarded = this.#api.guard(results); // Catches and logs the listener's exceptions.
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { admitCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =

@@ -250,7 +250,10 @@ export class SlotPlan implements Batch {
     this.#hasResult[position] = 1;
   }
 
-  /** Stores results in their sessions. `hasResults` is false if the state machine was bypassed. */
+  /**
+   * Stores results in their sessions. `hasResults` is false if the state machine did not run,
+   * because the slot is skipped or the state already reflects it.
+   */
   finish(hasResults: boolean): void {
     for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, hasResults);
     for (const run of this.#runs)
@@ -288,10 +291,10 @@ export class SlotPlan implements Batch {
     const retained = session.resultOf(sequence);
     if (retained !== undefined) return retained;
     // The session did not retain the result. Copy it from the original, if that is in this slot.
-    const isOriginal = (run: Run): boolean =>
+    const containsCommand = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
-    // If the original is not in this slot, `find` returns a duplicate, which has no result.
-    const run = this.#runs.find(isOriginal) as Run;
+    // The first match is the original, if present. Otherwise it is a duplicate, with no result.
+    const run = this.#runs.find(containsCommand) as Run;
     const original = run.position + sequence - run.sequence;
     return this.hasResult(original) ? this.results.copy(original) : 'gone';
   }

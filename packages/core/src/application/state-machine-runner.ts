@@ -40,7 +40,9 @@ export type ExecutingMachine = Pick<
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** Used for a skipped slot in place of the hash of its results and errors. A no-op uses 0. */
+/**
+ * Each slot's results and errors are hashed. A skipped slot uses this value, and a no-op uses 0.
+ */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -56,7 +58,9 @@ export class StateMachineRunner {
   /** The state machine's own durable state already includes the slots up to this one. */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
-  /** Slots up to this one were decided before the restart, so they are replayed and not `live`. */
+  /**
+   * Slots up to this one were decided before the restart, so executing them counts as log replay.
+   */
   #replayThrough: Slot = 0;
   executedThrough: Slot = 0;
   /** Replicated time: the highest timestamp of any batch executed since the last time reset. */
@@ -112,8 +116,8 @@ export class StateMachineRunner {
   }
 
   /**
-   * Suspends execution until a snapshot is installed, because the local state is lost. When
-   * execution resumes, the slots up to `replayThrough` are treated as log replay.
+   * Suspends execution until a snapshot is installed, because the log no longer holds the next
+   * slot. When execution resumes, the slots up to `replayThrough` are treated as log replay.
    */
   awaitSnapshot(replayThrough: Slot): void {
     this.#isAwaitingSnapshot = true;
@@ -207,10 +211,10 @@ export class StateMachineRunner {
     }
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // Restart the checksums if this slot's results and errors cannot be hashed:
-    // - If the state machine applied the slot before the replica started, they are unknown.
-    // - Results are hashed only in some slots, chosen partly by `previousTimeMs`. When replaying a
-    //   truncated log, that time is unknown until a batch has executed.
+    // Restart the checksums if this replica cannot compute the same hash as the other replicas:
+    // - The state machine applied the slot before the replica started, so the results are unknown.
+    // - `previousTimeMs` is unknown, as it is until the first batch of a truncated log has
+    //   executed. That time helps to determine whether this slot's results are hashed.
     const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
     if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
@@ -246,6 +250,7 @@ export class StateMachineRunner {
     }
     this.highestBatchBallot = reader.ballot;
     this.timeMs = Math.max(this.timeMs, reader.timestampMs);
+    // Sessions expire by *leader time*, a clock that stops while the group has no leader.
     this.sessions.advanceTime(reader.leaderTimeMs);
     return true;
   }

@@ -45,7 +45,7 @@ export class TransferApi {
     }
   }
 
-  #explain(reason: TransferErrorReason, isAnyVoter: boolean): string {
+  #explain(reason: TransferErrorReason, targetsAnyVoter: boolean): string {
     switch (reason) {
       case 'not-a-member':
         return `the group has no such member; its members are ${this.#memberIds}`;
@@ -56,15 +56,15 @@ export class TransferApi {
       case 'caller-not-a-member':
         return `this replica is not a member; make the call on one of ${this.#memberIds}`;
       case 'disconnected':
-        return isAnyVoter
-          ? 'no other voter is connected to the leader and answers it; check that they are up'
-          : 'it is not connected to the leader or does not answer; check that it is up and votes';
+        return targetsAnyVoter
+          ? 'no other voter responds to the leader; check that they are up'
+          : 'it does not respond to the leader; check that it is up and able to vote';
       case 'unwilling': {
-        const causes = 'is vetoed (canLead), has a full disk, or is refused votes by the leader';
-        return `${isAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
+        const causes = "is vetoed (canLead), has a full disk, or would not get the leader's vote";
+        return `${targetsAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
       }
       case 'behind':
-        return `${isAnyVoter ? 'no voter caught' : 'it did not catch'} up in time; retry later`;
+        return `${targetsAnyVoter ? 'no voter caught' : 'it did not catch'} up in time; retry later`;
       case 'timeout': {
         const advice = 'the transfer timed out but may still happen; check the leader and retry';
         return `${advice}. ${this.#engine.describeConnections()}`;

@@ -1,7 +1,7 @@
 /**
- * Passes the vote payload (64 bits that a replica attaches to its votes) to the engine. A state
- * machine may set the payload in every command, so updates are coalesced: at most one call to the
- * engine is in flight.
+ * Passes the vote payload to the engine. The payload is an application-defined 64-bit number, such
+ * as the replica's load, that is sent with each vote. A state machine may set it in every command,
+ * so updates are coalesced: at most one call to the engine is in flight.
  */
 import type { Engine } from '../boundary.ts';
 import { InvalidOptionError } from '../errors/errors.ts';

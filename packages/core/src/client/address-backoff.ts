@@ -5,10 +5,11 @@
 import type { ClientTimings } from './client-options.ts';
 
 /**
- * An address's cooldown doubles with each disconnect, but resets if the connection lasted longer
- * than this multiple of the previous cooldown. A factor of 1 would be too low. If two replicas keep
- * redirecting the client to each other, each connection lasts about one cooldown, and the cooldowns
- * must still grow.
+ * An address's cooldown doubles with each disconnect. It resets if the connection lasted more than
+ * `resetFactor` times the previous cooldown.
+ *
+ * The factor must exceed 1, so that cooldowns still grow if two replicas keep redirecting the
+ * client to each other. Each connection then lasts about one cooldown.
  */
 const resetFactor = 4;
 

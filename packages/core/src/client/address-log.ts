@@ -71,7 +71,7 @@ export class AddressLog {
       if (answer.kind === 'refusal') this.#configured.set(address, { ...answer, kind: 'none' });
   }
 
-  /** The error for a call that timed out. `mayExecute` is true for a command that was sent. */
+  /** The error for a timeout. `mayExecute` means that a command was sent and could still run. */
   timeoutError(mayExecute: boolean, hasReachedReplica: boolean): RslError {
     if (mayExecute) return this.#outcomeUnknownError('the command timed out');
     if (hasReachedReplica) {

@@ -1,9 +1,10 @@
 /**
  * Limits the total memory that client connections use for input and output.
  *
- * - Once half of the budget is in use, a connection that holds more than an equal share accepts no
- *   new work until its pending work is done. A connection without pending work is never paused, so
- *   stalled clients cannot starve or deadlock other clients.
+ * - Once half of the budget is in use, each connection gets an equal share of that half. A
+ *   connection that exceeds its share accepts no new work until its pending work is done. A
+ *   connection without pending work is never paused, so stalled clients cannot starve or deadlock
+ *   other clients.
  * - Once the budget is exceeded, the connections that have held the most memory for the longest
  *   time are closed.
  */
@@ -29,8 +30,8 @@ interface Usage {
   readonly extraBytesMax: number;
   bytes: number;
   /**
-   * The value of `BufferBudget.#updates` when the connection last made progress. Progress means
-   * that the connection completed work, or that `bytes` doubled or halved.
+   * The value of `BufferBudget.#updates` when the connection last completed work, or when `bytes`
+   * last doubled or halved. Eviction treats the memory as having been held since then.
    */
   progressAt: number;
   /** The value of `bytes` when it last doubled or halved. */

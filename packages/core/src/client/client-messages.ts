@@ -31,7 +31,7 @@ export interface LeaderHint {
   readonly kind: 'leader';
   /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
   readonly address: string;
-  /** The replica's condition, such as `knows no leader`. The client quotes it in error messages. */
+  /** The replica's status in words, such as `knows no leader`, for the client's error messages. */
   readonly condition: string;
 }
 

@@ -23,8 +23,8 @@ const MiB = 1024 * KiB;
 /** The default limits of a client. */
 export const defaultClientLimits = {
   /**
-   * The maximum number of commands from the oldest pending command to the newest, including
-   * finished commands in between. At most 4,096 are in flight; newer commands wait in a queue.
+   * The maximum number of pending commands. A finished command still counts until all older
+   * commands have finished. At most 4,096 are in flight; newer commands wait in a queue.
    */
   pendingCommandsMax: 65_536,
   pendingQueriesMax: 65_536,
@@ -67,8 +67,8 @@ export const defaultClientTimings = {
   responseTimeoutMsMax: 8_000,
   /**
    * After disconnecting from an address, the client ignores redirects to that address for a
-   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. A connection that
-   * lasts over 4 times the previous cooldown resets it to the minimum.
+   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. The cooldown returns
+   * to the minimum if the connection lasted more than 4 times as long as the previous cooldown.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,

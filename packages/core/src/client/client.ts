@@ -33,7 +33,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * leader changes and reconnects, and its session prevents duplicates. Rejects with:
    * - RSL_OUTCOME_UNKNOWN if the call times out after the command was sent.
    * - RSL_OUTCOME_UNKNOWN if a replica rejects a resent command, but an earlier attempt may
-   *   execute. The error's `cause` is the rejection.
+   *   still execute. The error's `cause` is the rejection.
    * - RSL_SESSION_EXPIRED if the session ends before the result arrives.
    * - RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
    */

@@ -51,11 +51,13 @@ export interface GatewayContext {
   readonly connection: ClientConnection;
   /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
   readonly query: Query | undefined;
+  /** Returns the role that a client needs for a query. */
   readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
   readonly access: AccessControl;
   readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
+  /** `budget` divides memory among the connections, and `share` divides pending work. */
   readonly budget: BufferBudget;
   readonly share: WorkShare;
   readonly defer: (run: () => void) => void;
@@ -70,7 +72,7 @@ const timeoutMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead of a queued message, and of a pending request. */
 const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
-/** While memory is scarce, a client with this much queued output is treated as not reading. */
+/** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
 const emptyBytes = new Uint8Array(0);
 const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
@@ -89,7 +91,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** The logged-in user. While this is undefined, the client is sent nothing but a refusal. */
   #principal: Principal | undefined;
   #loginTicks = 0;
-  /** Incoming messages that wait until the replica knows their session. See `#holdUntil`. */
+  /** Incoming messages that wait for this replica to catch up. See `#holdUntil`. */
   #held: ClientMessage[] | undefined;
   /** The last slot that `#holdUntil` waited for. No slot is awaited twice. */
   #awaitedSlot = 0;
@@ -213,11 +215,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { access, connection, replica } = this.#context;
     const { group: localGroup } = replica.status();
     if (group !== localGroup || version !== clientProtocolVersion) {
-      const shown = access.isRequiredFor(connection) ? 'another group' : `group "${localGroup}"`;
+      const localGroupLabel = access.isRequiredFor(connection)
+        ? 'another group'
+        : `group "${localGroup}"`;
       const reason =
         group === localGroup
           ? `a replica with client protocol ${clientProtocolVersion}, not ${version}`
-          : `a replica of ${shown}, not "${group.slice(0, 128)}"`;
+          : `a replica of ${localGroupLabel}, not "${group.slice(0, 128)}"`;
       this.#sendOrQueue({ kind: 'refused', reason });
       return this.end();
     }
@@ -259,7 +263,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
   }
 
-  /** Throws if the client may not write, or if `session` may belong to another user. */
+  /** Throws if the client is read-only, or if the session's owner is unknown or another user. */
   #checkSession(session: string, { name, owner, role }: Principal): void {
     checkRole(role, 'read-write', 'a command');
     if (name === undefined) return;
@@ -269,8 +273,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw new NotLeaderError('this replica has not yet executed the opening of the session');
     if (found === 'ended' || found.owner === owner) return;
     access.logRefusal('foreign-session', connection.remote, { user: name, session });
-    // Report the session as expired, so that a client whose certificate name has changed opens a
-    // new session.
+    // Report the session as expired, so that the client opens a new one. A legitimate client gets
+    // here if the name in its certificate has changed.
     throw new SessionExpiredError('the session belongs to another user; open a new one');
   }
 
@@ -317,7 +321,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
     const id = sessionIdOf(session);
-    // Only an authenticated client has a name, and needs the session's owner to be checked.
+    // `name` is undefined if authentication is off. Session owners are not checked in that case.
     const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
     if (
       mayHold &&
@@ -497,8 +501,9 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /**
    * Sends a message, or returns false if the send queue is full. A response that exceeds the frame
-   * limit is shortened or replaced with an error. Any other oversized message closes the connection
-   * instead of throwing, because the client controls the frame limit.
+   * limit is shortened or replaced with an error. Any other oversized message closes the
+   * connection. It must not throw, because a client can provoke this by announcing a tiny frame
+   * limit.
    */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;

@@ -5,8 +5,8 @@ import type { Invocation } from '../machine/machine-codec.ts';
 import type { Client } from './client.ts';
 
 /**
- * Returns typed functions that call the commands and queries of machine `M`. `client` must use
- * `machineCodec()`. `connect` from @rsl/node creates both the client and these functions.
+ * Returns typed functions that call the commands and queries of machine `M`. The client must use
+ * `machineCodec()`. To create both the client and these functions, use `connect` from @rsl/node.
  */
 export function machineCalls<M extends Machine>(
   client: Client<Invocation, unknown>,

@@ -23,7 +23,7 @@ function createFixture(limits: Partial<ClientLimits> = {}) {
       consistency: 'linearizable',
       deadlineMs: 1_000,
       signal: undefined,
-      place: undefined,
+      container: undefined,
       onResult: (all, start, end) => outcomes.push(`${query}: ${text(all.subarray(start, end))}`),
       onError: ({ code }) => outcomes.push(`${query}: ${code}`),
       ...overrides,

@@ -28,7 +28,7 @@ export interface PendingQuery {
    * The unsent set or sent batch that holds the query, or undefined once the query has ended. Only
    * `PendingQueries` sets this.
    */
-  place: Set<PendingQuery> | SentBatch | undefined;
+  container: Set<PendingQuery> | SentBatch | undefined;
   onResult(bytes: Uint8Array, start: number, end: number): void;
   onError(error: RslError): void;
 }
@@ -174,7 +174,7 @@ export class PendingQueries {
   #all(): PendingQuery[] {
     const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
     const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
-    return [...sent, ...unsent].filter(({ place }) => place !== undefined);
+    return [...sent, ...unsent].filter(({ container }) => container !== undefined);
   }
 
   #enqueue(query: PendingQuery): void {
@@ -183,7 +183,7 @@ export class PendingQueries {
       unsent = new Set();
       this.#unsent.set(query.consistency, unsent);
     }
-    query.place = unsent.add(query);
+    query.container = unsent.add(query);
   }
 
   #markSent(number: number, queries: readonly PendingQuery[]): void {
@@ -191,28 +191,28 @@ export class PendingQueries {
     this.#sent.set(number, batch);
     for (const query of queries) {
       this.#detach(query);
-      query.place = batch;
+      query.container = batch;
     }
   }
 
   /** Marks the pending queries of `batch`, starting at index `from`, as unsent. */
   #requeue(batch: SentBatch, from: number): void {
     for (const query of batch.queries.slice(from)) {
-      if (query.place !== batch) continue;
+      if (query.container !== batch) continue;
       this.#detach(query);
       this.#enqueue(query);
     }
   }
 
   #detach(query: PendingQuery): void {
-    const { place } = query;
-    query.place = undefined;
-    if (place instanceof Set) {
-      place.delete(query);
-      if (place.size === 0) this.#unsent.delete(query.consistency);
-    } else if (place !== undefined) {
-      place.pendingCount -= 1;
-      if (place.pendingCount === 0) this.#sent.delete(place.number);
+    const { container } = query;
+    query.container = undefined;
+    if (container instanceof Set) {
+      container.delete(query);
+      if (container.size === 0) this.#unsent.delete(query.consistency);
+    } else if (container !== undefined) {
+      container.pendingCount -= 1;
+      if (container.pendingCount === 0) this.#sent.delete(container.number);
     }
   }
 
@@ -222,7 +222,7 @@ export class PendingQueries {
 
   /** Removes the query. Returns false if it has already ended. */
   #end(query: PendingQuery): boolean {
-    if (query.place === undefined) return false;
+    if (query.container === undefined) return false;
     this.#detach(query);
     this.count -= 1;
     this.#pendingBytes -= query.bytes.length;
@@ -266,7 +266,7 @@ function requestFor(
   number: number,
   nowMs: number,
 ): ClientRequest {
-  // Send the latest deadline to the replica. The client enforces the earlier deadlines itself.
+  // Send the furthest deadline to the replica. The client enforces the nearer ones itself.
   const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
   const consistency = typeof level === 'number' ? { atLeast: level } : level;
   const body = { what: 'queries', consistency } as const;

@@ -14,8 +14,8 @@ import type { Consistency, PendingQuery } from './pending-queries.ts';
 type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
 
 export interface QueryApiOptions {
-  /** `checkRoomForQueries` throws unless the client is open and has space for the queries. */
   readonly target: {
+    /** Throws unless the client is open and has space for the queries. */
     checkRoomForQueries(count: number, bytes: number): void;
     addQuery(query: PendingQuery): void;
   };
@@ -68,7 +68,7 @@ class AwaitedQuery implements PendingQuery {
   readonly consistency: Consistency;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  place: PendingQuery['place'] = undefined;
+  container: PendingQuery['container'] = undefined;
   readonly #codec: QueryCodec;
   readonly #resolve: (result: unknown) => void;
   readonly onError: (error: unknown) => void;
@@ -108,7 +108,7 @@ class ListenerQuery implements PendingQuery {
   readonly consistency: Consistency;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  place: PendingQuery['place'] = undefined;
+  container: PendingQuery['container'] = undefined;
   readonly #listener: GuardedResultListener;
   readonly #index: number;
 

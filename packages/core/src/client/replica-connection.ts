@@ -17,7 +17,11 @@ import {
 import type { ClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
 import { AddressLog } from './address-log.ts';
-import { canDial, type CredentialOptions, exposedPasswordError } from './access/credentials.ts';
+import {
+  isSafeToDial,
+  type CredentialOptions,
+  exposedPasswordError,
+} from './access/credentials.ts';
 import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
@@ -67,12 +71,12 @@ export class ReplicaConnection {
   readonly #addressLog: AddressLog;
   /** The ID of the connected replica. */
   #replicaId = 0;
-  /** The replica's last reported state, worded to follow "replica 1, which" in an error message. */
+  /** The replica's last reported state, such as "is the leader". Used in error messages. */
   #condition = '';
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
-  /** The last leader address that was not dialed because the password would travel unencrypted. */
+  /** The address that `#warnPlaintextLeader` last warned about. */
   #plaintextLeader = '';
 
   constructor(options: ReplicaConnectionOptions) {
@@ -94,7 +98,7 @@ export class ReplicaConnection {
     return this.#connection?.partialFrameBytes ?? 0;
   }
 
-  /** True if the client is connected, or if any address reached a replica when last dialed. */
+  /** True if the client is connected, or a replica answered the latest dial of any address. */
   get hasReachedReplica(): boolean {
     return this.#isUp || this.#addressLog.hasReachedReplica;
   }
@@ -162,7 +166,7 @@ export class ReplicaConnection {
     if (this.#options.connectTo === 'any') return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
-    if (!canDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
+    if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
     this.#redirect = leader;
     this.disconnect('moving to the leader');
     this.#retryAtMs = nowMs;
@@ -198,7 +202,7 @@ export class ReplicaConnection {
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
-    const isPasswordSafe = canDial(this.#address, this.#options);
+    const isPasswordSafe = isSafeToDial(this.#address, this.#options);
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
       if (!hasClosed && this.#connection === connection) run();
@@ -223,7 +227,7 @@ export class ReplicaConnection {
    */
   #sendHello(wasSafeAtDial: boolean): void {
     const { auth, group } = this.#options;
-    if (!wasSafeAtDial || !canDial(this.#address, this.#options))
+    if (!wasSafeAtDial || !isSafeToDial(this.#address, this.#options))
       return this.#failLogin(exposedPasswordError(this.#address));
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });

@@ -184,7 +184,7 @@ test('resends an unanswered query after a reconnect', async () => {
   dispatcher.addQuery({
     ...query,
     signal: undefined,
-    place: undefined,
+    container: undefined,
     onResult() {},
     onError() {},
   });

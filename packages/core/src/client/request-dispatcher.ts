@@ -1,8 +1,9 @@
 /**
- * Sends a client's commands, and resends unanswered commands after a reconnect. The client's
- * session ensures that a resent command executes at most once. Commands wait in a `ProposalQueue`,
- * as they do on a replica. That class resends when the ballot increases, so each new connection is
- * given a higher, made-up ballot.
+ * Sends a client's commands, queries and other requests, and resends those that are unanswered
+ * after a reconnect. The client's session ensures that a resent command executes at most once.
+ *
+ * Commands wait in a `ProposalQueue`, as they do on a replica. The queue resends commands when the
+ * ballot increases, so each new connection is given a higher, made-up ballot.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -123,6 +124,7 @@ export class RequestDispatcher implements ProposalSink {
     return this.#sessionRef.slot === 0 ? undefined : sessionIdOf(this.#sessionRef);
   }
 
+  /** The highest slot reported in any response to a query. */
   get seenThrough(): Slot {
     return this.#queries.seenThrough;
   }
@@ -137,6 +139,7 @@ export class RequestDispatcher implements ProposalSink {
     return first;
   }
 
+  /** Requests a separate slot for a command that has not been sent yet. */
   place(sequence: number, placement: Placement): void {
     this.#proposals.place(sequence, placement);
   }
@@ -266,7 +269,7 @@ export class RequestDispatcher implements ProposalSink {
         this.#responseTimeout.onResponse();
         this.#requests.onResponse(message);
         this.#queries.onResponse(message);
-        // Send again if queries remain, for example because their results did not fit.
+        // Send any remaining queries. A response may answer only part of a batch of queries.
         return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
       case 'denied':
         return this.#onDenied(message);
@@ -316,6 +319,7 @@ export class RequestDispatcher implements ProposalSink {
       this.#proposals.reject(message.sequence, error);
       return this.#scheduleSend();
     }
+    // Both calls queue the command again. `resend` also records that it may have executed.
     if (error.outcome === 'not-executed') this.#proposals.requeue(message.sequence);
     else this.#proposals.resend(message.sequence);
     this.#connection.onRetryableError(error);
@@ -350,8 +354,8 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // Record only errors that came from the replica. RSL_NOT_LEADER here is a local timeout,
-        // whose message only repeats the connection errors that are already recorded.
+        // Record only errors that came from the replica. The client creates RSL_NOT_LEADER itself
+        // when the request times out, from errors that are already recorded.
         const isFromReplica = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
         if (isFromReplica) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.

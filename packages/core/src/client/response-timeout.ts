@@ -29,8 +29,9 @@ export class ResponseTimeout {
 
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
-    // Skip the update if an earlier response since the last tick has already made it.
-    if (this.#waitingSinceMs !== Infinity || this.#waitedMs === 0) {
+    // Several responses may arrive between two ticks. Only the first one ends the wait.
+    const hasWaitAlreadyEnded = this.#waitingSinceMs === Infinity && this.#waitedMs !== 0;
+    if (!hasWaitAlreadyEnded) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
       const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);
       this.#timeoutMs = Math.max(responseTimeoutMsMin, measuredMs);
@@ -39,8 +40,8 @@ export class ResponseTimeout {
   }
 
   /**
-   * Extends the timeout if a frame of commands is large. `lastSequence` must be at least the
-   * sequence number of the frame's last command.
+   * Extends the timeout if a frame of commands is large. The extension lasts until all commands up
+   * to `lastSequence` have finished, which must include the frame's commands.
    */
   onCommandsSent(bytes: number, lastSequence: number): void {
     const transferMs = bytes / bytesPerMsMin;

@@ -27,14 +27,14 @@ export interface ServeClientsOptions {
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query' | 'queryRole'>;
   /**
-   * The contents of a users file, or the result of `createUsers`. Clients then need a password or a
-   * certificate that specifies a role. Without `users`, a TLS client needs such a certificate, and
-   * every plaintext client is an admin.
+   * The contents of a users file, or the result of `createUsers`. Clients then need either a
+   * certificate that specifies a role, or a password. Without `users`, a TLS client needs such a
+   * certificate, and every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
   /**
    * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. If n > 8 connections are busy, each gets 8/n of this limit.
+   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -49,7 +49,8 @@ export interface ClientServer {
   readonly connections: number;
   /**
    * Replaces the users, and disconnects those that were removed or changed. Throws
-   * RSL_INVALID_OPTION, and changes nothing, if the file is invalid or `users` was not given.
+   * RSL_INVALID_OPTION, and changes nothing, if `contents` is invalid or the server was started
+   * without the `users` option.
    */
   reloadUsers(contents: string | Uint8Array): void;
   /** Closes the listener and all connections; clients fail over to other replicas. Idempotent. */
@@ -69,8 +70,8 @@ const optionNames: OptionNames<ServeClientsOptions> = {
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
- * that replica stops. Clients are redirected to the leader's `addresses.client`, so give every
- * member that address in `bootstrap`. Rejects with RSL_INVALID_OPTION or the listener's error.
+ * that replica stops. Set each member's `addresses.client` in `bootstrap`, so that clients can be
+ * redirected to the leader. Rejects with RSL_INVALID_OPTION or the listener's error.
  */
 export async function serveClients<C, R>(
   replica: Replica<C, R>,
@@ -204,8 +205,8 @@ class Gateway<C, R> implements ClientServer {
   }
 
   /**
-   * Disconnects clients, except status watchers, while the group refuses this replica as a
-   * non-member. The clients then try another replica instead of waiting for a timeout.
+   * Disconnects clients if the group does not accept this replica as a member, so that they try
+   * another replica instead of timing out. Clients that watch the status stay connected.
    */
   #dropClientsIfNotAdmitted(): void {
     if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;

@@ -10,7 +10,7 @@ export function toWireError(error: unknown): WireError {
     return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
   }
   const { code, outcome, message } = error;
-  const fields = Object.entries(error).filter(isClassField);
+  const fields = Object.entries(error).filter(isSubclassField);
   if (fields.length === 0) return { code, outcome, message };
   return { code, outcome, message, fields: Object.fromEntries(fields) };
 }
@@ -32,7 +32,7 @@ export function fromWireError({ code, outcome, message, fields }: WireError): er
 }
 
 /** True for a field that a subclass adds, such as `limit`, if JSON can represent it. */
-function isClassField([key, value]: readonly [string, unknown]): boolean {
+function isSubclassField([key, value]: readonly [string, unknown]): boolean {
   if (key === 'name' || key === 'code' || key === 'outcome') return false;
   const items: readonly unknown[] = Array.isArray(value) ? value : [value];
   return items.every((item) => typeof item === 'string' || typeof item === 'number');

@@ -9,12 +9,12 @@ const fullSharesMax = 8;
 /** The smallest share of the limit, which leaves each connection enough commands for batching. */
 const fractionMin = 1 / 256;
 
-/** Divides the pending work of one listener equally among its busy connections. */
+/** Divides one listener's capacity for pending commands equally among its busy connections. */
 export class WorkShare {
   /** The number of connections with pending work. The connections update this count themselves. */
   busyCount = 0;
 
-  /** The fraction of its limits on pending commands that each connection may use now. */
+  /** Each connection may currently use this fraction of its limits on pending commands. */
   get fraction(): number {
     const { busyCount } = this;
     return busyCount <= fullSharesMax ? 1 : Math.max(fractionMin, fullSharesMax / busyCount);

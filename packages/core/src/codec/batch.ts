@@ -3,8 +3,8 @@
  * consecutive commands from one replica. The leader concatenates the segments without parsing them.
  * All fields are little-endian.
  *
- *    0  u8   value kind, 1 (batch)
- *    1  u8   format, 1
+ *    0  u8   value kind = 1 (batch)
+ *    1  u8   format = 1
  *    2  u16  segment count
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch

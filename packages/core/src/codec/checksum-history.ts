@@ -150,7 +150,7 @@ export class ChecksumHistory {
     out.raw(this.#entries);
   }
 
-  /** Reads a copy that can be compared and written, but not extended. Throws FrameError. */
+  /** Decodes a history, or throws FrameError. The result does not support `add` or `latest`. */
   static read(reader: ByteReader): ChecksumHistory {
     const history = new ChecksumHistory();
     history.isComplete = reader.u8() === 1;

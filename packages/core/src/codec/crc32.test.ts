@@ -1,5 +1,5 @@
 /** Compares the CRC-32 implementation with zlib's. */
-import { crc32 as crc32OfZlib } from 'node:zlib';
+import { crc32 as zlibCrc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
@@ -11,9 +11,9 @@ test('matches zlib for any length, range and initial value', () => {
     fc.property(bytes, initial, fc.nat(300), fc.nat(300), (data, seed, a, b) => {
       const [start, end] = [Math.min(a, b, data.length), Math.min(Math.max(a, b), data.length)];
       // zlib may reset the checksum when given an empty buffer.
-      const expected = start === end ? seed : crc32OfZlib(data.subarray(start, end), seed);
+      const expected = start === end ? seed : zlibCrc32(data.subarray(start, end), seed);
       expect(crc32(data, seed, start, end)).toBe(expected);
-      expect(crc32(data)).toBe(crc32OfZlib(data));
+      expect(crc32(data)).toBe(zlibCrc32(data));
     }),
   );
 });

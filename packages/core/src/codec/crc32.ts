@@ -1,5 +1,5 @@
 /** CRC-32, with a table-driven fast path for short inputs. */
-import { crc32 as crc32OfZlib } from 'node:zlib';
+import { crc32 as zlibCrc32 } from 'node:zlib';
 
 /** Up to this size, computing in JavaScript is faster than calling zlib. */
 const jsInputBytesMax = 128;
@@ -20,7 +20,7 @@ const table3 = nextTable(table2);
 export function crc32(bytes: Uint8Array, initial = 0, start = 0, end = bytes.length): number {
   if (end - start > jsInputBytesMax) {
     const isWholeArray = start === 0 && end === bytes.length;
-    return crc32OfZlib(isWholeArray ? bytes : bytes.subarray(start, end), initial);
+    return zlibCrc32(isWholeArray ? bytes : bytes.subarray(start, end), initial);
   }
   let crc = ~initial;
   let i = start;

@@ -23,7 +23,7 @@ export interface ForwardMessage {
   readonly ballot: Ballot;
   /** The message's sequence number. It restarts at 1 in each ballot and each run of the sender. */
   readonly number: number;
-  /** One or more concatenated runs of commands (see segment.ts), all with the same `runId`. */
+  /** One or more concatenated command segments (see segment.ts), all with the same `runId`. */
   readonly segments: Uint8Array;
 }
 
@@ -75,7 +75,7 @@ export interface BootstrapRequest {
   readonly membership: Membership;
 }
 
-/** The sender has durably agreed to the membership with ID `group`, and will accept no other. */
+/** The sender has durably accepted the initial membership of `group`, and will accept no other. */
 export interface BootstrapAccepted {
   readonly kind: 'bootstrap-accepted';
   readonly group: string;
@@ -140,6 +140,7 @@ export interface StoreVersionMessage {
   readonly count: number;
   readonly nonce: number;
   readonly position: number;
+  /** The version that the sender found in its log at startup. */
   readonly atStartup: Omit<StoreVersion, 'store'>;
 }
 

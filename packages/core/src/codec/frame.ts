@@ -51,7 +51,7 @@ export interface Frame extends Envelope {
   readonly kind: number;
   /** The message fields, to be read in order. */
   readonly fields: ByteReader;
-  /** The values, in the order in which the message fields list them. Reading one copies it. */
+  /** The values, in the order in which the message fields list them. */
   readonly values: ValueReader;
 }
 

@@ -7,10 +7,7 @@ import type { ByteReader, ByteWriter } from './bytes.ts';
 /** The newest version of the log, snapshot and message formats that this library understands. */
 export const protocolVersion = 1;
 
-/**
- * The highest valid application version. An unknown command is treated as needing a higher version,
- * so it never runs.
- */
+/** The highest valid application version. */
 export const applicationVersionMax = 65_535;
 
 /** The versions and the size limit that are in effect in a group. */

@@ -110,7 +110,7 @@ function unpack(bytes: Uint8Array): unknown {
   }
 }
 
-/** A checksum that distinguishes configurations that share a number. It ignores addresses. */
+/** A checksum for telling apart configurations with the same number. It ignores addresses. */
 export function fingerprintOf(membership: Membership): number {
   const members = membership.members.map(({ id, store, role }) => [id, store, role]);
   return crc32(packr.pack([membership.group, membership.number, membership.firstSlot, members]));

@@ -44,7 +44,7 @@ export type Placement = (typeof placements)[number];
 export const placementOf = (segment: Uint8Array): Placement =>
   placements[segment[3] as number] as Placement;
 
-/** Identifies a session by the slot of the command that opened it, and the index in that slot. */
+/** Identifies a session by the command that opened it. `offset` is its index within `slot`. */
 export interface SessionKey {
   readonly slot: Slot;
   readonly offset: number;

@@ -1,7 +1,7 @@
 /**
  * Encodes the status that members request from each other: their clocks, versions, limits and
  * checksums. Replicas of all versions must be able to read a status, so that they can report what
- * differs. A later version may therefore only append fields, which this version ignores.
+ * differs. New fields must therefore go at the end, where older versions ignore them.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ElectionStatus } from '../paxos/election/policy.ts';
@@ -48,10 +48,7 @@ export interface StatusReply extends Capabilities {
   readonly settings: GroupSettings;
   /** The oldest slot in the sender's log. */
   readonly firstSlot: Slot;
-  /**
-   * The sender's last executed slot. Observers report this field and `votePayload` only here.
-   * Voters also report them in their Paxos messages.
-   */
+  /** The sender's last executed slot. */
   readonly executedThrough: Slot;
   /** An application-defined number that the leader shows in its status. */
   readonly votePayload: bigint;

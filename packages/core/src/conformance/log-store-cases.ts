@@ -73,7 +73,7 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
       ]);
       assert.equal(errors.length, 3);
       for (const error of errors) assert.equal((error as { code?: unknown }).code, storageFullCode);
-      // The failure is not permanent: later appends are attempted.
+      // The failure is not permanent: an append that needs no space succeeds.
       await appendRecords(log, []);
       assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot + 1, MiB)), []);
       free();

@@ -127,11 +127,11 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const truncated = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(truncated.records, 'skipped-slots'), latest);
       await truncated.log.changeStoreId();
-      const renewed = await reopenLog(truncated.log, open);
-      assert.deepEqual(lastRecordOfKind(renewed.records, 'skipped-slots'), latest);
+      const withNewId = await reopenLog(truncated.log, open);
+      assert.deepEqual(lastRecordOfKind(withNewId.records, 'skipped-slots'), latest);
       const empty: LogRecord = { kind: 'skipped-slots', slots: [] };
-      await appendRecords(renewed.log, [empty]);
-      const { records } = await reopenLog(renewed.log, open);
+      await appendRecords(withNewId.log, [empty]);
+      const { records } = await reopenLog(withNewId.log, open);
       assert.deepEqual(lastRecordOfKind(records, 'skipped-slots'), empty);
     },
   },
@@ -151,10 +151,10 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const truncated = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(truncated.records, 'divergence'), latest);
       await truncated.log.changeStoreId();
-      const renewed = await reopenLog(truncated.log, open);
-      assert.deepEqual(lastRecordOfKind(renewed.records, 'divergence'), latest);
-      await appendRecords(renewed.log, [cleared]);
-      const { records } = await reopenLog(renewed.log, open);
+      const withNewId = await reopenLog(truncated.log, open);
+      assert.deepEqual(lastRecordOfKind(withNewId.records, 'divergence'), latest);
+      await appendRecords(withNewId.log, [cleared]);
+      const { records } = await reopenLog(withNewId.log, open);
       assert.deepEqual(lastRecordOfKind(records, 'divergence'), cleared);
     },
   },
@@ -220,6 +220,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const reopened = await reopenLog(log, open);
       const slots = (kind: 'vote' | 'decided'): number[] =>
         reopened.records.flatMap((record) => (record.kind === kind ? [record.slot] : []));
+      // These two votes survive because the `decided-through` record marks them as decided.
       assert.deepEqual(slots('vote'), [1, 2]);
       assert.deepEqual(slots('decided'), [3, 6]);
       for (const { ballot } of promisesOf(reopened.records) as Extract<

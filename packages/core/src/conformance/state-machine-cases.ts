@@ -71,7 +71,7 @@ function executeSlot(machine: StateMachine, batch: Batch, results: BatchResults)
   machine.endSlot?.(batch);
 }
 
-/** Executes `batchSize` commands per slot, with timestamps 1 ms apart. Returns all results. */
+/** Executes `batchSize` commands per slot, with slots 1 ms apart. Returns all results. */
 function executeAll(
   machine: StateMachine,
   commands: readonly Uint8Array[],

@@ -22,8 +22,8 @@ export interface TransportUnderTest {
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
  * overrides the defaults. The test case closes every transport that it opens.
  *
- * `guestTimeoutMs` suggests how soon to disconnect a peer that is not listed in `setPeers`. A
- * factory may ignore this value, which only makes the test case slower.
+ * `guestTimeoutMs` suggests how soon to disconnect a peer that is not listed in `setPeers`. If a
+ * factory ignores the suggestion, the test case just takes longer.
  */
 export type TransportFactory = (
   limits?: Partial<Limits>,
@@ -99,8 +99,8 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // Copy each frame with `slice`. The transport must deliver a plain Uint8Array, because a
-    // Buffer's `slice` returns a view instead of a copy.
+    // `slice` copies the frame, provided that the transport delivers a plain Uint8Array as
+    // required. A Buffer's `slice` would return a view.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),

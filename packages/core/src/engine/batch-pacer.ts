@@ -6,8 +6,8 @@
 import type { Slot } from '../paxos/slot.ts';
 
 /**
- * The leader waits only if the batch in flight has at least this many commands. A smaller batch
- * means few callers. Waiting would split them into alternating batches, and could double their
+ * The leader waits only if the batch in flight has at least this many commands. With only a few
+ * callers, waiting would make them take turns in alternate batches, which could double their
  * latency.
  */
 const commandsMin = 8;
@@ -19,7 +19,7 @@ const largeBatchBytes = 64 * 1024;
  */
 const shortRoundTripMs = 2;
 const observationMs = 10_000;
-/** After this long, the next pass of the engine's loop no longer holds back the next batch. */
+/** The leader stops waiting once the batch in flight is this old. */
 const waitMsMax = 10;
 
 export interface BatchSize {

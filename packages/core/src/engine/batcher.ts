@@ -27,9 +27,9 @@ import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
 /** What this replica has learned about the clocks, versions and limits of the other members. */
 export interface GroupView {
-  /** Returns the time for a batch, in Unix ms, or undefined until a quorum of clocks is known. */
+  /** Returns a batch's timestamp in Unix ms, or undefined until a quorum has reported its time. */
   timestampMs(): number | undefined;
-  /** True if no quorum of clocks agrees, in which case `timestampMs` may be far too low. */
+  /** True if no quorum agrees on the time. `timestampMs` may then be far behind the real time. */
   readonly isTimeDisputed: boolean;
   /** Estimates `timestampMs` if there are no recent replies, for example in an idle group. */
   estimateTimeMs(): number;
@@ -37,7 +37,7 @@ export interface GroupView {
   hasStatusOf(id: ReplicaId): boolean;
   /** Returns the settings that the group should change to, or `current` if no change is needed. */
   targetSettings(current: GroupSettings): GroupSettings;
-  /** True if `hasStatusOf` is false for some other member. */
+  /** True if some peer has not reported its limits since it last connected. */
   readonly hasUnknownMembers: boolean;
 }
 
@@ -111,8 +111,8 @@ export class Batcher {
     const { clock, execution, group, proposals } = this.#options;
     let { view } = protocol;
     const { leader, role, ballot } = view;
-    // Once a batch has executed, later batches from lower ballots are skipped. Commands that are
-    // still pending from those ballots can therefore never execute, so resend them.
+    // Execution skips a batch if one from a higher ballot has already executed. Commands that are
+    // pending in such outdated ballots can never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
     // will resend them, so proposing these copies could execute a command twice.
@@ -183,8 +183,8 @@ export class Batcher {
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     // If some member's limits are unknown, delay settings changes until the slots of earlier
-    // leaders have executed. Those slots may have lowered the size limit for that member, and a
-    // change based on the older settings would raise the limit again.
+    // leaders have executed. Those slots may have lowered the group's size limit to suit that
+    // member, and a change based on the older settings would raise the limit again.
     if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;

@@ -65,9 +65,9 @@ interface Caller {
 const callersMax = 64;
 
 /**
- * How long to keep sending `discover` after a conflict before `bootstrap` fails. The conflict may
- * be temporary: a replica that has lost its log, or has missed a membership change, sees a conflict
- * until it learns the group's current configuration.
+ * How long a conflict must last before `bootstrap` fails. A conflict may be temporary: a replica
+ * that has lost its log, or has missed a membership change, sees one until a reply to `discover`
+ * gives it the group's current configuration.
  */
 const conflictWaitMs = 2_000;
 
@@ -92,7 +92,7 @@ interface Attempt {
 
 export class Bootstrapper {
   readonly #context: BootstrapperContext;
-  readonly #peers: readonly PeerAddress[];
+  readonly #configuredPeers: readonly PeerAddress[];
   /** The members that the latest `bootstrap` call listed. */
   #listedMembers: readonly PeerAddress[] = [];
   #membership: Membership | undefined;
@@ -113,7 +113,7 @@ export class Bootstrapper {
     acceptedMembership: Membership | undefined,
     peers: readonly PeerAddress[] = [],
   ) {
-    this.#peers = peers;
+    this.#configuredPeers = peers;
     this.#context = context;
     this.#membership = membership;
     this.#accepted = acceptedMembership;
@@ -123,7 +123,7 @@ export class Bootstrapper {
     return this.#attempt === undefined;
   }
 
-  /** Records a later configuration, to be returned in reply to `discover` requests. */
+  /** Records a new configuration, to be returned in reply to `discover` requests. */
   onConfigured(membership: Membership): void {
     this.#membership = membership;
     this.#areAllCaughtUp = false;
@@ -161,7 +161,7 @@ export class Bootstrapper {
   /** Updates the *seeds*: the peers that may propose a new group or report an existing group. */
   #updateSeeds(): void {
     const acceptedMembers = this.#membership === undefined ? (this.#accepted?.members ?? []) : [];
-    const peers = [...acceptedMembers, ...this.#peers, ...this.#listedMembers];
+    const peers = [...acceptedMembers, ...this.#configuredPeers, ...this.#listedMembers];
     const seeds = new Map(peers.map(({ id, addresses }) => [id, { id, addresses }]));
     this.#context.setSeeds([...seeds.values()]);
   }
@@ -212,8 +212,8 @@ export class Bootstrapper {
   onTick(nowMs: number, intervalMs: number): void {
     const context = this.#context;
     const attempt = this.#attempt;
-    // Send `discover` until the replica has a configuration, its peers have confirmed that its log
-    // was not rolled back, and no `bootstrap` call is pending.
+    // Stop sending `discover` once no `bootstrap` call is pending, the replica has a configuration,
+    // and its peers have confirmed that its log was not rolled back.
     if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
       return;
     if (attempt !== undefined) this.#rejectExpiredCalls(attempt, nowMs);
@@ -262,8 +262,8 @@ export class Bootstrapper {
   /**
    * Handles a refusal from a peer that does not accept this replica as a member:
    * - `not-listed` is ignored, because the peer has no group yet.
-   * - `not-first-member` means that the group is in its first configuration. This is a conflict if
-   *   the caller listed this replica as an initial member.
+   * - `not-first-member` means that the group is in its first configuration, which excludes this
+   *   replica. That is a conflict if the caller listed this replica as an initial member.
    * - In any other case, `bootstrap` reports that the group already exists.
    */
   #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
@@ -338,9 +338,8 @@ export class Bootstrapper {
 
   /**
    * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has
-   * stored it. A minority is not enough. If that minority failed, the remaining members would be
-   * stuck: they could not learn that every member had accepted, and may not accept another
-   * membership.
+   * stored it. If only a minority had stored it and then failed, the other members would be stuck:
+   * they could neither learn that every member had accepted, nor accept another membership.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -386,9 +385,9 @@ export class Bootstrapper {
 
   /**
    * Enters `later` if it is at least `distanceMin` configurations ahead, and this replica is still
-   * waiting for peers to confirm that its store was not rolled back. Those peers may have been
-   * removed, so the wait might never end. Skipping ahead is safe once this replica's old votes are
-   * not needed, which is true in two cases:
+   * waiting for peers to confirm that its store was not rolled back. That wait might never end,
+   * because the peers may have left the group. Skipping ahead is safe once this replica's old votes
+   * are not needed, which is true in two cases:
    *
    * - All members of the next configuration have caught up (`distanceMin` = 1).
    * - The configuration after the next exists (`distanceMin` = 2). A configuration is replaced only
@@ -409,7 +408,8 @@ export class Bootstrapper {
     if (attempt.conflict !== undefined) return;
     if (attempt.membership === undefined && !this.#mayPropose(attempt)) return;
     attempt.membership ??= this.#buildMembership(attempt.addresses);
-    // If this store accepted the same members earlier, reuse that membership and its addresses.
+    // Equal group IDs imply the same members. If this store accepted them earlier, reuse that
+    // membership and its addresses.
     if (this.#accepted?.group === attempt.membership?.group) attempt.membership = this.#accepted;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
@@ -430,18 +430,19 @@ export class Bootstrapper {
   }
 
   /**
-   * True if this replica may propose a new group now. The members of an existing group would refuse
-   * the proposal, but it is sent only to the replicas that the caller listed. If there are unlisted
-   * peers, they first get two discovery intervals to report an existing group.
+   * True if this replica may propose a new group now. Peers that the caller did not list never see
+   * the proposal, so they cannot refuse it. If there are such peers, they first get two discovery
+   * intervals to report an existing group.
    */
   #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
     const isListed = ({ id }: { readonly id: number }): boolean =>
       addresses.some((member) => member.id === id);
     if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
-    // An untrusted peer claims that the group exists. Wait rather than risk creating a second one.
+    // A peer's messages suggest that the group exists. Wait rather than risk creating a second one.
     if (this.#context.isClaimedByUnknownGroup()) return false;
     return (
-      discoveryRounds > 2 || [...this.#peers, ...this.#context.allConnectedPeers()].every(isListed)
+      discoveryRounds > 2 ||
+      [...this.#configuredPeers, ...this.#context.allConnectedPeers()].every(isListed)
     );
   }
 

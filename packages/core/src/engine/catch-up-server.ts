@@ -1,7 +1,7 @@
 /**
- * Answers the `learn-request` messages of lagging replicas with decided values from the log. A
- * replica also uses this server to read back the decided slots that it stored while waiting for a
- * snapshot or a missing slot.
+ * Answers the `learn-request` messages of lagging replicas with decided values from the log. The
+ * requester may be this replica itself, reading back decided slots that it stored before it could
+ * execute them.
  */
 import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
@@ -43,7 +43,8 @@ export class CatchUpServer {
       (stored) => {
         this.#replicasBeingServed.delete(to);
         const values = stored?.map(({ value }) => value) ?? [];
-        // An unreadable slot is reported as truncated, so that the requester can use a snapshot.
+        // If `fromSlot` is unreadable, report that the log starts after it, so that the requester
+        // can use a snapshot instead.
         const firstSlot = stored === undefined ? fromSlot + 1 : effect.firstSlot;
         context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
       },

@@ -39,7 +39,7 @@ export interface EngineComponents {
   readonly transferCalls: TransferCalls;
 }
 
-/** Callbacks into the event loop that only some components need, in addition to `EngineContext`. */
+/** Callbacks into the event loop. Only some components need them, so `EngineContext` omits them. */
 interface ComponentHost {
   /** Undefined until the engine has started. */
   readonly endpoint: () => Endpoint | undefined;

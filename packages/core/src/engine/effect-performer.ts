@@ -120,7 +120,7 @@ export class EffectPerformer {
       case 'transfer-reply':
         return this.#components.transferCalls.onReply(effect);
       case 'stalled':
-        return this.#components.election.onStalled(effect.slot);
+        return this.#components.election.onSlotStalled(effect.slot);
       default:
         return unreachable(effect);
     }
@@ -132,7 +132,7 @@ export class EffectPerformer {
     bootstrapper.onReconfigurationComplete();
   }
 
-  /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
+  /** Calls `run` once this turn's writes are durable, if the engine is still active then. */
   #afterDurable(run: () => void): void {
     this.#components.groupCommit.whenDurable(() => {
       if (this.#host.isActive()) run();

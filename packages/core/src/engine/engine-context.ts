@@ -34,20 +34,23 @@ export interface EngineContext extends Instrumentation {
   connectedReaders(): Iterable<PeerIdentity>;
   /** Every connected peer, including those that may not read the log. */
   allConnectedPeers(): Iterable<PeerIdentity>;
-  /** True if the peer is a member. False if it has a member's ID but a different log. */
+  /** True if both the peer's replica ID and the ID of its log match those of a member. */
   isMember(id: ReplicaId): boolean;
   /** Why the peer denies this replica access, if it has sent a refusal recently. */
   refusalBy(id: ReplicaId): RefusalReason | undefined;
   /**
-   * True if an untrusted peer has recently sent a frame from an unknown configuration, which
-   * suggests that an existing group regards this replica as a member.
+   * True if an existing group seems to regard this replica as a member. The evidence is a recent
+   * frame from an untrusted peer, sent in a configuration that this replica does not know.
    */
   isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
   /** Replaces the peers that are trusted to report the group's configuration. */
   setSeeds(peers: readonly PeerAddress[]): void;
   readonly send: (to: ReplicaId, message: EngineMessage) => void;
-  /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
+  /**
+   * Sends a Paxos message, possibly to this replica. Call this only after the writes that the
+   * message depends on are durable.
+   */
   deliver(to: ReplicaId, message: Message): void;
   /**
    * Appends a record at once, without batching it with the turn's other records. Calls `then` once
@@ -74,8 +77,11 @@ export interface EngineContext extends Instrumentation {
   onBootstrapped(membership: Membership): void;
   /** Called if the log has lost writes. `position` is the log position that a peer remembers. */
   onRollbackDetected(position?: number): void;
-  /** Stops the ticks because the group is idle. */
+  /** Called when the group becomes idle. Stops the ticks. */
   onQuiesce(): void;
-  /** Resumes the ticks. The protocol receives a `woken` input, followed at once by a tick. */
+  /**
+   * Called when the group is no longer idle. Resumes the ticks, and gives the protocol a `woken`
+   * input followed at once by a tick.
+   */
   onWake(): void;
 }

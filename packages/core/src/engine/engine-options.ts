@@ -23,7 +23,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** The message codec of each layer (protocol plug-in), keyed by its ID in frame headers. */
+  /** The message codec of each layer (protocol plug-in), keyed by the layer's channel number. */
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
@@ -32,7 +32,7 @@ export interface LocalEngineOptions extends Instrumentation {
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   readonly support: Support;
-  /** Values that the application sets. The engine updates them in place for the protocol. */
+  /** Application-defined values to send to peers. The engine and the protocol share this object. */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
   readonly election: ElectionState;
 }

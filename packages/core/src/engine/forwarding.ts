@@ -27,9 +27,9 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
 /**
- * Returns the size of the largest segment that may join a batch: half of a frame. The frame limit
- * is `2 * payloadBytesMax + frameOverheadBytes`, and the rest of the batch is smaller than
- * `payloadBytesMax`, so the whole batch and its headers still fit in one frame.
+ * Returns the size of the largest segment that may join a batch. A batch must fit in one frame of
+ * `2 * payloadBytesMax + frameOverheadBytes`. The segment may take half of the frame, because the
+ * rest of the batch is smaller than `payloadBytesMax`.
  */
 const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
@@ -47,7 +47,7 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #lastFrameNumber = 0;
   #unacknowledged: ForwardMessage[] = [];
-  /** How many unacknowledged frames were sent since the last timeout, and their size. */
+  /** The number and total size of the frames in flight. A timeout resets both, causing a resend. */
   #sentCount = 0;
   #sentBytes = 0;
   /** The room granted by the leader's latest acknowledgment, and when it arrived. */

@@ -26,9 +26,12 @@ interface Write {
   bytes: number;
 }
 
-/** An allowance for a record's header and objects, so that the limits also bound tiny records. */
+/** Added to the size of each record, so that the byte limits also bound the number of records. */
 const recordOverheadBytes = 128;
-/** Limits the appends in flight. Heartbeats cause empty appends, which pile up on a slow disk. */
+/**
+ * Limits the number of appends in flight. The 2b that answers a heartbeat waits for an empty
+ * append, and those appends pile up on a slow disk.
+ */
 const appendsInFlightMax = 4_096;
 
 export class GroupCommit {
@@ -92,7 +95,9 @@ export class GroupCommit {
     for (const send of sends) queueSend(write.sends, send);
   }
 
-  /** Calls `run` once all records that were added before the next `flush` are durable. */
+  /**
+   * Calls `run` once all records are durable, including any added between now and the next `flush`.
+   */
   whenDurable(run: () => void): void {
     this.#callbacks.push(run);
   }
@@ -128,8 +133,8 @@ export class GroupCommit {
   }
 
   /**
-   * True if the log has room for the write. With no bytes in flight, any size is allowed, because a
-   * single value may exceed this replica's limits.
+   * True if the log has room for the write. With no bytes in flight, any size is allowed, so that a
+   * write above the limit does not wait forever.
    */
   #canAppend({ bytes }: Write): boolean {
     if (this.#isClosed || this.#appendsInFlight >= appendsInFlightMax) return false;

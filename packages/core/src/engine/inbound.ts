@@ -57,8 +57,8 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // `otherGroup` raises an alarm that the peer's disconnection clears. Disconnections are reported
-  // only for peers that may read the log, so drop any other peer's frame without an alarm.
+  // Returning `otherGroup` raises an alarm, which lasts until the peer disconnects. Only peers that
+  // may read the log have their disconnections reported, so raise no alarm for other peers.
   if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
@@ -113,7 +113,7 @@ function routeCrossConfig(
 }
 
 /** Returns the configuration number of a Paxos frame from another configuration, or else 0. */
-export function foreignConfigurationOf(routed: RoutedFrame): number {
+export function otherConfigurationOf(routed: RoutedFrame): number {
   if (routed.to === 'none') return routed.configuration ?? 0;
   if (routed.to !== 'layer' || routed.input.kind !== 'cross-config-message') return 0;
   return routed.input.configuration;

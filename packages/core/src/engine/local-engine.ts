@@ -33,7 +33,7 @@ import { EffectPerformer } from './effect-performer.ts';
 import { createEngineCalls, passiveCalls } from './engine-calls.ts';
 import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
-import { denied, foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { denied, otherConfigurationOf, routeFrame } from './inbound.ts';
 import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { carriesValues } from './outbound.ts';
@@ -230,7 +230,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const classes = admission.classesOfSender(from);
     const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
     admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
-    const configuration = foreignConfigurationOf(routed);
+    const configuration = otherConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
       this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
@@ -243,11 +243,11 @@ export class LocalEngine implements Engine, TransportEvents {
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryHoldHandover(input)) this.#inputs.push(input);
+    if (!election.tryDelayLeaderHandover(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
-  /** Dispatches a message. A malformed `forward` throws FrameError, which the transport handles. */
+  /** Throws FrameError, which the transport handles, if a `forward` message is malformed. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
     const { rollbackDetector } = this.#components;
@@ -342,9 +342,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // An idle replica sleeps instead of ticking, so update leader time (the clock for session
-    // expiry) here. Otherwise the sleep would count toward the age of a session that is renewed in
-    // this turn.
+    // Leader time, the clock for session expiry, normally advances on ticks, which stop while the
+    // replica sleeps. Advance it now, or a session renewed in this turn would get an old timestamp.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
@@ -479,8 +478,9 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- membership and the rollback check
 
   #onBootstrapped(membership: Membership): void {
-    // If writing `membership` to the log was slow, the protocol may already be running. It will
-    // enter this configuration by itself, and `#onConfigured` repeats the rollback check if needed.
+    // The protocol may have started in an earlier configuration while `membership` was being
+    // written to the log. It will then reach `membership` by itself, and `#onConfigured` repeats
+    // the rollback check if needed.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#components.admission.flush();
@@ -530,14 +530,14 @@ export class LocalEngine implements Engine, TransportEvents {
    * Changes the store ID and stops the replica. A rolled-back log may have lost promises, so the
    * replica must rejoin as a new acceptor.
    */
-  #onRollbackDetected(position: number): void {
+  #onRollbackDetected(seenPosition: number): void {
     if (this.#isRolledBack) return;
     this.#isRolledBack = true;
     this.#components.groupCommit.close();
     this.#protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
-    const error = new StoreRollbackError(recovered.info.position, position);
+    const error = new StoreRollbackError(recovered.info.position, seenPosition);
     log.changeStoreId().then(
       () => this.fail(error),
       (failure: unknown) => this.fail(asRslError(failure)),

@@ -1,7 +1,4 @@
-/**
- * Reports lost votes (votes that can no longer be read from the log) if this replica is the group's
- * only voter, so that no other voter can repair them.
- */
+/** Reports *lost votes*, which can no longer be read from the log, in a group with one voter. */
 import { CorruptionError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
 import { isVoter, type Membership, type StoreId, votersOf } from '../paxos/membership.ts';

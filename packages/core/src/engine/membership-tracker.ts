@@ -22,13 +22,14 @@ export class MembershipTracker {
    * members have the slots of the earlier configurations.
    */
   #handedOverNumber = 0;
-  /** Non-members that have access because they are joining or leaving the group. */
+  /** Non-members that are admitted as peers because they are joining or leaving the group. */
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs that are no longer trusted as seeds: removed members, and every replica that was a
-   * member while this replica was in contact with the group. Operators rarely update their lists,
-   * so a removed member would otherwise keep access as a seed.
+   * The IDs to ignore in `#seeds`. Operators rarely update their lists, so a removed member would
+   * otherwise stay trusted as a seed. Besides removed members, this set holds every member seen
+   * while in contact with the group, since any of them may be removed while this replica is cut
+   * off.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**
@@ -37,7 +38,7 @@ export class MembershipTracker {
    * can report the new configuration.
    */
   #possibleMembers: readonly PeerAddress[] = [];
-  /** Whether this replica lacks slots from before its configuration. */
+  /** Whether this replica is missing slots that were decided in earlier configurations. */
   lacksEarlierSlots = false;
   /** Whether this replica has lost contact with its group, and so falls back on the seeds. */
   isCutOff = false;

@@ -127,8 +127,8 @@ export function createEngine(
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos: ProtocolFactory = (membership, restored) => {
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
-    // started from an empty state would diverge. This happens only without the snapshot layer,
-    // which clears `isAwaitingSnapshot` and pauses execution until it has loaded a snapshot.
+    // started from an empty state would diverge. If the snapshot layer is present, it handles this
+    // case itself and clears `isAwaitingSnapshot`.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };

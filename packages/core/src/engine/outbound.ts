@@ -55,7 +55,7 @@ export class Outbound {
   sendPaxosMessage(to: ReplicaId, message: Message): void {
     const classes = this.#classesOf(to);
     if (!isAllowed(messageAccess[message.kind].to, classes)) return;
-    // A peer that may not read the whole log gets only the slots of earlier configurations.
+    // A former member may read only the slots of earlier configurations.
     const isRestricted = message.kind === 'learn-reply' && !isAllowed(readerClasses, classes);
     const allowed = isRestricted ? withEarlierSlotsOnly(message, this.#membership) : message;
     if (allowed !== undefined) this.#encodeAndSend(to, allowed);

@@ -159,7 +159,8 @@ export class Quiescence {
     if (this.#isQuiescent || nowMs - this.#lastActiveMs < quiesceAfterMs) return;
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
-    // Peers track this log's position to detect a rollback. Report it now, before the ticks stop.
+    // Report this log's position now, because the ticks that normally do so are about to stop.
+    // Peers use the position to detect a log that was replaced by an older copy.
     this.#context.flushStoreVersions();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
@@ -222,7 +223,7 @@ export class Quiescence {
     this.#attempt.unacked.delete(id);
   }
 
-  /** Wakes the leader, because a follower is awake and needs heartbeats. */
+  /** On the leader: wakes up, because a follower is awake and needs heartbeats. */
   #onFollowerWake({ ballot }: WakeMessage): void {
     const view = this.#context.protocol()?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;

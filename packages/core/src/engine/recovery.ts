@@ -43,7 +43,7 @@ export interface RecoveredState {
   readonly migration?: LogMigration | undefined;
 }
 
-/** Decided values more than this many slots past the decided prefix are not loaded into memory. */
+/** How many slots past the decided prefix may have their decided values loaded into memory. */
 const loadedSlotsMax = 64;
 /**
  * The most slots that a *lost tail* (durable records missing from the end of the log) may span.

@@ -40,11 +40,11 @@ type RollbackDetectorContext = Pick<
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** The peers' versions are persisted every 10 s if `#positionGrowth` is at least this much. */
+/** The `#positionGrowth` that is needed to persist the peers' versions after 10 s. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
 /**
- * With only this much growth, the versions are persisted every 60 s. Persisting advances the local
+ * The `#positionGrowth` that is needed to persist them after 60 s. Persisting advances the local
  * log position too, but by less than this, so idle replicas do not keep triggering each other.
  */
 const quietGrowthMin = 32;
@@ -174,7 +174,8 @@ export class RollbackDetector {
 
   /**
    * False if the voter refuses this replica's messages and so will never reply. This happens if the
-   * voter has missed the membership change that added this replica.
+   * voter has missed the membership change that added this replica. A `removed` refusal is an
+   * exception, because voters still accept store versions from former members.
    */
   #canConfirm(id: ReplicaId): boolean {
     const refusal = this.#context.refusalBy(id);

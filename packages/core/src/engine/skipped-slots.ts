@@ -1,6 +1,7 @@
 /**
- * Determines at startup which slots the replica skips (does not execute): the slots recorded in its
- * log, changed by the `skip` and `unskip` options. See docs/decisions/0017-skipped-slots.md.
+ * Determines at startup which slots the replica skips (does not execute). The log records a list of
+ * these slots. The `skip` option adds to that list, and `unskip` removes from it. See
+ * docs/decisions/0017-skipped-slots.md.
  */
 import { InvalidOptionError } from '../errors/errors.ts';
 import { type SkipOptions, skippedSlotsMax } from '../options.ts';
@@ -33,9 +34,9 @@ export function planSkips(
   };
   // The last slot that the replica reached, including any slots lost from the end of the log.
   const lastSlot = Math.max(info.lastSlot, restored.decidedThrough, info.lostTail?.through ?? 0);
-  // A slot that is far past the end of the log was never reached, and may be a typo. A slot just
-  // past the end may have been reached and skipped, because a crash or `changeStoreId` discards the
-  // newest votes.
+  // A slot far past the end of the log was never reached, and may be a typo. Allow a margin,
+  // because a crash or `changeStoreId` can remove the newest votes from the log after their slots
+  // were skipped.
   const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;
   const isKept = (slot: Slot): boolean =>
     !unskip.has(slot) && (skip.has(slot) || !isFarAhead(slot));

@@ -13,7 +13,7 @@ import { explainMissingLeader } from './leadership/election-report.ts';
 import { peerStatusOf } from './members/connection-report.ts';
 import { memberHealthOf } from './members/member-health.ts';
 
-/** The state of the event loop that the status includes. */
+/** The engine state that the reporter reads. */
 interface StatusHost {
   /** Undefined while the protocol is not running. */
   view(): ReplicaView | undefined;

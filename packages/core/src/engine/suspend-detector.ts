@@ -25,7 +25,9 @@ const attemptsMax = 3;
 
 export class SuspendDetector {
   readonly #clock: Clock;
-  /** The lowest offset seen. Rises at the rate `driftMax`, so drift is not taken for a suspend. */
+  /**
+   * The reference. It may rise at the rate `driftMax`, so that drift is not mistaken for a suspend.
+   */
   #referenceOffsetMs = Infinity;
   #checkedAtMs = 0;
   #wasSuspended = false;

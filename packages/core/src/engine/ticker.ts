@@ -6,7 +6,7 @@ import type { Timings } from '../limits.ts';
 import type { Batcher } from './batcher.ts';
 import type { EngineContext } from './engine-context.ts';
 
-/** A quiescent leader checks at least this often whether a pending timer is due. */
+/** A quiescent leader checks at least this often for expired sessions and state machine timers. */
 const quiescentPollMsMax = 500;
 /** An idle replica ticks at least this often, to run periodic checks such as for disk space. */
 const idleTickMsMax = 100;
@@ -47,8 +47,8 @@ export class Ticker {
   }
 
   /**
-   * Adjusts the timer after each pass of the engine's loop. Only a pass that ran a tick may start a
-   * sleep. Any other pass can only shorten or end the current sleep.
+   * Adjusts the timer after each turn of the engine's loop. Only a turn that ran a tick may start a
+   * sleep. Any other turn can only shorten or end the current sleep.
    */
   onTurnEnd(wasTick: boolean): void {
     if (!this.#isTicking || !(wasTick || this.isSleeping)) return;

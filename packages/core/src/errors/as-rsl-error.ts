@@ -2,7 +2,7 @@
 import { FrameError, RslError } from './errors.ts';
 
 /**
- * Returns an RslError unchanged, and wraps any other exception. A FrameError is wrapped too, as
+ * Wraps an exception in an RslError, unless it already is one. A FrameError always becomes
  * RSL_INTERNAL: invalid frames are rejected on receipt, so a FrameError here indicates a bug.
  */
 export function asRslError(error: unknown): RslError {

@@ -116,8 +116,7 @@ export const errorCodes = {
   RSL_UNSUPPORTED_VALUE: {
     class: 'UnsupportedValueError',
     outcome: 'not-executed',
-    meaning:
-      'An argument, the result of a query or the state holds a value that cannot be encoded.',
+    meaning: 'A value in the state, in an argument or in a query result cannot be encoded.',
     action: 'Replace the value at the path in the message, or add its class to `classes`.',
   },
   RSL_COMMAND_EXCEPTION: {
@@ -332,7 +331,7 @@ export const errorCodes = {
   RSL_CONNECT_FAILED: {
     class: 'ConnectError',
     outcome: 'none',
-    meaning: 'A client could not connect to one address. `reason` says what answered, if anything.',
+    meaning: 'A client could not connect to one address. `reason` says why.',
     action: 'Check the address, and that a replica serves clients there.',
   },
   RSL_LISTEN_FAILED: {

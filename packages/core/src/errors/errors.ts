@@ -89,7 +89,7 @@ export class AbortedError extends RslError {
   }
 }
 
-/** A read at the level `{ atLeast: slot }` timed out before the replica had executed `slot`. */
+/** A read with `{ atLeast: slot }` timed out before the replica had executed `slot`. */
 export class SlotNotReachedError extends RslError {
   override readonly name = 'SlotNotReachedError';
   readonly slot: number;
@@ -283,15 +283,15 @@ export class InvalidOptionError extends RslError {
 }
 
 /**
- * Throw this from a command or query of a machine to fail the call without stopping the replica.
- * The caller gets an ApplicationError with the same fields. It is not an RslError.
- * Changes made before the throw are not rolled back, so validate before modifying the state.
+ * Throw this from a command or query handler to fail the call without stopping the replica. The
+ * caller gets an ApplicationError with the same fields. Changes made before the throw are not
+ * rolled back, so validate before modifying the state. This class does not extend RslError.
  */
 export class ApplicationError extends Error {
   override readonly name = 'ApplicationError';
   /** A machine-readable code defined by the application, such as `insufficient-funds`. */
   readonly code: string;
-  /** Optional details. Data that cannot be sent is left out, and the message then says why. */
+  /** Optional details. If they cannot be encoded, they are omitted and `message` says why. */
   readonly data: unknown;
   /** Always `executed`: the handler has run, so sending the command again would run it again. */
   readonly outcome = 'executed' satisfies Outcome;
@@ -316,7 +316,9 @@ function messageOf(cause: unknown): string {
 /** A command's handler threw an exception other than ApplicationError. The replica continues. */
 export class CommandExceptionError extends RslError {
   override readonly name = 'CommandExceptionError';
-  /** `cause` is the exception. It is undefined for a resent command, whose result was cached. */
+  /**
+   * `cause` is the exception, or undefined if a resent command was answered from the result cache.
+   */
   constructor(slot: number, cause?: unknown) {
     const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
     const message = `the command threw an exception in slot ${slot}: ${detail}`;
@@ -408,7 +410,10 @@ export class DivergedError extends RslError {
   /** Which side disagrees with a quorum. */
   readonly verdict: DivergenceFinding['verdict'];
 
-  /** Pass `remedy` (advice for the operator) only if the divergence was found before a restart. */
+  /**
+   * Passing `remedy` (advice for the operator) selects the message for a divergence that was
+   * recorded before the replica restarted.
+   */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
@@ -459,7 +464,9 @@ export class InvalidArgumentError extends RslError {
   }
 }
 
-/** A value cannot be encoded without loss. The message starts with the value's path. */
+/**
+ * A value cannot be encoded without loss. The message says which part of the value is unsupported.
+ */
 export class UnsupportedValueError extends RslError {
   override readonly name = 'UnsupportedValueError';
   constructor(message: string, options?: ErrorOptions) {

@@ -22,8 +22,8 @@ import { PeerRoutes } from './peer-routes.ts';
 const tickMs = 250;
 const waitTicksMax = 4;
 /**
- * At this size, `#peersAwaitingDrain` is reset to the peers given to `setPeers`. No group has this
- * many members, so the limit is reached only if many unknown peers connect with different IDs.
+ * Bounds `#peersAwaitingDrain`, in case many unknown peers connect with different IDs. At this
+ * size, the set's contents are replaced by the peers given to `setPeers`.
  */
 const peersAwaitingDrainMax = 1_024;
 
@@ -97,9 +97,7 @@ export class LanesEndpoint implements Endpoint {
     return errors.length === 0 ? undefined : errors.join('; ');
   }
 
-  /**
-   * Returns the failures of the transport that has failed more often. Undefined if the peer is up.
-   */
+  /** Reports on whichever transport has failed more often. Returns undefined if the peer is up. */
   connectionFailures(peer: ReplicaId): { count: number; lastAgeMs: number } | undefined {
     if (this.#routes.get(peer)?.activePeer !== undefined) return undefined;
     const votes = this.#endpoints.votes.connectionFailures?.(peer);

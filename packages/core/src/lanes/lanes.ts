@@ -34,8 +34,10 @@ const workerModuleUrl = workerModuleOf('./remote-lanes.js', import.meta.url);
  * Sends votes over one transport and bulk data over another.
  *
  * A peer is reported up as soon as both transports reach it. If only one does, the peer is reported
- * up after one second, and that transport carries all traffic, which allows a rolling migration.
- * When the other transport connects, it takes over its share of the traffic, which may reorder
+ * up after one second, and that transport carries all traffic. This lets a group switch transports
+ * one replica at a time.
+ *
+ * When the second transport connects, it takes over its share of the traffic, which may reorder
  * frames. If a transport in use fails, the peer is reported down, and then up again by the same
  * rules. If either transport fails to open, neither is left open.
  */

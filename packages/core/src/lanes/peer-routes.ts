@@ -26,7 +26,10 @@ export class PeerRoutes {
     return isSameProcess(this.peerByTransport.votes, this.peerByTransport.bulk);
   }
 
-  /** Gives each lane its preferred transport if that is up. Call after the peer fields change. */
+  /**
+   * Routes each lane over its preferred transport if that is up, and otherwise over the other one.
+   * Call this after changing `activePeer` or `peerByTransport`.
+   */
   updateRoutes(): void {
     const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
     this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;

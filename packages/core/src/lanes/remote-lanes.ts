@@ -1,5 +1,5 @@
 /**
- * Recreates a `lanes` transport on a worker thread. It consists of one transport for consensus
+ * Recreates a `lanes` transport on a worker thread from its two parts: one transport for consensus
  * messages and another for bulk data.
  */
 import type { Factory, ProcessContext } from '../ports/factory.ts';

@@ -20,8 +20,8 @@ export const queryOptionNames: OptionNames<QueryCallOptions> = {
 export const checkCommandOptions = (options: ProposeOptions): void =>
   checkOptionNames(options, proposeOptionNames);
 
-/** Checks the options of a query, and returns its consistency. Throws RSL_INVALID_OPTION. */
-export function readLevelOf(options: QueryCallOptions): ReadLevel {
+/** Returns the consistency level of a query. Throws RSL_INVALID_OPTION if any option is invalid. */
+export function consistencyOf(options: QueryCallOptions): ReadLevel {
   checkOptionNames(options, queryOptionNames);
   const { consistency = 'linearizable' } = options;
   if (consistency === 'linearizable' || consistency === 'local') return consistency;

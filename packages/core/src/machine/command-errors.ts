@@ -44,9 +44,9 @@ export function pushException(
   codec: ResultEncoder,
   results: BatchResults,
 ): void {
-  // Leave the exception's message out of the result and of the recorded error, because the message
-  // varies with the Node version and the bundler. Results must match on all replicas because
-  // sessions cache them in the replicated state, and errors because replicas compare them.
+  // Leave out the exception's message, which varies with the Node version and the bundler. Both the
+  // result and the recorded error must be the same on all replicas: sessions cache results in the
+  // replicated state, and replicas compare their errors.
   const error = new CommandExceptionError(slot, exception);
   const name = errorNameOf(exception);
   results.recordError(name ?? error.code, name === undefined ? error : exception);

@@ -4,7 +4,7 @@ import type { SlotContext } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { CommandContext, MachineContext } from './definition.ts';
 
-/** Creates a command's context. It is a plain object, so a handler can spread or destructure it. */
+/** Creates a command's context. It must be a plain object, because handlers may spread it. */
 export function createCommandContext(
   { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   offset: number,
@@ -30,8 +30,11 @@ export function createCommandContext(
  * then get different numbers on different replicas.
  */
 const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
-/** Exceeds every value in `hookStreams`, so that no two hook calls in a slot share a stream. */
-const streamsPerIndex = 8;
+/**
+ * The distance between the streams of repeated calls of one hook. It exceeds every value in
+ * `hookStreams`, so that no two hook calls in a slot share a stream.
+ */
+const streamStride = 8;
 
 export type HookName = keyof typeof hookStreams;
 
@@ -41,7 +44,7 @@ export function createHookContext(
   hook: HookName,
   index: number,
 ): MachineContext {
-  const random = lazyRandom(slot, -(hookStreams[hook] + streamsPerIndex * index), timeMs);
+  const random = lazyRandom(slot, -(hookStreams[hook] + streamStride * index), timeMs);
   return { now: new Date(timeMs), timeMs, random, slot, version, live, requestSnapshot };
 }
 

@@ -29,7 +29,7 @@ import { RunningMachine } from './running-machine.ts';
 export interface Machine<S = unknown, C = unknown, Q = unknown> {
   /**
    * Creates the state machine of one replica, to pass to `startReplica`. `startNode` calls this
-   * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved, and
+   * method for you. Throws RSL_UNSUPPORTED_VALUE if the initial state is not serializable, and
    * RSL_INVALID_OPTION if `state()` returns a shared object or varies between calls.
    */
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
@@ -135,7 +135,10 @@ function checkDefinition(definition: AnyDefinition): void {
   for (const [name, schema] of Object.entries(schemas)) {
     checkHandlerExists(`schemas.${name}`, name, Object.keys(commands));
     if (typeof schema?.['~standard']?.validate !== 'function')
-      throw new InvalidOptionError(`schemas.${name}`, 'expected a Standard Schema, as from zod');
+      throw new InvalidOptionError(
+        `schemas.${name}`,
+        'expected a Standard Schema, such as a Zod schema',
+      );
   }
   if (onException !== 'reject' && onException !== 'stop') {
     const reason = `expected reject or stop, got ${String(onException)}`;

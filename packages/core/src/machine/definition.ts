@@ -54,7 +54,7 @@ export type SchemaResult<Output> =
 
 /** The command handlers for state `S` and schemas `V`. A handler receives its schema's output. */
 export type CommandHandlers<S, V> = {
-  /** A handler without a schema declares the type of its argument. */
+  /** If a command has no schema, annotate the type of `args` in its handler. */
   readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
 } & {
   readonly [K in keyof V]: (
@@ -100,8 +100,8 @@ export interface MachineWarning {
 }
 
 /**
- * The last slot included in a state on disk, and the state's application version. A new state has
- * slot 0 and version 1.
+ * The position of a state that is kept on disk: its last slot and its application version. A new
+ * state has slot 0 and version 1.
  */
 export interface StoredPosition {
   readonly slot: Slot;

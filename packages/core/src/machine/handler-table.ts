@@ -5,7 +5,9 @@ import { firstTokenAt } from '../values/tokens.ts';
 import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
 
-/** The maximum length of a handler's name. `findEncoded` assumes that it is below 256. */
+/**
+ * The maximum length of a handler's name. Keep it below 256: `findEncoded` reads one length byte.
+ */
 export const nameBytesMax = 64;
 
 export interface Handler {
@@ -78,8 +80,8 @@ export class HandlerTable {
   }
 
   /**
-   * Returns the handler for `name`. Throws RSL_VERSION_NOT_ACTIVE if there is none, because a later
-   * application version may define it.
+   * Returns the handler for `name`. An unknown name may belong to a later application version, so
+   * it causes RSL_VERSION_NOT_ACTIVE.
    */
   get(name: string): Handler {
     const handler = this.#byName.get(name);

@@ -9,8 +9,8 @@ import { checkSynchronous } from './synchronous.ts';
 const createdStates = new WeakSet<object>();
 
 /**
- * Returns the result of `create`, which must be a new object. Calls `create` only once, because it
- * may open a database.
+ * Returns the result of `create`, which must be a new object. Unlike `createPlainState`, calls
+ * `create` only once, because `create` may open a database.
  */
 export function createState(create: () => unknown): object {
   const state = checkSynchronous('state', create());
@@ -43,9 +43,9 @@ export function createPlainState(create: () => unknown, classes: ClassTable): ob
 }
 
 /**
- * Copies `state` by saving and restoring it. A state loaded from a snapshot holds copies of any
- * frozen constants, so an initial state must hold copies too. Otherwise `===` comparisons and the
- * bytes of later snapshots could differ between replicas.
+ * Copies `state` by saving and restoring it. An initial state may refer to a frozen constant in the
+ * application's code, whereas a state loaded from a snapshot holds a copy of that constant. Unless
+ * both hold copies, `===` comparisons and later snapshots could differ between replicas.
  */
 function restoredCopyOf(state: object, classes: ClassTable): object {
   const loader = new StateLoader(classes);

@@ -132,18 +132,18 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return writeValue([resultKinds.value], value, 'result', this.#classes);
   }
 
-  /** Decodes each call's result. `firstOffset` is the first call's index within its slot. */
-  decodeBundleResult(bytes: Uint8Array): { firstOffset: number; values: unknown[] } {
+  /** Decodes each call's result. `firstIndex` is the first call's index within its slot. */
+  decodeBundleResult(bytes: Uint8Array): { firstIndex: number; values: unknown[] } {
     const tokens = unpackTokens(bytes, 0, bytes.length);
     const values = readTokenLists(tokens, (list) =>
       list[0] === resultKinds.value ? readValue(list, 1, this.#classes) : failedResult,
     );
-    return { firstOffset: tokens[0] as number, values };
+    return { firstIndex: tokens[0] as number, values };
   }
 
   /**
-   * Encodes a result, and never throws: a value that cannot be encoded becomes an error result. The
-   * bytes are valid only until the next result is encoded, on any codec.
+   * Encodes a result, and never throws: a value that cannot be encoded becomes an error result. All
+   * codecs share the output buffer, so the bytes are valid only until the next result is encoded.
    */
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
@@ -249,7 +249,7 @@ function validate({ name, schema }: Handler, args: unknown): unknown {
     throw new InvalidArgumentError(`the schema of ${name} threw ${String(cause)}`, { cause });
   }
   if (discardIfPromise(result)) {
-    // zod also returns a promise if a transform or a refinement throws.
+    // Even a synchronous zod schema returns a promise if a transform or a refinement throws.
     const reason =
       'is asynchronous, which would reorder commands, or one of its functions threw; use ' +
       'synchronous functions that report issues';

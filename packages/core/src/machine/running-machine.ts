@@ -15,7 +15,7 @@ import { gradualStepWeight, saveState, StateLoader } from '../values/state-codec
 import { copyValue } from '../values/value-codec.ts';
 import { BundleResults } from './bundles/bundle-results.ts';
 import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
-import { callsByName, checkCommandOptions, readLevelOf } from './calls.ts';
+import { callsByName, checkCommandOptions, consistencyOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
@@ -39,7 +39,7 @@ import { checkSynchronous } from './synchronous.ts';
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
-/** The key under which a snapshot stores its slot. Present only if the machine defines `save`. */
+/** If the machine defines `save`, each snapshot stores its slot under this key. */
 const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
@@ -71,7 +71,7 @@ export class RunningMachine implements StateMachine {
    */
   #lastBatchSlot: Slot = 0;
   /** How many calls have run, and how many sessions have ended, in the current slot. */
-  #commandCount = 0;
+  #callCount = 0;
   #endedSessionCount = 0;
   /**
    * True while commands, a hook or `load` change the state. It stays true if an exception
@@ -88,8 +88,8 @@ export class RunningMachine implements StateMachine {
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
     this.#bundler = new CallBundler(this.codec, this.#commands);
-    // Skip the determinism check for a state on disk, because opening a database may read the clock
-    // without affecting the replicated data.
+    // If the state is on disk, run `state()` without the determinism check. Opening a database may
+    // read the clock without affecting the replicated data.
     const create =
       checks === undefined || definition.open !== undefined
         ? () => definition.state()
@@ -138,7 +138,7 @@ export class RunningMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    // Report the lowest version for a bundle, as only calls that the group supports are bundled.
+    // A bundle needs no version check, because each call was checked before it was bundled.
     if (isBundle(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
@@ -150,7 +150,7 @@ export class RunningMachine implements StateMachine {
     this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
     this.#isMutatingState = true;
     const { count } = batch;
-    this.#commandCount = 0;
+    this.#callCount = 0;
     if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isMutatingState = false;
@@ -159,7 +159,7 @@ export class RunningMachine implements StateMachine {
   }
 
   get lastBatchCommands(): number {
-    return this.#commandCount;
+    return this.#callCount;
   }
 
   #migrate(slot: SlotContext): void {
@@ -192,11 +192,11 @@ export class RunningMachine implements StateMachine {
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw unknownCommandError(exception.message, { cause: exception });
-      this.#commandCount += 1;
+      this.#callCount += 1;
       return pushUnreadable(exception, this.codec, results);
     }
     if (!Array.isArray(decoded)) return this.#executeCall(decoded, batch, i, results);
-    const bundleResults = new BundleResults(this.#bundler, results, i, this.#commandCount);
+    const bundleResults = new BundleResults(this.#bundler, results, i, this.#callCount);
     for (const call of decoded) this.#executeCall(call, batch, i, bundleResults);
     bundleResults.end();
   }
@@ -214,8 +214,8 @@ export class RunningMachine implements StateMachine {
       if (this.#definition.onException === 'stop') throw exception;
       return pushException(exception, batch.slot, this.codec, results);
     }
-    // A failure to encode the result must not reach `results.recordError`. Replicas compare the
-    // recorded errors, but not every replica encodes the result.
+    // Encode the result outside the `try`, so that a failure is not recorded as the command's
+    // error. Replicas compare their recorded errors, but not every replica encodes the result.
     if (results instanceof BundleResults) return results.pushValue(result);
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
@@ -223,9 +223,9 @@ export class RunningMachine implements StateMachine {
 
   #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {
     const checks = this.#checks;
-    const offset = this.#commandCount;
-    this.#commandCount += 1;
-    // Skip the context if it is unused. Creating it often takes longer than running the handler.
+    const offset = this.#callCount;
+    this.#callCount += 1;
+    // Do not create an unused context, which often takes longer than running the handler.
     if (handler.ignoresContext && checks === undefined)
       return (handler.run as ContextFreeHandler)(this.#state, args);
     const context = createCommandContext(batch, offset, batch.session(i));
@@ -250,7 +250,7 @@ export class RunningMachine implements StateMachine {
 
   endSlot(slot: SlotContext): void {
     this.#runHook('endSlot', slot, 0, this.#definition.endSlot);
-    this.#checks?.onSlotEnded(this.#state, this.#commandCount);
+    this.#checks?.onSlotEnded(this.#state, this.#callCount);
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
@@ -267,7 +267,7 @@ export class RunningMachine implements StateMachine {
 
   queries(replica: Pick<Replica, 'barrier'>): object {
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
-      const level = readLevelOf(options);
+      const level = consistencyOf(options);
       const { consistency: _, ...callOptions } = options;
       checkArgument(this.#queries.get(name), args);
       const call = { name, args: copyValue(args, 'args', this.#classes) };

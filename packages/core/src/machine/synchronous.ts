@@ -2,8 +2,8 @@
 import { types } from 'node:util';
 
 /**
- * Returns whether `value` is a thenable. If it is a promise, also ignores its rejection, because an
- * unhandled rejection would end the process on every replica.
+ * Returns whether `value` is a thenable. If it is a promise, also ignores its rejection. Every
+ * replica runs the same code, so an unhandled rejection would crash them all.
  */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
   if (typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')

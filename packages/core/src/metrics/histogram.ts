@@ -39,7 +39,7 @@ export class Histogram {
 
   #addToTotals(value: number): void {
     const counts = this.#totalCounts;
-    // Subtracting 1 makes a power of two the last value of its bucket, instead of the first.
+    // Subtract 1 so that the inclusive upper bounds are round numbers, such as 16 rather than 15.
     const bucket = bucketOf(value - 1, coarseBucketBits);
     while (counts.length <= bucket) counts.push(0);
     counts[bucket] = (counts[bucket] as number) + 1;

@@ -1,7 +1,7 @@
 /**
- * Records latencies and batch sizes. Reading the clock is costly, so the times of proposals,
- * decisions and the start of an append come from the cached `nowMs`. A *turn* is one pass of the
- * replica's event loop, and a *tick* is one firing of the replica's periodic timer.
+ * Records latencies and batch sizes. Reading the clock is costly, so some measurements use the
+ * cached `nowMs`. A *turn* is one pass of the replica's event loop, and a *tick* is one firing of
+ * the replica's periodic timer.
  */
 import type { ReplicaHistograms, ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -57,7 +57,10 @@ export class Metrics {
     this.#resetAtMs = this.nowMs;
   }
 
-  /** Starts timing a call that submits `count` commands. Returns undefined if none is sampled. */
+  /**
+   * Starts timing a call that submits `count` commands. Returns undefined if none of the commands
+   * is due to be sampled.
+   */
   sample(count: number): CommandSample | undefined {
     if (this.#commandsUntilSample >= count) {
       this.#commandsUntilSample -= count;

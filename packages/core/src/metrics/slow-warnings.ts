@@ -4,7 +4,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Counters } from './counters.ts';
 
-/** A `turn` is one pass of the event loop that runs the protocol. */
+/** A `turn` is one pass of the event loop on the protocol's thread. */
 export type SlowKind = 'append' | 'execute' | 'turn';
 
 /** The minimum interval between warnings of the same kind. */

@@ -53,7 +53,7 @@ async function* readBatches({ location, log, slots }: LogSummary, firstSlot: Slo
   }
 }
 
-/** Compares the logs as a replica sees them. Returns the first item that differs, if any. */
+/** Compares the logs as a replica sees them. Describes the first difference, if any. */
 export async function findDifference(
   source: LogSummary,
   target: LogSummary,

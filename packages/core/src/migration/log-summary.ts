@@ -12,7 +12,7 @@ import { applyMigration } from './migrated-log.ts';
 export interface LogSummary {
   readonly log: LogStore;
   readonly location: string;
-  /** The log's info as a replica would see it, that is, adjusted for any earlier migration. */
+  /** The log's info, with the store ID and position that any earlier migration carried over. */
   readonly info: LogInfo;
   readonly migration: LogMigration | undefined;
   readonly isEmpty: boolean;
@@ -41,8 +41,8 @@ export async function summarizeLog(log: LogStore, location: string): Promise<Log
     else if (record.kind === 'migration') migration = record.migration;
     else if (rankOf(record) >= rankOf(metadata.get(record.kind))) metadata.set(record.kind, record);
   });
-  // The rank of a `start` record is the number of times that the replica has started.
-  const startCount = rankOf(metadata.get('start'));
+  const lastStart = metadata.get('start');
+  const startCount = lastStart?.kind === 'start' ? lastStart.count : 0;
   const info = applyMigration(rawInfo, migration, startCount);
   return { log, location, info, migration, startCount, slots, metadata, ...totals };
 }

@@ -41,8 +41,8 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // The logs are closed and reopened before the commit, because a store records where its log ends
-  // when it closes. A later loss of the source's `outgoing` mark is then detected.
+  // Close and reopen the logs before the commit. A store records where its log ends when it closes,
+  // so the source cannot later lose its `outgoing` record without noticing.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
@@ -161,8 +161,8 @@ async function finish(
   const commitFile = new CommitFile(incoming.commitFile);
   if (!(await isUsable(incoming))) {
     await verify(source, target, settings);
-    // The commit file selects the source, unless someone has deleted the file. In that case no
-    // replica can have used either log since, so it is safe to go straight to step 5.
+    // The commit file selects the source, unless someone has deleted the file. Without the file, no
+    // replica can use either log, so it is safe to go straight to step 5.
     if (await commitFile.selects('source')) await commitFile.commit();
   }
   if (outgoing.phase !== 'retired')
@@ -200,8 +200,8 @@ function checkIsOriginal(summary: LogSummary): void {
 }
 
 /**
- * Throws if the log has corrupt values. A vote cannot be written without its value, so the target
- * would forget those votes.
+ * Throws if the log has corrupt values. A vote whose value is corrupt cannot be copied, so the
+ * replica would forget that it had voted.
  */
 function checkIsIntact({ info, location }: LogSummary): void {
   const [slot] = info.damaged.keys();

@@ -12,8 +12,8 @@ import { CommitFile } from './commit-file.ts';
 /**
  * Adjusts a store's `info` to show the store ID and log position by which peers know the replica.
  *
- * `startCount` is the number of replica starts recorded in the log. It is used to detect the first
- * start after the migration, so omit it if `info` includes writes made since the log was opened.
+ * `startCount` is the number of replica starts recorded in the log. Pass it only if `info`
+ * describes the log as it was when opened.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -21,9 +21,9 @@ export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' |
   startCount?: number,
 ): T {
   if (migration === undefined) return info;
-  // Peers detect a rolled-back log by its lower position. The migration's own writes raise the
-  // position and could hide a rollback. At the first start after the migration, therefore, give the
-  // peers the position from before the migration to check.
+  // At the first start after the migration, report the position from before the migration. Peers
+  // detect a rolled-back log by its lower position, so the migration's own writes could otherwise
+  // hide a rollback.
   const isFirstStart = startCount === migration.startCount;
   const position = isFirstStart ? migration.position : info.position + migration.positionOffset;
   // If `changeStoreId` was called since the migration, the log is a new acceptor. Keep its new ID.

@@ -18,15 +18,15 @@ import { checkOptionNames, type OptionNames } from '../suggest.ts';
 export interface MigrateLogOptions {
   /** The replica's current `log` option. */
   readonly from: Factory<LogStore>;
-  /** The replica's new `log` option: an empty store, or one that this replica was migrated from. */
+  /** The new `log` option: an empty store, or one that the replica left in an earlier migration. */
   readonly to: Factory<LogStore>;
   /** The replica's `group` option. */
   readonly group: string;
   /** The replica's ID. */
   readonly self: ReplicaId;
   /**
-   * An existing, durable directory that the replica can write to, such as its data directory.
-   * During the migration, an empty file in it records which of the two logs is usable.
+   * An existing, durable directory that the replica can write to, such as its data directory. The
+   * migration creates a marker file there, whose name says which of the two logs is usable.
    */
   readonly directory: string;
   /** The replica's `limits` option, which determines how much free space `to` needs. */

@@ -24,7 +24,7 @@ export interface AcceptorOptions {
   readonly self: ReplicaId;
   readonly firstSlot: Slot;
   readonly promised: Ballot;
-  /** The number of the current configuration. Restored votes from any other one are discarded. */
+  /** The current configuration's number. Restored votes of other configurations are discarded. */
   readonly configuration: number;
   /** The first slot of the current configuration. Defaults to 1. */
   readonly configurationFirstSlot?: Slot;
@@ -41,8 +41,11 @@ export interface AcceptorOptions {
 const voteWindowsMax = 3;
 /** The most votes moved to the backlog per 2a. It must exceed the one vote that a 2a adds. */
 const backlogSlotsPer2a = 2;
-/** Decided votes just after a gap stay in memory, up to this multiple of `replyValueBytesMax`. */
-const nearBytesFactor = 16;
+/**
+ * Limits the bytes of the decided votes that stay in memory just after a missing slot, as a
+ * multiple of `replyValueBytesMax`. See `moveVotesToBacklog`.
+ */
+const nearGapBytesFactor = 16;
 
 export class Acceptor {
   readonly #options: AcceptorOptions;
@@ -154,8 +157,9 @@ export class Acceptor {
   }
 
   /**
-   * Returns the highest slot to vote in, normally `voteAheadSlotsMax` past the last dispatched
-   * slot. To let a member vote while it catches up, the window also starts after these slots:
+   * Returns the highest slot to vote in. The voting window is `voteAheadSlotsMax` slots long, and
+   * normally starts after the last dispatched slot. To let a member vote while it catches up, the
+   * start of the window moves past:
    * 1. Slots of earlier configurations.
    * 2. Slots below the base.
    * 3. Slots that this 2a reports as decided, if this acceptor voted in them in the same ballot.
@@ -184,7 +188,7 @@ export class Acceptor {
       bytes += vote.value.bytes.length;
       // Keep the votes just after the gap in memory. A short gap is soon filled, and moving a vote
       // means writing its value to the log again.
-      const isNear = slot <= nearThrough && bytes <= nearBytesFactor * replyValueBytesMax;
+      const isNear = slot <= nearThrough && bytes <= nearGapBytesFactor * replyValueBytesMax;
       if (isNear || !learner.tryAddToBacklog(slot, vote, out)) continue;
       this.forget(slot);
       count += 1;
@@ -206,7 +210,7 @@ export class Acceptor {
       const reason = `rejected a second value for slot ${slot} in the same ballot`;
       return out.add({ kind: 'alarm', reason });
     }
-    // Voting raises the promise. Otherwise the acceptor could later promise a lower ballot.
+    // Record the vote and raise the promise, so that no lower ballot can be promised later.
     const vote: Vote = { ballot, value };
     this.#promised = ballot;
     this.#votes.set(slot, vote);
@@ -385,8 +389,8 @@ export class Acceptor {
 }
 
 /**
- * The size assumed for a report without a value. It must not be zero, because a log that has lost
- * its last records can produce enough `lost` reports to overflow a frame.
+ * The size assumed for a report without a value. It must not be zero, because after damage to the
+ * log there can be enough `lost` reports to overflow a frame.
  */
 const emptyReportBytes = 64;
 

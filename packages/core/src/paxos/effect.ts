@@ -19,7 +19,10 @@ export interface Send<M> {
  * it, so the types allow a 1a, 1b, 2b or lease-grant only in the `then` list of a `persist` effect.
  */
 export type Effect =
-  /** Append `records`, if any. When they and all earlier records are durable, send `then`. */
+  /**
+   * Append `records`, if any. When they and all earlier records are durable, send the messages in
+   * `then`.
+   */
   | {
       readonly kind: 'persist';
       readonly records: readonly LogRecord[];
@@ -36,7 +39,10 @@ export type Effect =
   /** The value of a `propose` input was refused. It was not proposed and never will be. */
   | { readonly kind: 'reject'; readonly value: Value; readonly leader: ReplicaId | undefined }
   | { readonly kind: 'read-ready'; readonly read: ReadId } // The linearizable read may now run.
-  /** Read the slots `fromSlot` … `through` from the log and send them as a learn-reply. */
+  /**
+   * Read the slots `fromSlot` … `through` from the log and send them as a learn-reply. `firstSlot`
+   * and `decidedThrough` describe this replica's log.
+   */
   | {
       readonly kind: 'serve';
       readonly to: ReplicaId;
@@ -48,7 +54,7 @@ export type Effect =
     }
   /** This replica needs a snapshot, because `peer` cannot supply the missing `neededSlot`. */
   | { readonly kind: 'snapshot-needed'; readonly neededSlot: Slot; readonly peer: ReplicaId }
-  /** This slot, just passed to the state machine, holds the value that ends the configuration. */
+  /** The configuration ends with this slot, which was just passed to the state machine. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
   /** The replica entered this configuration. Use it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
@@ -57,7 +63,7 @@ export type Effect =
   /** Accept these non-members as peers, and stay connected to them. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** Ask the log to leave `bytes` of disk space unused on `volume`. See `LogStore.leaveFree`. */
+  /** Ask the log to leave `bytes` free on `volume` for snapshots. See `LogStore.leaveFree`. */
   | { readonly kind: 'leave-free'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
@@ -91,7 +97,7 @@ export type Effect =
       readonly leader: ReplicaId | undefined;
       readonly cookie?: string | undefined;
     }
-  /** The leader's answer to a `transfer` input that caused no change of leader. */
+  /** A requested leadership transfer failed, or its target was already the leader. */
   | TransferReply
   /** The leader is stepping down, because it could not get this slot decided. */
   | { readonly kind: 'stalled'; readonly slot: Slot }

@@ -33,8 +33,9 @@ export class Executor {
   }
 
   /**
-   * The slot at which this configuration ended, if any: the slot of its final value (the stop), or
-   * of an installed snapshot from a later configuration. No later slot is dispatched.
+   * The slot at which this configuration ended, if any. No later slot is dispatched. A
+   * configuration ends with a special value (a *stop*), or when a snapshot from a later
+   * configuration is installed.
    */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;

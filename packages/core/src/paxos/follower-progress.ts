@@ -34,7 +34,7 @@ export class FollowerProgress implements FollowerView {
   executedThrough: Slot = 0;
   /** The highest `decidedThrough` in any message to the follower. */
   announcedThrough: Slot = 0;
-  /** Until this time, the follower is told of each decision at once. */
+  /** The follower has asked to be told of each decision immediately, until this time. */
   subscribedUntilMs = -Infinity;
   isDiskFull = false;
   eligibility = defaultEligibility;
@@ -123,8 +123,8 @@ export class FollowerProgress implements FollowerView {
 
   /**
    * If the follower has made no progress within the timeout, rewinds `nextSlot` to its first
-   * missing slot, doubles the timeout up to a limit, and returns true. The timeout does not run
-   * while the slot is in transit.
+   * missing slot, doubles the timeout up to a limit, and returns true. The timeout is extended
+   * while a slow connection is still delivering the 2a.
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;

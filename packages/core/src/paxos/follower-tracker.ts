@@ -84,13 +84,13 @@ export class FollowerTracker {
   }
 
   /**
-   * Raises the base of lagging followers if no slot was decided for a heartbeat interval. A
-   * follower's *base* is the first slot in which the leader asks for its vote. A higher base lets
-   * the follower vote on new slots before it has caught up. This is done only during a stall, so
-   * that lagging followers can otherwise spend their bandwidth on catching up.
+   * Lets lagging followers vote on new slots before they have caught up, by raising their *base*:
+   * the first slot in which the leader asks for their vote. This is done only if no slot was
+   * decided for a heartbeat interval. At other times, their bandwidth is better spent on catching
+   * up.
    *
-   * A follower learns its new base from the next heartbeat. Its 2b then acknowledges all slots
-   * below that base.
+   * A follower learns its new base from the next heartbeat. All slots below the base are decided,
+   * so its 2b may then acknowledge them without a vote.
    */
   raiseBasesIfStalled(nowMs: number): void {
     const { dispatchedThrough } = this.#learner;
@@ -104,8 +104,8 @@ export class FollowerTracker {
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // If the follower is far behind, move its base past all decided slots. Otherwise move it only
-      // past those that it has acknowledged, because it may have lost one of them in a restart.
+      // A follower that is far behind skips all decided slots. Any other follower skips the decided
+      // slots that it has already acknowledged, in case a restart has made it forget one of them.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);

@@ -26,13 +26,13 @@ export class IdleCheck {
     if (stoppedAt !== undefined || executedThrough < dispatchedThrough) return false;
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
-    // Stay awake if this leader is no longer allowed to lead, or if this follower withholds its
-    // votes from the leader. A leader notices either condition only while its timers run.
+    // Stay awake if this replica leads but is no longer allowed to, or if it refuses to vote for
+    // its leader. In both cases, the leader's timers must run for the leader to notice.
     const { willingness } = this.#context;
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
     if (!proposer.isLeading) return true;
-    // Measured at time Infinity, any vote that is still being written has a nonzero stall time.
+    // Pass Infinity as the current time, so that even a write that just started counts as stalled.
     const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0

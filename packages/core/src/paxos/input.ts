@@ -31,9 +31,8 @@ export type Input =
       readonly message: Message;
     }
   /**
-   * Replica `from` can serve all decided values up to slot `through`, whichever configuration
-   * decided them. `leader` is included for non-members, which cannot learn the leader from
-   * heartbeats.
+   * Replica `from` can serve all decided values up to slot `through`, even those decided in other
+   * configurations. `leader` is for non-members, which cannot learn the leader from heartbeats.
    */
   | {
       readonly kind: 'decided-hint';
@@ -65,7 +64,7 @@ export type Input =
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
   | { readonly kind: 'admitted' }
-  /** Ticks have resumed. They were stopped while the group was idle. */
+  /** Ticks have resumed. They stop entirely while the whole group has paused its heartbeats. */
   | { readonly kind: 'woken' }
   /**
    * The host was suspended since the last step, and the monotonic clock did not count that time.
@@ -111,7 +110,5 @@ export type Input =
     }
   /** A response from the part of a layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
-  /**
-   * A replica that may read the log has connected (`up`), or has disconnected or lost that access.
-   */
+  /** `up` tells whether `peer` is now both connected and allowed to read the log. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -1,6 +1,7 @@
 /**
- * The learner role: tracks decided slots and dispatches them to the state machine in order. Decided
- * slots far past a missing one form the *backlog*, whose values wait in the log, not in memory.
+ * The learner role: tracks decided slots and dispatches them to the state machine in order. While a
+ * slot is missing, later decisions must wait. Those far beyond the gap form the *backlog*: their
+ * values are kept only in the log, to save memory.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
@@ -24,8 +25,8 @@ export class Learner {
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   /**
-   * The slots in the backlog. A slot that ends a configuration (a `stop` value) is never added,
-   * because a new leader may skip backlog slots and must not miss the end of its configuration.
+   * The slots in the backlog. A 1b reports them without their values. A slot that ends the
+   * configuration (a `stop` value) is therefore never added, because a new leader must see it.
    */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
@@ -94,7 +95,9 @@ export class Learner {
     ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
   }
 
-  /** Moves `slot` to the backlog and returns true, if the leader announced `vote` as decided. */
+  /**
+   * Moves `slot` to the backlog and returns true, if the value of `vote` is known to be decided.
+   */
   tryAddToBacklog(slot: Slot, vote: Vote, out: Outbox): boolean {
     if (this.isDecided(slot) || !this.#isVoteAnnounced(slot, vote)) return false;
     if (valueKindOf(vote.value) === 'stop') return false;
@@ -110,8 +113,8 @@ export class Learner {
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
     const order = compareBallots(ballot, this.#announcement.ballot);
     if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;
-    // Keep the lowest base of this ballot. The leader may raise the base for a lagging replica, but
-    // the votes that the replica has already cast stay valid.
+    // Within a ballot, keep the lowest `base`. The leader may raise `base` to let a lagging replica
+    // skip slots, but its earlier announcements remain true.
     const lowestBase = order === 0 ? Math.min(base, this.#announcement.base) : base;
     this.#announcement = { ballot, base: lowestBase, through };
     ensures(
@@ -159,7 +162,7 @@ export class Learner {
     const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
     this.#backlog.deleteThrough(slot);
-    this.#cache.skipTo(slot);
+    this.#cache.skipThrough(slot);
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     ensures(
       () => laterSlots.every((s) => this.#decided.has(s)),

@@ -9,14 +9,14 @@ import type { Vote } from './vote.ts';
 export type LogRecord =
   | { readonly kind: 'promise'; readonly ballot: Ballot }
   | { readonly kind: 'vote'; readonly slot: Slot; readonly vote: Vote }
-  /** A value learned to be decided. Takes precedence over any vote in the slot. */
+  /** The slot's decided value. Takes precedence over any vote in the slot. */
   | { readonly kind: 'decided'; readonly slot: Slot; readonly value: Value }
   /** For every slot up to `slot`, the value most recently written to the log is the decided one. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written each time a member starts. `count` numbers the starts; `nonce` is 48 random bits. */
+  /** Written at each start of a member. `count` is a start counter; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
@@ -37,7 +37,7 @@ export type LogRecord =
 
 /**
  * The state of the latest migration, which copies a source log to a target log in another log
- * store. Both logs record it. It is plain JSON, which a log store saves without interpreting it.
+ * store. Both logs record this state, as JSON that is opaque to the log store.
  */
 export interface LogMigration {
   /**
@@ -54,25 +54,28 @@ export interface LogMigration {
   /** The locations of the source and target logs, for display only. */
   readonly from: string;
   readonly to: string;
-  /**
-   * `store` is the ID by which peers know this replica's log, which a migration preserves.
-   * `ownStore` is the ID that the underlying log store reported during the migration. The replica
-   * presents `store` in place of `ownStore`, unless the log store's ID has changed since.
-   */
+  /** The ID by which peers know this replica's log. A migration preserves it. */
   readonly store: StoreId;
+  /**
+   * The ID that the underlying log store reported during the migration. As long as the log store
+   * keeps this ID, the replica presents `store` in its place.
+   */
   readonly ownStore: StoreId;
-  /** The source's `LogInfo.lostTail`. It applies while the log store's ID equals `ownStore`. */
+  /**
+   * Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. Ignored once the log
+   * store's ID differs from `ownStore`.
+   */
   readonly lostTail?: { readonly through: Slot; readonly ballot: Ballot };
-  /** The source's position and number of starts before the migration. */
+  /** The source's write counter (`LogInfo.position`) and start count before the migration. */
   readonly position: number;
   readonly startCount: number;
   /** Added to the position that the store reports, so that peers never see it decrease. */
   readonly positionOffset: number;
 }
 
-/** A mismatch with another member that is unresolved: no quorum has since agreed with us. */
+/** An unresolved mismatch with another member: no quorum has agreed with this replica since. */
 export interface RecordedDifference {
-  /** A state that includes any slot after this one is suspected of containing the fault. */
+  /** A state may be wrong if it reflects any slot after this one. */
   readonly after: Slot;
   /** The first slot known to differ. */
   readonly slot: Slot;

@@ -73,7 +73,7 @@ export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
   readonly through: Slot;
-  /** 64 bits of opaque data for the leader, which retains each sender's latest value. */
+  /** 64 bits that the application sets with `setVotePayload`. Paxos does not interpret them. */
   readonly payload: bigint;
 }
 
@@ -134,7 +134,7 @@ export interface DecidedMessage {
   readonly decidedThrough: Slot;
 }
 
-/** Asks the leader to announce decisions immediately for the next `subscriptionMs`. No reply. */
+/** Asks the leader to announce each decision immediately, for the next second. Gets no reply. */
 export interface Subscribe {
   readonly kind: 'subscribe';
 }
@@ -166,7 +166,7 @@ export interface PreVoteGranted {
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly ballot: Ballot;
-  /** Present if a caller requested the transfer. Leader priorities must then not reverse it. */
+  /** Present if an operator requested the transfer. Election priorities must not reverse it. */
   readonly isOperatorChoice?: true;
 }
 

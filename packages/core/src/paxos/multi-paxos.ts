@@ -48,7 +48,7 @@ export class MultiPaxos implements Protocol {
   readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
-  /** A writable reference to `#settings.timings`. The roles share that object and see changes. */
+  /** The same object as `#settings.timings`, but writable. The roles see any change to it. */
   readonly #adjustableTimings: { electionTimeoutMsMin: number };
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
@@ -68,7 +68,7 @@ export class MultiPaxos implements Protocol {
   #maxRound: number;
   #leader: LeaderView | undefined;
   #isDiskFull = false;
-  /** The members whose wall clocks disagree with a quorum. */
+  /** The members whose wall clocks differ from the clocks of a quorum. */
   #skewedMembers: readonly ReplicaId[] = [];
   /** The last ballot for which `#emitIfRecovered` emitted an effect. */
   #recoveredBallot = zeroBallot;
@@ -165,9 +165,9 @@ export class MultiPaxos implements Protocol {
         return void (this.#skewedMembers = input.skewed);
       case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
         return void (this.#isVoter = isVoter(this.membership, this.#settings));
-      case 'suspended': // The machine slept, so the lease may have expired unnoticed.
+      case 'suspended': // The host slept, so the lease may have expired unnoticed.
         return this.proposer.reads?.lease.relinquish();
-      case 'woken':
+      case 'woken': // Ticks have resumed after the group paused its heartbeats.
         return this.#idleCheck.onWoken(nowMs);
       case 'turn-end':
         return this.#onTurnEnd(input, nowMs);
@@ -194,7 +194,7 @@ export class MultiPaxos implements Protocol {
       case 'cross-config-message':
       case 'layer-message':
       case 'layer-response':
-        return;
+        return; // These inputs are for protocol extensions.
       default:
         return unreachable(input);
     }
@@ -272,6 +272,7 @@ export class MultiPaxos implements Protocol {
     if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
     if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
+    // Continue a phase 1 that is making progress. Otherwise start a new election.
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
     this.#extendCampaign(nowMs);
   }
@@ -498,8 +499,8 @@ export class MultiPaxos implements Protocol {
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
-    // Move decided votes that cannot be dispatched yet from memory to the log. This needs log
-    // space, so it is done only on a 2a, which the engine does not deliver while the log is full.
+    // Free memory by moving votes to the log if their slots are decided but cannot be dispatched
+    // yet. Do it here, where the log has room: no 2a is delivered while the log is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
@@ -509,10 +510,11 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isLeading) {
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
-      // During a transfer, the successor's nack can overtake its 1a, so give the successor time to
-      // be elected. Outside a transfer, retry with a higher ballot if we still have a quorum.
-      if (this.#transfer.isInProgress(nowMs)) this.election.onSteppedDown(nowMs);
-      if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);
+      // During a transfer, the nack may come from the successor, whose 1a is still on its way. Step
+      // down and give it time to be elected. Otherwise retry with a higher ballot if we still have
+      // a quorum.
+      if (this.#transfer.expectsSuccessor(nowMs)) this.election.onSteppedDown(nowMs);
+      if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);
       else this.#follow(undefined);
     } else if (this.proposer.isCandidate) {
       this.#follow(undefined);
@@ -530,8 +532,8 @@ export class MultiPaxos implements Protocol {
     this.#succession.priorities.onHeartbeat(from, nowMs);
     this.#updateLeader({ id: from, ballot, cookie: message.cookie });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
-    // A replica that withholds its votes still follows the leader, but does not reply. The leader
-    // steps down only if the remaining voters are not a quorum.
+    // A replica that withholds its votes still follows the leader, but does not reply. If too few
+    // voters reply, the leader loses its quorum and steps down.
     if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
     const isDiskFull = this.#isDiskFull;

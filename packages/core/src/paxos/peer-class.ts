@@ -8,7 +8,7 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * - `member`: the current configuration lists the peer's replica ID and store ID.
  * - `successor`: a later configuration, reported by a trusted peer, lists the peer.
  * - `former`: the latest membership change removed the peer.
- * - `predecessor`: a `former` member, while this replica lacks slots from before the removal.
+ * - `predecessor`: the peer is `former`, and this replica still lacks slots from before the change.
  * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.
  * - `joiner`: a pending membership change adds the peer.
  * - `leaving`: the peer was removed, but is still handing over or completing its clients' commands.
@@ -26,7 +26,7 @@ export type PeerClass =
   | 'seed'
   | 'guest';
 
-/** The classes that have a permission. A peer must be in at least one, so `[]` allows nobody. */
+/** A list of allowed classes. A peer must be in at least one of them, so `[]` allows nobody. */
 export type PeerClasses = readonly PeerClass[];
 
 /** Who may send a kind of message to this replica, and to whom this replica may send it. */

@@ -174,7 +174,7 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** Resends the 1a. Returns false if this replica is not a candidate or needs a new ballot. */
+  /** Resends a candidate's 1a if a peer has replied since the last call. Returns true if it did. */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
   }
@@ -199,7 +199,7 @@ export class Proposer implements LeaderState {
   #isOutdated({ base, reportedThrough, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
       const value = values[slot - base];
-      // After a partial adoption, the leader proposes nothing beyond `values`.
+      // If `reportedThrough` is set, the adoption is partial: nothing is proposed beyond `values`.
       if (value === undefined && reportedThrough !== undefined) continue;
       if (slot >= base && (value === undefined || !sameValue(value, decided))) return true;
     }

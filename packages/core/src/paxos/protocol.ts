@@ -53,14 +53,17 @@ export interface ReplicaView {
   readonly followers?: ReadonlyMap<ReplicaId, FollowerView>;
 }
 
-/** The protocol state recovered from the log at startup. */
+/**
+ * The state that a protocol starts from: recovered from the log at startup, or carried over from
+ * the previous configuration.
+ */
 export interface RestoredState {
   readonly promised: Ballot;
   /** The latest vote in each slot above `decidedThrough`. */
   readonly votes: ReadonlyMap<Slot, Vote>;
   /** The decided values above `decidedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
-  /** Decided slots above `decidedThrough` whose values were left in the log, not in `decided`. */
+  /** The other decided slots above `decidedThrough`, whose values are only in the log. */
   readonly backlog?: readonly SlotRange[];
   /** For each vote whose value can no longer be read from the log, the ballot of that vote. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -72,7 +75,7 @@ export interface RestoredState {
   /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * True if the replica became a voter after startup and its log may have been restored from an old
+   * True if a membership change has just made this replica a voter, and its log might be an old
    * backup. The replica must not promise or vote until peers confirm that the log is current. The
    * `admitted` input delivers that confirmation.
    */

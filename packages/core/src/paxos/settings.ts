@@ -29,9 +29,6 @@ export interface PaxosSettings {
   readonly links?: LinkView;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
-  /**
-   * The election policy until the first `policy` input. By default, any voter may lead and has
-   * priority 0.
-   */
+  /** The initial election policy. By default, any voter may lead and has priority 0. */
   readonly policy?: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
 }

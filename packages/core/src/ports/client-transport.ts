@@ -20,15 +20,15 @@ export interface ClientIdentity {
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
   frame(frame: Uint8Array): void;
-  /** Called on the replica's end after each read, because `receiveBufferBytes` may have changed. */
+  /** Called on the replica's end whenever bytes arrive, which may change `receiveBufferBytes`. */
   received?(): void;
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
-   * The connection ended. Called at most once, and not on the side that called `close`. `error` may
-   * be of any type: `connectClient` quotes its message and uses it as a `cause`. Pass a
-   * ConnectError so that the client can distinguish a protocol mismatch from a failure that is
-   * worth retrying.
+   * The connection ended. Called at most once, and not on the side that called `close`.
+   * `connectClient` quotes the message of `error` and uses the error as a `cause`. Any Error works,
+   * but a ConnectError lets the client distinguish a protocol mismatch from a failure that is worth
+   * retrying.
    */
   closed(error: Error | undefined): void;
 }
@@ -64,8 +64,8 @@ export interface ClientConnection {
   /**
    * Tells the replica's end whether the client has logged in. `serveClients` passes false when it
    * accepts the connection, and true after the login. Until the login, the listener should accept
-   * only a few KiB from this connection. A listener at its connection limit should close such a
-   * connection to make room for a new one.
+   * only a few KiB from this connection. A listener at its connection limit should close an
+   * unauthenticated connection to make room for a new one.
    */
   setAuthenticated?(isAuthenticated: boolean): void;
   /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */

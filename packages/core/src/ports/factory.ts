@@ -29,7 +29,7 @@ export interface OpenContext extends ProcessContext {
 
 /**
  * Opens a `T`. Users pass factories instead of instances, so that the replica can open each on the
- * right thread. A factory for a shared instance (`ProcessContext`) can also serve a single replica.
+ * right thread. A `Factory<T, ProcessContext>` can be used wherever a `Factory<T>` is expected.
  */
 export interface Factory<T, Context extends ProcessContext = OpenContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */

@@ -1,7 +1,7 @@
 /** Prevents exceptions in the user's logger and event listeners from affecting the replica. */
 import type { Logger } from './logger.ts';
 
-/** Calls `run`, then `onFailure` if it throws or rejects, and otherwise `onSuccess`. */
+/** Calls `run`. If it throws or rejects, calls `onFailure`. Otherwise calls `onSuccess`. */
 export function callGuarded(
   run: () => unknown,
   onFailure: (error: unknown) => void,

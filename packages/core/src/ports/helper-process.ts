@@ -7,7 +7,7 @@ import { basename } from 'node:path';
 
 /**
  * Makes the helper ignore termination signals. A service manager signals all processes at once, but
- * the parent still needs the helper while it shuts down.
+ * the parent needs the helper to finish its own shutdown.
  */
 const prelude = "for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(name, () => {});";
 

@@ -25,11 +25,14 @@ export interface Layer {
   readonly name: string;
   /** The number that marks a frame as belonging to this layer: 16 … 255, unique per replica. */
   readonly channel: number;
-  /** If true, the layer must be last in `layers`, where it also sees inputs from other layers. */
+  /** If true, the layer must be last in `layers`, so that it wraps Paxos directly. */
   readonly isLast?: boolean;
   /** True if the layer truncates the log. If no layer does, a large log causes a warning. */
   readonly truncatesLog?: boolean;
-  /** Provides `OpenContext.findSnapshotSlot`. Called before either side of the layer is opened. */
+  /**
+   * Resolves with the slot of the newest valid snapshot, or 0; see `OpenContext.findSnapshotSlot`.
+   * Called before either side of the layer is opened.
+   */
   findSnapshotSlot?(context: OpenContext, group: GroupId): Promise<Slot>;
   /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Factory<EngineLayer>;
@@ -61,11 +64,11 @@ export interface LayerContext {
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /**
-   * Returns the state of the connections to peers. A `TransferTimer` uses it to pause while a large
-   * message is in transit.
+   * Returns the state of the connections to peers. A `TransferTimer` uses it to extend a timeout
+   * while a large message is in transit.
    */
   readonly links: () => LinkView;
-  /** Returns the group's versions and size limit, as of the last executed slot. */
+  /** Returns the group's versions and command size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
   /** Returns the size and the free space of the log, as of the last tick. */
   readonly logUsage: () => LogUsage;
@@ -208,10 +211,11 @@ export interface ReplicatedState {
   ): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
    * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`.
-   * Reads `chunks` on demand; no slot executes meanwhile. If the saved state's header is invalid
-   * (FrameError), unreadable or too new (RSL_INCOMPATIBLE), the state is unchanged. A failure after
-   * the header rejects with RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may
-   * be executed.
+   * Reads `chunks` on demand; no slot executes meanwhile.
+   *
+   * A failure in the saved state's header leaves the state unchanged. The error is then a read
+   * error, a FrameError (invalid header) or RSL_INCOMPATIBLE (too new). A later failure rejects
+   * with RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may be executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

@@ -1,5 +1,5 @@
 /**
- * Writes to stdout or stderr without ever waiting. `process.stdout` cannot do that: it blocks on a
+ * Writes to stdout or stderr without blocking. `process.stdout` is unsuitable: it blocks on a
  * terminal or a file, and on a pipe it buffers without limit and keeps the process alive.
  */
 import type { ChildProcess } from 'node:child_process';
@@ -15,8 +15,8 @@ export interface LogOutlet {
    */
   write(line: Uint8Array, offset: number): number;
   /**
-   * Returns, in order, an outcome for each line that has finished since the last call: true if the
-   * line was written. Present only if a line that `write` accepted can still fail later.
+   * Returns the outcomes of the writes that have finished since the last call, in order: true for a
+   * line that was written, false for one that failed. Only asynchronous outlets have this method.
    */
   takeOutcomes?(): readonly boolean[];
 }
@@ -73,8 +73,8 @@ function isBlocking(fd: number): boolean {
 }
 
 /**
- * Reopens `fd` in non-blocking mode, without affecting other processes that share `fd`. Returns
- * undefined on failure, as on systems other than Linux.
+ * Reopens `fd` in non-blocking mode, without affecting other processes that share `fd`. Works only
+ * on Linux. Returns undefined on failure.
  */
 function reopen(fd: number): number | undefined {
   const { O_NOCTTY, O_NONBLOCK, O_WRONLY } = fs.constants;
@@ -179,7 +179,9 @@ class RelayOutlet implements LogOutlet {
     return bytesWritten;
   }
 
-  /** Polls the helper's stdout first, because no `data` events arrive while this process exits. */
+  /**
+   * Reads the helper's answers synchronously, because no `data` events fire during process exit.
+   */
   takeOutcomes(): readonly boolean[] {
     const handle = this.#helper && handleOf(this.#helper.stdout);
     if (handle !== undefined && this.#unansweredCount > 0) {

@@ -64,7 +64,7 @@ export interface StoredValue {
  * file or device. All calls come from one thread.
  *
  * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
- * After a crash it must erase an unfinished write, but never mistake corruption for one.
+ * After a crash it must erase a torn write, but must never treat corruption as a torn write.
  *
  * A store must also detect the loss of its newest records, as when a file is zeroed, truncated or
  * deleted. To do so, it notes in a separate place where its durable records end, shortly after each
@@ -81,7 +81,7 @@ export interface LogStore {
   /**
    * Visits, in append order, every record except those of slots below `firstSlot`. The newest
    * record of a slot wins. Called once, before any other method. Must stream the log rather than
-   * load it whole, so a value's bytes are valid only during `visit`.
+   * load it whole. A value's bytes are valid only during `visit`.
    */
   recover(visit: (record: LogRecord) => void): Promise<LogInfo>;
   /**
@@ -118,9 +118,10 @@ export interface LogStore {
    */
   truncate(before: Slot): void;
   /**
-   * If the log is stored on `volume` (see `SnapshotFootprint`), asks it to leave `bytes` free there
-   * for snapshots, and to exclude that space from `bytesFree`. Replaces the previous request. A log
-   * may omit this method if it has a fixed size or shares no volume with snapshots.
+   * Asks the log to leave `bytes` free on `volume` (see `SnapshotFootprint`) for snapshots, and to
+   * exclude that space from `bytesFree`. Replaces the previous request. Has no effect on a log that
+   * is on another volume. A log may omit this method if it has a fixed size or shares no volume
+   * with snapshots.
    */
   leaveFree?(volume: string, bytes: number): void;
   /** Returns the current state, counting only the appends that are durable. */

@@ -1,9 +1,10 @@
 /** The pluggable interface for logging. */
 
 /**
- * A structured logger; a pino logger can be passed directly. Processing commands logs nothing
- * except warnings about slow operations, at most three per second. A method should not block. If it
- * throws or returns a promise that rejects, the line is counted as dropped, and nothing else fails.
+ * A structured logger; a pino logger can be passed directly. The library does not log individual
+ * commands, and warns about slow operations at most three times per second. A method should not
+ * block. If it throws or returns a promise that rejects, the line is counted as dropped, and
+ * nothing else fails.
  */
 export interface Logger {
   /** Logs details that are useful only for troubleshooting. */

@@ -32,8 +32,8 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  */
 export interface SnapshotStore {
   /**
-   * Lists the committed snapshots, highest slot first. Only their headers and trailers have been
-   * verified; `SnapshotReader.verify` checks the content.
+   * Lists the committed snapshots, highest slot first. Only their metadata has been verified;
+   * `SnapshotReader.verify` checks the content.
    */
   list(): Promise<readonly SnapshotMeta[]>;
   /** Returns a human-readable location of a committed snapshot, such as a file path. */
@@ -71,9 +71,9 @@ export interface SnapshotStore {
    */
   footprint?(): Promise<SnapshotFootprint>;
   /**
-   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot, and
-   * completes any rate-limited deletions at once. With `partialCopy`, also deletes a partial copy
-   * that is not open. Called when space is low.
+   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot and, with
+   * `partialCopy`, a partial copy that is not open. A store that deletes files gradually must
+   * finish doing so now. Called when space is low.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
   /** Aborts all writers and closes all readers. Idempotent. */

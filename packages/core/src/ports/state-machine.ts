@@ -52,8 +52,9 @@ export interface BatchResults {
    * change between versions. Pass `exception` if the failure was unexpected, to have it logged and
    * counted.
    *
-   * If a command bundles several calls, pass the number of the call that failed as `part`. The
-   * command's result is then compared too, so it must not contain the error's message.
+   * If a command consists of several operations, pass a number that identifies the failed operation
+   * as `part`. Replicas then compare both `code` and the result, so the result must not contain the
+   * error's message.
    */
   recordError(code: string, exception?: unknown, part?: number): void;
   /**
@@ -81,8 +82,8 @@ export interface StateMachine {
    */
   readonly version?: number;
   /**
-   * How many commands the last `execute` ran, if the state machine packs several of its commands
-   * into one replicated command. Only the metric `batchCommands` uses this. Defaults to
+   * For a state machine that packs several operations into one command: the number of operations
+   * that the last `execute` ran. Only the metric `batchCommands` uses this. Defaults to
    * `batch.count`.
    */
   readonly lastBatchCommands?: number;
@@ -104,9 +105,9 @@ export interface StateMachine {
    * Returns the role that a remote client needs for a command. At least `read-write` is always
    * required, even if this method returns undefined or `read-only`.
    *
-   * Called before the command enters the log, on the replica that serves the client, unless the
-   * client is an admin. The bytes are untrusted: parse them exactly as `execute` does. If this
-   * method throws, the command fails with RSL_COMMAND_UNREADABLE.
+   * Called before the command enters the log, on the replica that serves the client. Not called for
+   * admin clients. The bytes are untrusted: parse them exactly as `execute` does. If this method
+   * throws, the command fails with RSL_COMMAND_UNREADABLE.
    */
   commandRole?(command: Uint8Array): Role | undefined;
   /**
@@ -126,7 +127,7 @@ export interface StateMachine {
    * If the replica stops reading early, it calls the iterator's `return`. The replica may call
    * `save` again before it has read an earlier result to the end, so results must be independent.
    *
-   * `version` is the group's application version. Replicas that support no later version must be
+   * `version` is the group's application version. Code that supports up to that version must be
    * able to load the state, and all replicas must save the same bytes.
    */
   save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
@@ -176,8 +177,8 @@ export interface CommandCodec<C, R> {
   /**
    * Decodes a command. Required for `Replica.executed`, which omits any command that fails to
    * decode. Also validates commands from clients: if it throws, the command is rejected with
-   * RSL_COMMAND_UNREADABLE. Limit the depth of nesting, or a command may overflow the stack on some
-   * replicas but not on others.
+   * RSL_COMMAND_UNREADABLE. It should reject deeply nested data, which could overflow the stack on
+   * some replicas but not on others.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Used in place of `decodeCommand` by `Replica.executed`, if one command can bundle several. */

@@ -56,7 +56,7 @@ export interface TransportEvents {
  * `id`, but a different `store` or `instance`, is already connected.
  *
  * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of
- * that group, whatever it is to other groups. A guest causes `peer` and `frame` events too, but:
+ * that group, even if another group admits it. A guest causes `peer` and `frame` events too, but:
  *
  * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at
  *   most `guestQueueBytesMax`. On both sides, `send` returns false for a larger frame, and `drain`
@@ -69,7 +69,7 @@ export interface TransportEvents {
 export interface Transport {
   /** Starts serving a group. Throws RSL_INVALID_OPTION if a group of that name is already open. */
   open(local: LocalIdentity, events: TransportEvents): Endpoint;
-  /** The address on which the transport accepts peers once it listens, such as `127.0.0.1:7001`. */
+  /** The address on which the transport listens, such as `127.0.0.1:7001`. Valid once listening. */
   readonly address: string;
   /** Closes all endpoints. No event follows. Idempotent. */
   close(): Promise<void>;
@@ -78,9 +78,9 @@ export interface Transport {
 /** One group's handle on a transport. */
 export interface Endpoint {
   /**
-   * Replaces the list of admitted peers, and stays connected to them. A peer is admitted even if it
-   * has no address for this transport. A connected peer that is no longer listed gets the frames
-   * that are queued for it, and becomes a guest (see `Transport`).
+   * Replaces the list of admitted peers. The transport keeps connections open to these peers. A
+   * peer is admitted even if it has no address for this transport. If a connected peer is no longer
+   * listed, it becomes a guest (see `Transport`), but still gets the frames already queued for it.
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
@@ -94,8 +94,8 @@ export interface Endpoint {
   queuedBytes(to: ReplicaId): number;
   /**
    * Returns how many bytes of an incomplete frame have arrived on the bulk lane from a peer's
-   * process, or 0. A growing count shows that the peer is alive, even while its heartbeats are
-   * queued behind that frame. A transport that cannot tell may omit this method.
+   * process, or 0. A growing count shows that the peer is alive, even if that frame saturates the
+   * network and delays heartbeats. A transport that cannot tell may omit this method.
    */
   partialFrameBytes?(from: ReplicaId): number;
   /**

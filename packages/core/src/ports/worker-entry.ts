@@ -1,10 +1,14 @@
-/** Locates the modules that worker threads load, however the program was built and started. */
+/**
+ * Locates the modules that worker threads load, whether the program runs from source or a build.
+ */
 import { existsSync } from 'node:fs';
 
 /**
- * Resolves `file`, a relative path that ends in `.js`, against the caller's `import.meta.url`. Uses
- * the `.ts` file instead if the caller runs from source. In a CommonJS bundle, `import.meta.url` is
- * undefined, and the placeholder for `base` postpones the error until a worker is actually started.
+ * Resolves `file`, a relative path that ends in `.js`, against `base`, the caller's
+ * `import.meta.url`. Uses the `.ts` file instead if the caller runs from source.
+ *
+ * A CommonJS bundle has no `import.meta.url`. `base` then defaults to a placeholder, so that the
+ * program fails only if it starts a worker.
  */
 export const workerModuleOf = (file: string, base = 'bundle:/'): URL =>
   new URL(base.endsWith('.ts') ? file.replace(/\.js$/, '.ts') : file, base);

@@ -1,4 +1,4 @@
-/** Settles the promise of one proposed command. All state is in one object, to save allocations. */
+/** Settles the promise of one proposed command. A class allocates less than closures would. */
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';

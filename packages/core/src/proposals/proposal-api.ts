@@ -26,8 +26,9 @@ export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
   return timeoutMs;
 }
 
-/** The client session that commands belong to, or `controlMarker` if they manage a session. */
+/** Says which client session a proposal belongs to. */
 export interface SessionTag {
+  /** `controlMarker` for commands that the library executes itself, such as opening a session. */
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
   /** Set if a remote client asked for its command to be the only one in its slot. */
@@ -83,7 +84,7 @@ export class ProposalApi<C, R> {
       : this.#proposeCommand(command, options, tag);
   }
 
-  /** Separate from `propose`, where this closure would cause an allocation even without tracing. */
+  /** A separate method, because a closure in `propose` would allocate even when tracing is off. */
   #proposeTraced(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     const message = { ...this.#source, name: nameOf(command), command };
     return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
@@ -170,7 +171,8 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: SessionTag,
   ): number {
-    if (this.#flush !== undefined) this.beforeNextProposal(undefined); // Runs `#flush`.
+    // Run and clear the registered callback, so that held-back commands are proposed first.
+    if (this.#flush !== undefined) this.beforeNextProposal(undefined);
     const firstSequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }

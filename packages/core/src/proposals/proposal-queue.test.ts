@@ -115,7 +115,7 @@ test('fails sent and unsent commands with different outcomes on close', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2), caller, 100);
   proposals.takeSegment(ballot(1), 1, 1_000);
-  proposals.failAll(undefined);
+  proposals.onReplicaStopped(undefined);
   expect(caller.errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_CLOSED not-executed']);
   expect(proposals.pendingCount).toBe(0);
 });

@@ -1,12 +1,12 @@
 /**
  * Holds each local command until its result arrives, with no object, promise or closure per
  * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
- * some ballot in a *segment* (an encoded run of commands). A *call* is the commands of one `add`.
+ * some ballot in a *segment* (an encoded run of commands). Commands added together form a *call*.
  *
- * A command without a session is not deduplicated. After a leader change, it is therefore queued
- * again only when a batch created in a higher ballot has executed. From then on, replicas skip
- * batches created in lower ballots (see `StateMachineRunner.execute`), so the first copy can no
- * longer execute.
+ * A command without a session is not deduplicated. After a leader change, it is queued again only
+ * when its first copy can no longer execute. That is the case once a batch created in a higher
+ * ballot has executed, because replicas then skip batches created in lower ballots (see
+ * `StateMachineRunner.execute`).
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, PackedCommands, ResultListener } from '../api.ts';
@@ -41,9 +41,9 @@ const stateQueued = 1;
 /** Sent to a leader, so it may execute. */
 const stateSent = 2;
 /** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
-const stateRetry = 3;
+const stateResend = 3;
 
-const isQueued = (state?: number): boolean => state === stateQueued || state === stateRetry;
+const isQueued = (state?: number): boolean => state === stateQueued || state === stateResend;
 
 /** The sequences in [from, to), which were sent to the leader of `ballot`. */
 interface SentRange {
@@ -59,7 +59,7 @@ export interface ProposalQueueOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
-  /** If true, the queue holds back large commands until `setGroupLimit` has been called. */
+  /** If true, large commands wait until `setGroupLimit` reports the size all members can handle. */
   readonly awaitsGroupLimit?: boolean;
   /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
@@ -84,7 +84,7 @@ export class ProposalQueue {
    * still execute.
    */
   readonly #possiblyExecuted = new Set<number>();
-  /** The pending commands that must be alone in their slots, each marked `exclusive` or `last`. */
+  /** The placement of each pending command that needs a slot to itself. See `place`. */
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
@@ -129,9 +129,9 @@ export class ProposalQueue {
 
   /**
    * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
-   * RSL_COMMAND_TOO_LARGE. `firstSessionSequence` is the first command's number in its session.
-   * `controlMarker` marks the library's own commands, which are exempt from the command size
-   * limits.
+   * RSL_COMMAND_TOO_LARGE. `firstSessionSequence` is the first command's number in its session. For
+   * the library's own commands, pass `controlMarker` as `session`. They are exempt from the command
+   * size limits.
    */
   add(
     commands: CommandList,
@@ -209,9 +209,8 @@ export class ProposalQueue {
 
   /**
    * Sets the maximum command size that every member can handle, and fails the unsent commands that
-   * exceed it. Commands of up to `alwaysFitsBytes` never fail here: any replica handles that size
-   * whatever its limits, and such a command may bundle smaller commands that are each within the
-   * limit.
+   * exceed it. Commands of up to `alwaysFitsBytes` never fail here, because every replica can
+   * replicate that size, whatever its limits.
    */
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
@@ -345,7 +344,10 @@ export class ProposalQueue {
     return this.#ring.states[this.#ring.indexOf(sequence)] !== stateDone;
   }
 
-  /** True if the command has not been sent, so a result for it would be a protocol error. */
+  /**
+   * True if the command was never sent, or was requeued as not executed. A result for such a
+   * command would be a protocol error.
+   */
   isUnsent(sequence: number): boolean {
     if (sequence >= this.#tail) return true;
     return (
@@ -438,19 +440,19 @@ export class ProposalQueue {
    * must have a session.
    */
   resendFromOlderBallots(ballot: Ballot): void {
-    this.#requeueSentBefore(ballot, stateRetry);
+    this.#requeueSentBefore(ballot, stateResend);
   }
 
   /** Requeues one command even if it may have executed. The command must have a session. */
   resend(sequence: number): void {
-    if (this.isPending(sequence)) this.#requeueOne(sequence, stateRetry);
+    if (this.isPending(sequence)) this.#requeueOne(sequence, stateResend);
   }
 
   /**
-   * Handles the sent commands, which may have executed in the slots that the snapshot covers. A
-   * command is resent if it has a session, and otherwise fails with an unknown outcome. Commands
-   * that open, keep alive or close a session are also resent: at worst, an extra session opens and
-   * expires.
+   * Resends or fails each sent command, because it may have executed in a slot that the installed
+   * snapshot covers. A command is resent if it has a session, and otherwise fails with an unknown
+   * outcome. Commands that open, keep alive or close a session are also resent: at worst, an extra
+   * session opens and expires.
    */
   onSnapshotInstalled(): void {
     this.#sentRanges = [];
@@ -458,7 +460,7 @@ export class ProposalQueue {
       const index = this.#ring.indexOf(s);
       if (this.#ring.states[index] !== stateSent) continue;
       if (this.#ring.callOf(s).session === undefined) this.#fail(s, snapshotInstalledError);
-      else this.#requeueOne(s, stateRetry);
+      else this.#requeueOne(s, stateResend);
     }
   }
 
@@ -479,8 +481,8 @@ export class ProposalQueue {
       () => state === stateQueued || this.#ring.callOf(sequence).session !== undefined,
       'proposals-5 a command that may have executed is resent only under a session (P9)',
     );
-    if (state === stateRetry) this.#possiblyExecuted.add(sequence);
-    this.#ring.states[index] = this.#possiblyExecuted.has(sequence) ? stateRetry : stateQueued;
+    if (state === stateResend) this.#possiblyExecuted.add(sequence);
+    this.#ring.states[index] = this.#possiblyExecuted.has(sequence) ? stateResend : stateQueued;
     this.#queuedCount += 1;
     this.#cursor = Math.min(this.#cursor, sequence);
   }
@@ -517,7 +519,7 @@ export class ProposalQueue {
   rejectSent(error: RslError): void {
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const state = this.#ring.states[this.#ring.indexOf(s)];
-      if (state === stateSent || state === stateRetry) this.#fail(s, () => error);
+      if (state === stateSent || state === stateResend) this.#fail(s, () => error);
     }
   }
 
@@ -528,7 +530,7 @@ export class ProposalQueue {
   }
 
   /** Fails every pending command because the replica has stopped. */
-  failAll(cause: RslError | undefined): void {
+  onReplicaStopped(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     const options = cause === undefined ? undefined : { cause };
     this.rejectAll((mayExecute) =>

@@ -45,8 +45,8 @@ export class ProposalRing {
   #starts = new Uint32Array(0);
   #ends = new Uint32Array(0);
   /**
-   * The calls, each stored at the index of its last command, because that index is reused last.
-   * `#distancesToLast` holds each command's distance to that index.
+   * Each call is stored once, at the index of its last command, so it is not overwritten while any
+   * of its commands is in the ring. `#distancesToLast` holds each command's distance to that index.
    */
   #calls: (Call | undefined)[] = [];
   #distancesToLast = new Uint32Array(0);
@@ -60,9 +60,9 @@ export class ProposalRing {
     return sequence & (this.#capacity - 1);
   }
 
-  /** Doubles the capacity until it fits the sequence numbers [head, tail) and `more` commands. */
-  ensureCapacity(head: number, tail: number, more: number): void {
-    const count = tail - head + more;
+  /** Grows the ring, which holds the commands [head, tail), until `extraCount` more will fit. */
+  ensureCapacity(head: number, tail: number, extraCount: number): void {
+    const count = tail - head + extraCount;
     const oldCapacity = this.#capacity;
     if (count <= oldCapacity) return;
     const oldArrays = this.#arrays;
@@ -130,10 +130,7 @@ export class ProposalRing {
     return (this.#ends[index] as number) - (this.#starts[index] as number);
   }
 
-  /**
-   * Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader.
-   * `SegmentWriter` copies adjacent commands of a `packed` buffer as one block.
-   */
+  /** Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. */
   encodeSegment(
     header: SegmentFields,
     from: number,

@@ -2,12 +2,12 @@
  * Encodes control commands, which are executed by the library, not by the state machine. They
  * manage client sessions, the group's settings and its time. Fields are little-endian.
  *
- *   open        u8 1; u32 TTL in ms              result: key
- *   open, owned u8 129; u32 TTL in ms; owner     result: key
- *   close       u8 2; key                        result: empty
- *   keep-alive  u8 3; key; u64 acknowledged      result: empty
- *   settings    u8 4; group settings             result: empty
- *   reset-time  u8 5                             result: empty
+ *   open              u8 1; u32 TTL in ms              result: key
+ *   open with owner   u8 129; u32 TTL in ms; owner     result: key
+ *   close             u8 2; key                        result: empty
+ *   keep-alive        u8 3; key; u64 acknowledged      result: empty
+ *   settings          u8 4; group settings             result: empty
+ *   reset-time        u8 5                             result: empty
  * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
  * user who may use the session, and is encoded as: u8 length; ASCII characters.
  */

@@ -2,7 +2,7 @@
 export const sessionLimits = {
   /** The maximum number of open sessions per group. Opening another is refused. */
   sessionsMax: 16_384,
-  /** How far a command's sequence number may exceed that of the last acknowledged result. */
+  /** How far a session's sequence numbers may run ahead of its last acknowledged result. */
   sessionWindowMax: 4_096,
   /** The limit on one session's cached results. If it is exceeded, all of them are dropped. */
   sessionResultBytesMax: 4 * 1024 * 1024,
@@ -11,7 +11,7 @@ export const sessionLimits = {
    * recently used sessions are dropped.
    */
   resultBytesMax: 256 * 1024 * 1024,
-  /** The bytes that each cached result counts toward these limits, in addition to its length. */
+  /** For these limits, a cached result counts as its length plus this many bytes. */
   resultOverheadBytes: 64,
   /** The bounds on a session's TTL. The TTL elapses only while a leader is able to propose. */
   sessionTtlMsMin: 1_000,

@@ -32,8 +32,8 @@ export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
 /** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
 const shrinkAboveCapacity = 256;
 /**
- * The ring buffer also shrinks only if it has more than this many entries per command that just
- * arrived. A busy session would otherwise have to grow it again soon.
+ * To shrink, the capacity must also exceed this multiple of the number of incoming commands. A busy
+ * session would otherwise have to grow the buffer again soon.
  */
 const shrinkAboveCapacityPerCommand = 64;
 const stateNew = 0;
@@ -91,9 +91,9 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If
-   * `sequence` is the highest so far, also marks the numbers that follow it, up to `countMax` in
-   * total. Returns the count marked.
+   * Marks up to `countMax` consecutive numbers from `sequence` as executing, so that duplicates in
+   * the same slot are not executed. Returns how many were marked. Marks only `sequence` itself if a
+   * higher number has already begun.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
@@ -124,7 +124,7 @@ export class SessionState implements SessionKey {
     start = 0,
     end = result?.length ?? 0,
   ): number {
-    // The client acknowledged this number later in the same slot, so the result is not needed.
+    // An acknowledgement in the same slot may have arrived since `begin`.
     if (sequence <= this.acknowledged) return 0;
     const index = this.#indexOf(sequence);
     requires(() => this.#states[index] === stateExecuting, 'session-2 finish follows begin (P9)');
@@ -183,8 +183,8 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Frees the results up to sequence number `through` and returns their size. `incoming` is the
-   * number of new commands that arrived together with this acknowledgement.
+   * Frees the results up to sequence number `through` and returns their size. May also shrink the
+   * ring buffer, depending on how many commands are about to be added (`incoming`).
    */
   acknowledge(through: number, incoming = 0): number {
     const before = this.bytes;

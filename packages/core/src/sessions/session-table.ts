@@ -65,8 +65,8 @@ export class SessionTable {
   }
 
   /**
-   * Frees the results up to sequence number `through`. `incoming` is the number of new commands
-   * that arrived with this acknowledgement.
+   * Frees the results up to sequence number `through`. `incoming` is the number of commands about
+   * to be added, so that the session does not shrink buffers that it will need again.
    */
   acknowledge(session: SessionState, through: number, incoming = 0): void {
     this.bytes -= session.acknowledge(through, incoming);
@@ -75,7 +75,8 @@ export class SessionTable {
 
   /**
    * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
-   * `bytes` is not copied and must not be modified. It is undefined if the result is not known.
+   * `bytes` is not copied and must not be modified. Pass undefined for a command that bypassed the
+   * state machine and so has no result.
    */
   finish(
     session: SessionState,

@@ -109,7 +109,7 @@ export class ClientTurn {
   }
 
   /**
-   * Proposes a zero-filled command whose size is `bytes`, including the ID that the simulator
+   * Proposes a zero-filled command of the given size, which includes the ID that the simulator
    * prepends. A command that is too small to hold an ID is sent without one.
    */
   async proposeOfSize(bytes: number, timeoutMs = defaultTimeoutMs): Promise<Uint8Array> {

@@ -1,6 +1,7 @@
 /**
- * The simulator's default workload: a random mix of reads and proposals. A workload's argument,
- * `turn`, makes calls on behalf of one simulated client.
+ * The simulator's default workload: a random mix of reads and proposals for `DigestMachine`. A
+ * workload's argument, `turn`, makes calls on behalf of one simulated client. All chances are
+ * percentages.
  */
 import { RslError } from '../errors/errors.ts';
 import { check } from './checkers/check.ts';
@@ -13,11 +14,11 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** Equals `commandBytesMax` if the run tests extreme limits (`boundaryLimits`). */
+  /** `commandBytesMax` if the run tests extreme limits (`boundaryLimits`), otherwise undefined. */
   readonly boundaryBytes: number | undefined;
   /**
    * Returns true while faults are injected. Bursts of commands are proposed only then, because they
-   * can exceed the bandwidth.
+   * can saturate the simulated network.
    */
   readonly isFaultPhase: () => boolean;
   readonly groupVersion: () => number;

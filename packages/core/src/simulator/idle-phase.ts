@@ -1,6 +1,7 @@
 /**
- * A phase of the simulation without client load, in which the group may quiesce (suspend heartbeats
- * and timers) before a fault is injected. The group must work normally when the clients resume.
+ * A phase of the simulation that pauses the clients, gives the group time to quiesce (suspend
+ * heartbeats and timers), and may then inject a fault. The group must work normally when the
+ * clients resume.
  */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';

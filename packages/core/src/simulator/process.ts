@@ -304,8 +304,8 @@ export class SimProcess {
   }
 
   #onStarted(startCount: number, replica: Replica): void {
-    // Ignore the `error` event. `#createLogger` detects failures instead, because the logger is
-    // called before the simulation advances.
+    // Failures are detected through the logger (see `#createLogger`), which learns of them sooner
+    // than this event does.
     replica.on('error', () => {});
     if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;

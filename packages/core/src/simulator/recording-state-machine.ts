@@ -8,7 +8,7 @@ import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
 export const commandIdBytes = 4;
-/** The placeholder ID of a command that is too short to hold an ID. */
+/** Reported as the ID of any command that is shorter than `commandIdBytes`. */
 export const noCommandId = 0;
 
 export function withCommandId(id: number, command: Uint8Array): Uint8Array {

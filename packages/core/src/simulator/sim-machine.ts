@@ -24,8 +24,8 @@ export type Instruction =
       readonly origin: ReplicaId;
     }
   /**
-   * Simulates a corrupt decided value. The command is proposed with `copy: 0`, which has no effect.
-   * A fault injector then edits one replica's log, setting `copy` to identify that replica.
+   * Simulates a corrupt decided value. `copy` says whose copy of the value is corrupt. It is 0
+   * (nobody's) in the proposed command, and a fault injector later changes it in a replica's log.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
@@ -117,8 +117,9 @@ export class SimMachine implements StateMachine {
       this.#deviate({ kind: 'value', slot, source: instruction.copy });
     if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
     const { kind, origin } = instruction;
-    // Change a result only if the replicas can detect the change. They compare results only in
-    // sampled slots. On any replica but `origin`, `isWanted` implies that the slot is sampled.
+    // Change a result only if the replicas will compare it, which they do in a sample of slots.
+    // `isWanted` reveals those slots, except on `origin`, which also wants the result for its
+    // caller.
     if (kind === 'other-result' && (id === origin || !isWanted)) return '';
     this.#deviate({ kind, slot, source: id });
     if (kind === 'other-result') return ` on ${id}`;

@@ -77,8 +77,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly safetyOnly?: boolean;
   /**
    * The simulated time after which the run ends, once the current round of faults and recovery is
-   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. With
-   * `boundaryLimits` or `finiteBandwidth`, which are slower to simulate, the 60 s become 30 s.
+   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. The
+   * minimum is 30 s with `boundaryLimits` or `finiteBandwidth`, which are slower to simulate.
    */
   readonly durationMs?: number;
   /**
@@ -89,8 +89,8 @@ export interface SimulationOptions extends ResourceOptions {
   /** The length of each round's fault phase: 6 to 18 s by default. */
   readonly faultPhaseMs?: number;
   /**
-   * Ends each round with a soak (light load, rare faults) whose planned length is 25% to 100% of
-   * this time. Its last quiet period can add up to about 10 minutes. Default: 0, for no soak.
+   * Ends each round with a soak: a long period of light load and rare faults. A soak lasts a random
+   * 25% to 100% of this time, and may overrun by up to about 10 minutes. Default: 0, for no soak.
    */
   readonly soakMsMax?: number;
   readonly timings?: Partial<Timings>;
@@ -141,8 +141,8 @@ export interface SimulationReport {
   readonly divergence: DivergenceCounts;
   readonly frames: number;
   /**
-   * The bytes of values that replicas sent during fault-free bursts of commands. `sentBytes`
-   * includes resends, and `distinctBytes` does not.
+   * The payload bytes that replicas sent during fault-free bursts of commands. `sentBytes` includes
+   * resends, and `distinctBytes` does not.
    */
   readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
   readonly faults: Readonly<Record<string, number>>;
@@ -386,7 +386,7 @@ export class Simulation {
       onFailure: (error) => this.fail(error),
     });
     bootstrap.start();
-    // Try for 10 s while faults may occur. Bootstrap is required to complete only after they end.
+    // Faults may stall bootstrap, so it is required to complete only after `#endFaults`.
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, 10_000);
     this.#endFaults();
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone);
@@ -430,7 +430,7 @@ export class Simulation {
   async #awaitCatchUp(): Promise<void> {
     const { lastSlot } = this.checkers.agreement;
     await this.#runUntil('every replica to catch up', () =>
-      this.#membershipFaults.haveAllExecuted(lastSlot),
+      this.#membershipFaults.tryFinishCatchUp(lastSlot),
     );
   }
 
@@ -457,7 +457,7 @@ export class Simulation {
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
-  /** Runs until `isDone`. A timeout fails the simulation, unless `giveUpMs` is given. */
+  /** Runs until `isDone`. Throws on a timeout, or just returns after `giveUpMs` if that is set. */
   readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
     if (isDone()) return;
     const waitMs = giveUpMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();
@@ -587,7 +587,7 @@ export class Simulation {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#bandwidthFaults.tick();
-    this.#redrawLimits();
+    this.#randomizeNextLimits();
     this.#processFaults.tick();
     this.#transferFaults.tick();
     this.#clockFaults.tick();
@@ -610,7 +610,7 @@ export class Simulation {
    * With `boundaryLimits`, occasionally picks new extreme limits for a replica's next start. The
    * replica must then read a log that it wrote under different limits.
    */
-  #redrawLimits(): void {
+  #randomizeNextLimits(): void {
     if (!this.#resources.boundaryLimits || !this.#random.chance(1)) return;
     const process = this.#random.pick(this.processes);
     process.nextLimits = { ...process.nextLimits, ...this.#resources.randomLimits(this.#random) };

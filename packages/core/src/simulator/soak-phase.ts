@@ -9,8 +9,8 @@ export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
   /**
-   * The phase lasts a random 25% to 100% of this time, plus the rest of its last cycle of quiet and
-   * faults. 0 disables the phase.
+   * The phase lasts a random 25% to 100% of this time, and then continues until a burst of faults
+   * has ended. 0 disables the phase.
    */
   readonly soakMsMax: number;
   /** Setting `loadDivisor` to n reduces a client's load to 1/n. */

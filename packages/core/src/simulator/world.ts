@@ -103,7 +103,7 @@ export class SimWorld {
   }
 
   /**
-   * Runs events until it must yield. Returns the function with which to schedule the next call, or
+   * Runs events until it must yield. Returns how to yield (`setImmediate` or `afterMicrotasks`), or
    * undefined if the run is over.
    */
   #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {

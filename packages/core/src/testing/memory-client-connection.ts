@@ -199,8 +199,6 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #receive(frame: Uint8Array): void {
-    // Drop frames that arrive after this side has closed. This can happen even after `reset`, which
-    // does not discard the frames of a sender that had already closed.
     if (this.#isClosed) return;
     try {
       this.#handlers?.frame(frame);

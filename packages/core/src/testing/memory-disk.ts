@@ -198,8 +198,8 @@ export class MemoryDisk {
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Keep values at or below `decidedThrough`. Such a value was appended to repair a corrupt
-      // one, and losing it would bring back the corruption, which this class does not model.
+      // Keep a value whose slot was already marked as decided. It was appended to repair a corrupt
+      // value, and losing it would bring back the corruption, which this class does not model.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
@@ -254,8 +254,9 @@ export class MemoryDisk {
   }
 
   /**
-   * Returns whether a value may overwrite any corrupt value in `slot`. A decided value (no
-   * `ballot`) always may. A vote may replace only a corrupt vote with the same or a lower ballot.
+   * Returns whether a value may be stored in `slot`, which may be damaged. A decided value (no
+   * `ballot`) is always allowed. In a damaged slot, a vote may replace only a vote with the same or
+   * a lower ballot.
    */
   #canReplaceDamaged(slot: Slot, ballot: Ballot | undefined): boolean {
     const damagedBallot = this.damaged.get(slot);

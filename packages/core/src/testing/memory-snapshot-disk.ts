@@ -27,8 +27,8 @@ export interface SnapshotDiskEvents {
 }
 
 /**
- * The persistent state of an in-memory snapshot store, which outlives the stores opened on it. To
- * restart a replica, reuse its disk.
+ * Holds the data of an in-memory snapshot store, even after the store is closed. To restart a
+ * replica, reuse its disk.
  */
 export class MemorySnapshotDisk {
   readonly snapshots = new Map<Slot, MemorySnapshot>();
@@ -53,7 +53,7 @@ export class MemorySnapshotDisk {
   generation = 0;
   /** True once a store has been opened on this disk. */
   isUsed = false;
-  /** The number of snapshots that the replica is configured to retain. Set for use by checkers. */
+  /** The number of snapshots that the replica is configured to retain. Only checkers read it. */
   snapshotsMax = Infinity;
   /** How many snapshots beyond `snapshotsMax` may exist due to restarts and failed removals. */
   extraSnapshotsAllowed = 0;

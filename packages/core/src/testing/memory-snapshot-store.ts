@@ -243,7 +243,7 @@ class MemoryWriter implements SnapshotWriter {
     disk.bytesFree -= bytes;
   }
 
-  /** Applies injected faults to a commit. A commit needs space for a trailer, as a file would. */
+  /** Throws if a disk failure was injected, or if there is no space for the snapshot's trailer. */
   #checkCommit(snapshot: MemorySnapshot): void {
     const disk = this.#disk;
     if (disk.failure !== undefined && this.#isAlive()) {

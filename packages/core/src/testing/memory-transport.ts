@@ -25,9 +25,10 @@ import type { SimulatedLinks } from './simulated-links.ts';
 
 /**
  * Decides how a frame is delivered. Returns one delay in milliseconds per delivery: an empty array
- * drops the frame, and several delays duplicate it. The frame leaves the sender's queue after the
- * first delay in the array. If bandwidth is limited, the delays instead start once the frame has
- * been transmitted.
+ * drops the frame, and several delays duplicate it.
+ *
+ * With unlimited bandwidth, the delays start at once, and the frame stays in the sender's queue for
+ * the first delay. With limited bandwidth, they start once the frame has been transmitted.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,

@@ -1,7 +1,7 @@
 /** The types of objects that can be encoded: some built-in ones, and the classes a user lists. */
 import { InvalidOptionError } from '../errors/errors.ts';
 import { SnapshotMap } from './snapshot-map.ts';
-import { isOneToken, tags } from './tokens.ts';
+import { survivesMsgpack, tags } from './tokens.ts';
 
 /** Classes, keyed by the name under which their instances are stored. A name must never change. */
 export type Classes = Readonly<Record<string, abstract new (...args: never) => object>>;
@@ -65,9 +65,9 @@ export class ClassTable {
       if (typeof prototype !== 'object' || prototype === null)
         throw new InvalidOptionError(`classes.${name}`, `expected a class, got ${typeof listed}`);
       if (builtInTypes.has(prototype)) continue;
-      if (!isOneToken(name))
+      if (!survivesMsgpack(name))
         throw new InvalidOptionError(`classes.${name}`, 'the name is not well-formed text');
-      const problem = this.#types.has(prototype) ? 'is listed twice' : problemOf(prototype);
+      const problem = this.#types.has(prototype) ? 'is listed twice' : whyNotRestorable(prototype);
       if (problem !== undefined) throw new InvalidOptionError(`classes.${name}`, problem);
       this.#types.set(prototype, { tag: tags.instance, name });
       this.#prototypes.set(name, prototype);
@@ -127,7 +127,7 @@ function hasPrivateMembers(source: string): boolean {
 }
 
 /** Returns why a class's instances cannot be restored from their fields, or undefined. */
-export function problemOf(listed: object): string | undefined {
+export function whyNotRestorable(listed: object): string | undefined {
   let prototype: object | null = listed;
   for (; prototype !== null; prototype = Object.getPrototypeOf(prototype) as object | null) {
     const { name } = prototype.constructor ?? Object;

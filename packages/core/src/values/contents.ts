@@ -2,10 +2,10 @@
  * Makes a shallow copy of an object for encoding, and detects anything that encoding would lose.
  */
 import { isDeepStrictEqual, types } from 'node:util';
-import { type ClassTable, problemOf } from './class-table.ts';
+import { type ClassTable, whyNotRestorable } from './class-table.ts';
 import type { Key } from './key-order.ts';
 import type { MapView, ValueObserver } from './map-view.ts';
-import type { Memory } from './overlap-detector.ts';
+import type { MemoryRange } from './overlap-detector.ts';
 import { freezeForSave, isSnapshotMap, type SnapshotMap } from './snapshot-map.ts';
 import { tags, type Integrity } from './tokens.ts';
 
@@ -29,7 +29,7 @@ export class Contents {
   /** A view of a `SnapshotMap` that is being saved. The encoder reads it into `items` gradually. */
   view: MapView<Key, unknown> | undefined;
   /** For a binary value, the buffer and the range that it occupies. */
-  memory: Memory | undefined;
+  memory: MemoryRange | undefined;
 }
 
 export const propertyPath = (key: string): string =>
@@ -60,7 +60,7 @@ export function readContents(
   return contents;
 }
 
-/** Fills `contents`. Each `read…` function from here on returns the `problem`, if there is one. */
+/** Fills `contents`. Like its helpers, returns the `problem`, or undefined on success. */
 function read(
   object: object,
   contents: Contents,
@@ -76,7 +76,7 @@ function read(
   contents.tag = tag;
   contents.name = name;
   if (isState && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
-  // The tags from `object` upward are for plain objects and instances of user-defined classes.
+  // A plain object, or an instance of a user-defined class. These have the highest tags.
   if (tag >= tags.object) return readProperties(object, contents, isState);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
@@ -99,7 +99,7 @@ function unsupportedTypeProblem(prototype: object): string {
   const name = constructor.name || 'an anonymous class';
   if (Object.hasOwn(prototype, Symbol.toStringTag) && name === 'SnapshotMap')
     return ' is a SnapshotMap of another copy of @rsl/core; run "npm dedupe"';
-  return problemOf(prototype) === undefined
+  return whyNotRestorable(prototype) === undefined
     ? ` is an instance of ${name}; add that class to \`classes\``
     : ` is an instance of ${name}, which cannot be encoded; use plain data instead`;
 }
@@ -161,8 +161,8 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 
 /**
  * The maximum length of an array whose properties are inspected one by one. Inspection is slow, so
- * a longer array is instead compared with its `slice()`, which drops any extra properties. The
- * comparison misses only problems caused by `Object.defineProperty`.
+ * a longer array is instead compared with its `slice()`, which drops any extra properties. That
+ * check does not detect getters, or hidden or read-only properties.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */

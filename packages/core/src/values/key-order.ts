@@ -35,12 +35,11 @@ function mix(bits: number): number {
 /** An array position below this limit can be packed into one double together with a hash. */
 const positionsMax = 2 ** (53 - hashBits);
 
-/** Returns the indexes of `keys`, sorted by hash and then by key. The keys must be distinct. */
+/** Returns the positions in `keys`, sorted by hash and then by key. The keys must be distinct. */
 export function sortedPositions(keys: readonly Key[]): number[] {
   const compare = (a: number, b: number): number => compareKeys(keys[a] as Key, keys[b] as Key);
   if (keys.length < 2 || keys.length > positionsMax) return [...keys.keys()].sort(compare);
-  // Pack each hash and position into one number. The sort blocks the event loop, and sorting
-  // numbers is 10x faster than sorting keys.
+  // Pack each hash and position into one number, because numbers sort 10x faster than keys.
   const packed = new Float64Array(keys.length);
   for (let i = 0; i < keys.length; i += 1) packed[i] = hashOf(keys[i] as Key) * positionsMax + i;
   packed.sort();

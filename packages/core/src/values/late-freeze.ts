@@ -28,8 +28,8 @@ export function checkFreeze(lastChangeStamp: number): void {
 }
 
 /**
- * Assigns a number to a new save. Returns a wrapper for `next` that marks the save as running
- * during each call.
+ * Assigns a number to a new save. `next` requests the save's next chunk. Returns a wrapper for
+ * `next` that marks the save as running during each call.
  */
 export function withFreezeCheck<T>(next: () => T): () => T {
   latestSaveNumber += 1;

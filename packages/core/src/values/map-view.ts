@@ -23,7 +23,7 @@ export interface ValueObserver {
 export interface ViewHooks {
   /** Present if the view is used to save a state machine created by `defineMachine`. */
   readonly observer: ValueObserver | undefined;
-  /** Called before the iterator hands out `value`. */
+  /** Called before the view's iterator yields `value`, so that the map can notify its observers. */
   readonly onRead: (value: unknown) => void;
   readonly onClosed: () => void;
 }

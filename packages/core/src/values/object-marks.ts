@@ -18,7 +18,7 @@ const ReturnsArgument = function (object: object) {
 
 function createField() {
   return class Field extends ReturnsArgument {
-    /** Added to each stored mark. A value below `base` is stale, left by a released instance. */
+    /** Added to each stored mark. Lower values are stale, left by a released `ObjectMarks`. */
     static base = 0;
     #value = 0;
 

@@ -5,7 +5,7 @@ import { ObjectMarks } from './object-marks.ts';
  * The location of a binary value. It is recorded when the value is read, because a command handler
  * may detach the buffer afterwards.
  */
-export interface Memory {
+export interface MemoryRange {
   readonly buffer: object;
   readonly bufferBytes: number;
   readonly start: number;
@@ -13,15 +13,17 @@ export interface Memory {
 }
 
 export class OverlapDetector {
-  /** The first range added. Usually it is the only one, so tracking starts with the second. */
-  #first: Memory | undefined;
+  /**
+   * The first range added. It is usually the only one, so it is indexed only if another follows.
+   */
+  #first: MemoryRange | undefined;
   /** For each buffer, its index in `#used`. */
   #indexes: ObjectMarks | undefined;
   /** The used bytes of each buffer: a single range or, once there are several, a flag per byte. */
-  readonly #used: (Memory | Uint8Array)[] = [];
+  readonly #used: (MemoryRange | Uint8Array)[] = [];
 
   /** Records `memory` as used. Returns false if it overlaps memory that was added earlier. */
-  add(memory: Memory): boolean {
+  add(memory: MemoryRange): boolean {
     if (this.#first === undefined) {
       this.#first = memory;
       return true;
@@ -44,7 +46,7 @@ export class OverlapDetector {
   }
 
   #flagsAt(index: number): Uint8Array {
-    const used = this.#used[index] as Memory | Uint8Array;
+    const used = this.#used[index] as MemoryRange | Uint8Array;
     if (used instanceof Uint8Array) return used;
     const flags = new Uint8Array(used.bufferBytes).fill(1, used.start, used.start + used.length);
     this.#used[index] = flags;

@@ -26,8 +26,8 @@ import type { ObjectSource } from './value-writer.ts';
 /** Each known object has an integer *mark*. This mark means "stored after the save began". */
 const newMark = 0;
 /**
- * An odd mark encodes an index into `#captured`. An even mark encodes the number under which the
- * object was written.
+ * An odd mark encodes an index into `#captured`. An even mark encodes a written object's serial
+ * number, which the writer uses for later references to that object.
  */
 const capturedMark = (index: number): number => 2 * index + 1;
 const writtenMark = (number: number): number => 2 * number + 2;
@@ -67,19 +67,19 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     }
   }
 
-  /** Returns the number under which `object` was written, or undefined if it is not written yet. */
+  /** Returns the serial number of `object`, or undefined if it is not written yet. */
   numberOf(object: object): number | undefined {
     const mark = this.#marks.get(object) ?? newMark;
     return mark === newMark || mark % 2 === 1 ? undefined : mark / 2 - 1;
   }
 
-  /** Marks `object` as written under `number`, and returns its contents as of the save's start. */
+  /** Marks `object` as written, and returns its contents as of the save's start. */
   take(object: object, number: number): Contents {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // The object was not captured, so read it now. Usually it has no mark at all. It has `newMark`
-    // if a handler stored a constant that the state already contained when the save began.
+    // The object was not captured, so read it now. Usually it has no mark. But an old object can be
+    // marked as new: a handler may store a shared constant that is already elsewhere in the state.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;

@@ -48,8 +48,8 @@ export let isSnapshotMap: (object: object) => boolean;
 /**
  * A map for large replicated state. No call stalls to rehash all entries, and the size is limited
  * only by memory. With `defineMachine`, use it in the state like a `Map`: the library saves it
- * gradually, and values may be changed in place. A state machine that implements `save()` itself
- * calls `freeze`.
+ * gradually, and values may be changed in place. If you implement `save()` yourself, call `freeze`
+ * to get a point-in-time view.
  *
  * It differs from a `Map` in two ways. Keys must be strings or numbers. Iteration is in order of
  * the keys' hashes, so equal maps iterate identically regardless of their history.
@@ -81,7 +81,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     isSnapshotMap = (object) => #size in object;
   }
 
-  /** Creates a map with these entries. Throws like `set`. */
+  /** Creates a map with these entries. Throws RSL_UNSUPPORTED_VALUE for an invalid key. */
   constructor(entries?: Iterable<readonly [K, V]> | null) {
     for (const [key, value] of entries ?? []) this.set(key, value);
   }
@@ -244,7 +244,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     return this.#directory[hash >>> (hashBits - this.#depth)] as Shard<K, V>;
   }
 
-  /** Replaces the shard of `hash` with two. Open views retain the original, unchanged. */
+  /** Splits the shard that contains `hash`. Open views retain the original, unchanged. */
   #split({ depth, entries }: Shard<K, V>, hash: number): void {
     if (depth === this.#depth) {
       // Skip the split if the directory would have more entries than the map. Keys chosen to

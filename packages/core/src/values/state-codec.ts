@@ -34,7 +34,7 @@ export interface VersionedState {
 }
 
 /**
- * Yields the encoded state, as of the first call of `next`. Within a part, yields an empty chunk
+ * Yields the state, encoded as it was when iteration began. Within a part, yields an empty chunk
  * after each `stepWeight` of work, so that the caller can pause. `stepWeight` does not affect the
  * bytes. Throws RSL_UNSUPPORTED_VALUE on reaching a value that cannot be restored exactly.
  */
@@ -50,8 +50,9 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Make `source` copy the unwritten items now, because commands may change them during the
-      // `yield`. Only values inside a `SnapshotMap` can be copied later, when a command reads them.
+      // Commands may change the unwritten items during the `yield`, so copy those items now, which
+      // is what `onRead` does. The values in a `SnapshotMap` are not copied until a command reads
+      // them.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;

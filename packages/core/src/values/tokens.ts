@@ -5,8 +5,9 @@
  *
  * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value
  * starts with `null` and a tag, followed by the tokens listed below. Objects are numbered in order
- * of appearance, as are property and class names. In a saved state, a repeated name is written as
- * its number. Replicas compare these bytes, so the encoding of a value must never change.
+ * of appearance, and a repeated object is written as its number. A saved state does the same for
+ * property and class names. Replicas compare these bytes, so the encoding of a value must never
+ * change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
@@ -16,7 +17,7 @@ export const tags = {
   null: 0,
   undefined: 1,
   negativeZero: 2,
-  nan: 3, // The bits of a NaN differ between processors.
+  nan: 3, // Not packed as a float, because its bits differ between processors.
   bigint: 4, // Hexadecimal digits, with a sign.
   utf16: 5, // The code units of a string that UTF-8 would change.
   hole: 6, // A missing element of a sparse array.
@@ -40,11 +41,11 @@ export type Integrity = 0 | 1 | 2 | 3;
 const byteOrderMark = 0xfeff;
 
 /**
- * True if msgpackr preserves the string, which must have no lone surrogate and no leading byte
- * order mark. UTF-8 cannot encode lone surrogates. TextDecoder, which msgpackr uses for long
- * strings, drops the mark.
+ * True if msgpackr preserves the string exactly. It loses lone surrogates, which UTF-8 cannot
+ * encode. It can also lose a leading byte order mark, because it decodes long strings with
+ * TextDecoder.
  */
-export const isOneToken = (text: string): boolean =>
+export const survivesMsgpack = (text: string): boolean =>
   // Node 20 has `isWellFormed`, but the ES2023 types do not.
   (text as unknown as { isWellFormed(): boolean }).isWellFormed() &&
   (text === '' || text.charCodeAt(0) !== byteOrderMark);
@@ -74,10 +75,7 @@ function viewOfOutput({ buffer, byteOffset, end, start }: PackBuffer): Uint8Arra
 /** Packs `tokens`. Returns a view into msgpackr's buffer, which later calls do not overwrite. */
 export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutput(pack(tokens));
 
-/**
- * Reusable arrays for outputs of 0 to 32 bytes. They avoid creating a view, which takes as long as
- * packing a number.
- */
+/** Reusable arrays for outputs of 0 to 32 bytes. They avoid the cost of creating a view. */
 const smallOutputs = Array.from({ length: 33 }, (_, length) => new Uint8Array(length));
 
 /** Like `packTokens`, but the bytes are valid only until the next call. */

@@ -72,7 +72,7 @@ export function readValue(
   depthMax?: number,
 ): unknown {
   const first = tokens[position];
-  // Fast path: a single scalar token is its own value. NaN is valid only in its tagged form.
+  // Fast path: a single scalar token is its own value. A bare NaN is not a valid token.
   if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
     return first;
   const flatObject = readFlatObject(tokens, position);

@@ -1,7 +1,9 @@
 /**
  * Rebuilds a value from an untrusted list of scalar *tokens*, which may arrive in several parts.
- * See tokens.ts for the format. The code relies on the order of the tags: containers start at
- * `tags.array`, those with keys at `tags.map`, and those with named properties at `tags.object`.
+ * See tokens.ts for the format. The code relies on the order of the type tags:
+ * - `tag >= tags.array`: a container.
+ * - `tag >= tags.map`: a container with keys.
+ * - `tag >= tags.object`: a container whose keys are property names.
  */
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
@@ -50,7 +52,7 @@ export class ValueReader {
     if (this.#names.length > 0) this.#names = [];
     while (this.#position < tokens.length) {
       const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
-      // Keys and values alternate, so an even count means that a property name comes next.
+      // Keys and values alternate, so a property name comes next if `remaining` is even.
       if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
         parent.key = this.#nameOf(this.#readItem());
         parent.remaining -= 1;

@@ -4,8 +4,8 @@
  */
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
-import { type Memory, OverlapDetector } from './overlap-detector.ts';
-import { isOneToken, tags } from './tokens.ts';
+import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
+import { survivesMsgpack, tags } from './tokens.ts';
 
 /**
  * Supplies the contents of objects, and remembers which objects have been written. Objects are
@@ -32,7 +32,7 @@ interface Frame {
  * length.
  */
 const itemWeight = 8;
-/** The weight of an object, excluding its items. Writing it takes as long as several items. */
+/** The weight of an object, excluding its items. An object takes longer to write than an item. */
 const objectWeight = 32;
 
 export class ValueWriter {
@@ -150,8 +150,8 @@ export class ValueWriter {
 
   #writeBinary({ items, memory, name }: Contents): void {
     this.tokens.push(name, items[0]);
-    this.weight += (memory as Memory).length;
-    if (!(this.#overlaps ??= new OverlapDetector()).add(memory as Memory))
+    this.weight += (memory as MemoryRange).length;
+    if (!(this.#overlaps ??= new OverlapDetector()).add(memory as MemoryRange))
       this.#fail(' shares memory with another value; use a copy');
   }
 
@@ -167,7 +167,7 @@ export class ValueWriter {
 /** Appends the tokens of a primitive value. Returns false for any other value. */
 export function writePrimitive(tokens: unknown[], value: unknown): boolean {
   if (typeof value === 'string') {
-    if (isOneToken(value)) tokens.push(value);
+    if (survivesMsgpack(value)) tokens.push(value);
     else tokens.push(null, tags.utf16, new Uint8Array(Buffer.from(value, 'utf16le')));
   } else if (typeof value === 'number') {
     if (Number.isNaN(value)) tokens.push(null, tags.nan);

@@ -35,7 +35,7 @@ export interface ApplicationProxyOptions {
   readonly runId: number;
   /** The ring buffer that carries commands, reads and execution progress from the application. */
   readonly inputRing: RingReader;
-  /** A shared flow control counter: the bytes of commands that the protocol took or dropped. */
+  /** A counter of the bytes removed from `commands`. The application reads it for flow control. */
   readonly releasedBytes: SharedArrayBuffer;
   /** Returns the object that sends decided slots to the state machine. */
   readonly slotFeed: () => SlotFeed;
@@ -54,7 +54,7 @@ export interface ApplicationProxyOptions {
 
 export class ApplicationProxy implements Application {
   readonly #options: ApplicationProxyOptions;
-  /** Encoded commands, in runs called *segments*, that are waiting to be proposed. */
+  /** The encoded commands that are waiting to be proposed, grouped into *segments*. */
   readonly commands: StagedSegments;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,

@@ -35,8 +35,8 @@ export class CommandFeed {
   readonly #commandsMax: number;
   readonly #bytesMax: number;
   /**
-   * The last executed slot reported to the engine. It starts as undefined if the state was
-   * restored, so that the first `pump` reports the restored state's progress.
+   * The last executed slot reported to the engine. After a restore it starts as undefined, which
+   * forces the first `pump` to send a report.
    */
   #reportedThrough: Slot | undefined;
   #checksumsSentThrough: Slot = 0;

@@ -86,7 +86,7 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return index === lastDivergenceIndex;
       case 'alarms':
         return index === lastAlarmsIndex;
-      case 'following': // Can be frequent: it is emitted whenever the leader's cookie changes.
+      case 'following':
         return index === lastFollowingIndex && index >= lastEndIndex;
       case 'configuration':
         return true;

@@ -71,8 +71,8 @@ export class EngineProxy implements Engine {
   readonly #stopTicks: () => void;
   #lastCallId = 0;
   /**
-   * The number of metrics resets requested. Metrics are stale until the engine reports the same
-   * number.
+   * How many times the engine was asked to reset its metrics. They are stale until the engine
+   * reports the same count.
    */
   #resetCount = 0;
   #isWakeScheduled = false;

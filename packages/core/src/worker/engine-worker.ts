@@ -169,7 +169,7 @@ export class EngineWorker {
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
-        // Take a snapshot only for its side effect: `true` resets the metrics.
+        // Passing `true` resets the metrics. The result is not needed.
         this.#instrumentation.metrics.snapshot({}, true);
         return;
       case 'close':

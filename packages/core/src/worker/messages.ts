@@ -84,8 +84,8 @@ export type WorkerResponse =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
   /**
-   * The log is corrupt. The engine needs the slot of the latest snapshot to continue opening the
-   * log, and waits for `snapshot-slot`.
+   * The log is corrupt, but may still open if a snapshot includes the damaged slots. The engine
+   * asks for the slot of the latest snapshot, and waits for `snapshot-slot`.
    */
   | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
   /** The log and transport are open, and the engine is waiting for `begin`. */
@@ -121,7 +121,7 @@ export type WorkerRequest =
   | { readonly kind: 'wake' }
   /** Answers `find-snapshot-slot`. */
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
-  /** The state is restored through `executedThrough`, so the engine may send the later slots. */
+  /** The application is ready, so the engine may send the slots after `executedThrough`. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
   /**
    * Sent before `begin` with the last slot that the restored state includes. That slot can be above

@@ -1,7 +1,7 @@
 /**
  * A single-producer, single-consumer ring of records in shared memory.
  *
- * The memory holds four control words, then a buffer whose size is a power of two. `head` and
+ * The memory holds the control words, then a buffer whose size is a power of two. `head` and
  * `tail` count bytes modulo 2^32. A record is a length, a kind, and a payload padded to a multiple
  * of eight bytes. Records never wrap, so they can be read in place; large ones are split into
  * fragments. Only the reader advances `head`, and only the writer advances `tail`. Each does so
@@ -76,9 +76,9 @@ export class RingWriter extends Ring {
   }
 
   /**
-   * Writes a record, or returns false if the ring is full. An oversized record is accepted and
-   * copied, and `flush` writes it in fragments as space allows. No other record is accepted until
-   * the last fragment is written.
+   * Writes a record, or returns false if the ring is full. A record larger than half the ring is
+   * accepted and copied, and `flush` writes it in fragments as space allows. No other record is
+   * accepted until the last fragment is written.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
     requires(

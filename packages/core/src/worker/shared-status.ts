@@ -1,5 +1,5 @@
 /**
- * The protocol's worker thread publishes the replica's latest status and leader in shared memory.
+ * The engine's worker thread publishes the replica's latest status and leader in shared memory.
  * Each update overwrites the last, so nothing piles up while the reading thread is blocked.
  */
 import { deserialize, serialize } from 'node:v8';
@@ -48,8 +48,8 @@ const controlBytes = 32;
 const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
 /**
- * The space for one member's status. A member has up to 16 addresses, each with a name and a value
- * of up to 1,024 two-byte characters.
+ * The space for one member's status, sized for its address map: 16 entries, each with a key and a
+ * value of up to 1,024 two-byte characters.
  */
 const memberBytesMax = 64 * KiB;
 const membersAllocatedMax = 256;

@@ -65,8 +65,8 @@ export class StagedSegments implements CommandSource {
   }
 
   /**
-   * Drops the segments of lower ballots. The requeuing happens on the application thread, which
-   * still has their commands.
+   * Only drops the segments of lower ballots. The application thread still has their commands, and
+   * requeues them itself.
    */
   requeueFromOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);

@@ -1,6 +1,7 @@
 /**
  * Starts a replica whose engine (protocol, log and transport) runs on a worker thread. The state
- * machine stays on this thread, as does one half of each layer (a plug-in, such as snapshots).
+ * machine stays on this thread. Each layer (a plug-in, such as snapshots) has a part on each
+ * thread.
  */
 import type { ReplicaOptions } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -91,7 +92,7 @@ function createEngineData<C, R>(
   const { limits } = resolved;
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Allocate twice the limit on queued commands, to leave room for progress reports and reads.
+    // Twice the limit on queued commands, to leave room for reads and reports of executed slots.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.

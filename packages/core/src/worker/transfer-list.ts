@@ -2,8 +2,8 @@
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
 /**
- * If `message` is for a layer (a plug-in) and its `bytes` field spans a whole ArrayBuffer, returns
- * that buffer. Otherwise returns an empty list.
+ * Returns the ArrayBuffer of the `bytes` in a request to or response from a layer (protocol
+ * plug-in). Returns an empty list for other messages, or if `bytes` is only part of its buffer.
  */
 export function transferListOf(message: WorkerRequest | WorkerResponse): ArrayBuffer[] {
   const { bytes } = layerPayloadOf(message) as { readonly bytes?: unknown };

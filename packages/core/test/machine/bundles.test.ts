@@ -2,7 +2,7 @@
 import { ApplicationError, defineMachine } from '@rsl/core';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
-import { singleCallsPerTick } from '../../src/machine/bundles/call-bundler.ts';
+import { singleCallsPerBurst } from '../../src/machine/bundles/call-bundler.ts';
 import { readTokenLists, TokenListWriter } from '../../src/machine/bundles/token-lists.ts';
 import { packTokens } from '../../src/values/tokens.ts';
 import { clusterMode, until } from '../cluster.ts';
@@ -249,8 +249,8 @@ test.each(['result', 'error'])('a different %s beside a failed call is detected'
       state: () => ({}),
       commands: {
         run(_state, n: number) {
-          const isLast = n === singleCallsPerTick + 1;
-          if (n === singleCallsPerTick || (isLast && kind === 'error'))
+          const isLast = n === singleCallsPerBurst + 1;
+          if (n === singleCallsPerBurst || (isLast && kind === 'error'))
             throw new ApplicationError(isLast && isOdd ? 'odd' : 'no', 'refused');
           return isLast && isOdd;
         },
@@ -263,7 +263,7 @@ test.each(['result', 'error'])('a different %s beside a failed call is detected'
   const commands = group.commands();
   // Results are compared in a sample of the slots, which is one in nine for these.
   for (let round = 0; round < 100; round += 1)
-    await Promise.allSettled(times(singleCallsPerTick + 2, (n) => commands.run(n)));
+    await Promise.allSettled(times(singleCallsPerBurst + 2, (n) => commands.run(n)));
   await until('replica 3 to stop', () => replica.status().state === 'stopped');
   expect(replica.status().reason?.code).toBe('RSL_DIVERGED');
 });

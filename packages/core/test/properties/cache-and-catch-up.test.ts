@@ -31,7 +31,7 @@ test(
         const totalBytes = () => entries.reduce((sum, { text }) => sum + text.length + 1, 0);
         for (const { length, skip } of sequence) {
           if (length < 0) {
-            cache.skipTo(next + skip);
+            cache.skipThrough(next + skip);
             next += skip + 1;
             entries = [];
           } else {

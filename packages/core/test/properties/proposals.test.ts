@@ -110,7 +110,7 @@ class QueueTester {
   }
 
   close(): void {
-    this.#proposals.failAll(undefined);
+    this.#proposals.onReplicaStopped(undefined);
     for (const c of this.#commands) this.#settle(c, abortOutcomeOf(c));
     this.#compare();
   }

@@ -143,12 +143,14 @@ export function readIdentity(
     throw new StorageError('RSL_WRONG_STORE', `${directory} has ${field} ${values}; ${advice}`);
   };
   check('format', formatVersion, 'open it with the version of @rsl/log-file that wrote it');
+  // `successor` is set if disaster recovery has replaced this log's group with a new one.
   if (identity.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
   check('group', group, 'give each replica its own directory');
   check('replica', self, 'give each replica its own directory');
   return identity;
 }
 
+/** `store` is the log's random ID, and `formerly` lists its earlier IDs. */
 export const createIdentity = (
   { group, self }: OpenContext,
   store: StoreId,

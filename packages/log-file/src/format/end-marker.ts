@@ -32,7 +32,7 @@ export type RecordsByOwner = ReadonlyMap<number, readonly FileRecord[]>;
 export interface EndMarker {
   /** The log's random ID. */
   readonly store: StoreId;
-  /** The log was durable through the write group (atomic append) with this number. */
+  /** The sequence number of the last write group (atomic append) that is known to be durable. */
   readonly position: number;
   readonly firstSlot: Slot;
   /** The number of the oldest segment in use. Older segments hold only slots below `firstSlot`. */
@@ -44,6 +44,7 @@ export interface EndMarker {
 export interface StoredEndMarker extends EndMarker {
   /** Identifies the file that the marker was written to. */
   readonly fileId: FileId;
+  /** Whether the file that was read is a copy of the file that `fileId` identifies. */
   readonly copied: CopyStatus;
 }
 
@@ -51,8 +52,9 @@ export const endMarkerFiles = (directory: string): readonly string[] =>
   ['end.0', 'end.1'].map((name) => path.join(directory, name));
 
 /**
- * Returns one replica's records for the marker. Omits `decided-through`: if a slot's decided value
- * were lost with the tail, `decided-through` could mark an older, surviving vote as decided.
+ * Returns one replica's records for the marker, except `decided-through`. If the log lost a slot's
+ * decided value but kept an older vote for that slot, restoring `decided-through` could make the
+ * older vote look decided.
  */
 export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
   ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),

@@ -18,8 +18,8 @@
  *   52 u32 offset in the segment       the write group to its total length.
  *   56 u64 0
  *
- * A `start` record, which logs a start of the replica, stores its nonce at offset 4 and the number
- * of starts in the slot field. A `lease` record stores its duration in the slot field.
+ * Two kinds reuse header fields. A `start` record, written when the replica starts, has a random
+ * nonce at offset 4 and a count of starts in `slot`. A `lease` record has its duration in `slot`.
  *
  * The header's checksum is seeded per segment and covers the offset, so it detects misdirected
  * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
@@ -75,7 +75,7 @@ export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
 
-/** True for the kinds of `LogRecord`; false for the internal kinds, `owner` to `lost-tail`. */
+/** False for the kinds that are internal to this package: `owner` through `lost-tail`. */
 export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
 
 export interface WriteGroupFields {

@@ -29,7 +29,10 @@ export interface SegmentHeader {
    * Seeds the checksums, so that a client cannot craft a value that looks like a valid write group.
    */
   readonly salt: number;
-  /** The size limit for a disk write that contains several write groups. */
+  /**
+   * The size limit for a disk write that contains several write groups. Recovery uses it to decide
+   * how far to erase after the last valid group.
+   */
   readonly writeBytesMax: number;
   readonly size: number; // The size of the file in bytes.
   readonly firstGroupNumber: number; // Write groups are numbered consecutively across segments.
@@ -89,7 +92,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
   };
 }
 
-/** Returns the initial value for the header checksum of every write group in the segment. */
+/** Returns the seed for the checksum in each write group's header. */
 export function checksumSeedOf({ store, salt, sequence }: SegmentHeader): number {
   const { bytes, view } = byteViewOf(new Uint8Array(16));
   bytes.set(Buffer.from(store, 'hex'), 0);

@@ -25,7 +25,7 @@ import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
 
-/** A listing can miss a segment file that is being renamed, so a listing with a gap is retried. */
+/** A segment file can be missed while it is being renamed, so a listing with a gap is retried. */
 const listAttemptsMax = 5;
 
 const optionNames: OptionNames<InspectLogOptions> = { visit: true, onProgress: true };
@@ -52,8 +52,8 @@ export async function inspectLog(
     const marker = newestEndMarker(readEndMarkers(directory));
     const listing = listLog(directory);
     const identity = inspectIdentity(directory, listing, damage);
-    const isUnfinished = !listing.hasIdentity && isPartlyCreated(directory, listing);
-    if (!listing.hasIdentity && !isUnfinished) {
+    const isCreationUnfinished = !listing.hasIdentity && isPartlyCreated(directory, listing);
+    if (!listing.hasIdentity && !isCreationUnfinished) {
       damage.add(identityFile(directory), 0, 'the identity file is missing');
     }
     if (listing.segments.length === 0) {

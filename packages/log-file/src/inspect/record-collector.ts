@@ -48,7 +48,7 @@ export class RecordCollector {
   readonly #identity: StoreIdentity | undefined;
   /** Segment files with lower numbers are obsolete, according to the last write group read. */
   oldestNeededSegment = 1;
-  /** The number of the last write group with new records. */
+  /** The number of the last write group that added records to the log. */
   position = 0;
 
   constructor(
@@ -68,7 +68,7 @@ export class RecordCollector {
     return isSharedIdentity(this.#identity);
   }
 
-  /** Applies the store ID (the log's random identity) from a segment's header. */
+  /** In an unshared log, records the segment's store ID (the log's random ID) in the summary. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.applyStoreId(store);

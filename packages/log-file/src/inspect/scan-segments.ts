@@ -31,8 +31,9 @@ export interface SegmentScanResult {
   readonly segments: readonly InspectedSegment[];
   readonly stores: readonly InspectedStore[];
   readonly tail: LogTail | undefined;
+  /** True for a log that several replicas can share. */
   readonly isShared: boolean;
-  /** The number of the last write group (atomic append) with new records. */
+  /** The number of the last write group (atomic append) that added records to the log. */
   readonly position: number;
 }
 
@@ -56,6 +57,7 @@ interface SegmentFile {
   readonly sequence: number;
   readonly file: string;
   readonly bytes: number;
+  /** Whether the file is a copy, judging by the file ID in its header. */
   readonly copied: CopyStatus;
   /** Undefined if the header is unreadable or belongs to another segment. */
   readonly segment: Segment | undefined;
@@ -147,7 +149,7 @@ class ScanPass {
     // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
     const segment =
-      mismatch?.isReadable === false ? undefined : new Segment(file, { ...header, size });
+      mismatch?.isOnlySizeWrong === false ? undefined : new Segment(file, { ...header, size });
     // Inspection does not need the segment's index of slots.
     if (segment !== undefined) segment.table = undefined;
     return [{ sequence, file, bytes, copied, segment }];

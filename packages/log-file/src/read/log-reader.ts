@@ -110,7 +110,7 @@ export class LogReader {
       await loading;
     }
     const { table } = segment;
-    this.#state.touch(segment);
+    this.#state.markRecentlyUsed(segment);
     return table;
   }
 }
@@ -126,6 +126,7 @@ async function loadSlotTable(segment: Segment): Promise<void> {
     const { firstGroupNumber } = segment.header;
     const visit: WriteGroupVisitor = (memory, offset, header, corruptOffsets) =>
       forEachValue(memory, offset, header, corruptOffsets, (value) => table.add(value));
+    // Start after the segment's header, which fills the first block.
     const scan = await reader.scan(blockBytes, firstGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {

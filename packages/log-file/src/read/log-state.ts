@@ -1,7 +1,8 @@
 /**
  * The in-memory state of a single replica's log, whose files are called segments. Recovery builds
- * the state, and each write group (the records of one atomic append) updates it once durable. The
- * *store ID* is the log's random identity. A log that gets a new store ID becomes a new acceptor.
+ * the state. It is then updated whenever a write group (the records of one atomic append) becomes
+ * durable. The *store ID* is the log's random identity. A log that gets a new store ID becomes a
+ * new acceptor.
  */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
 import { MetadataRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
@@ -52,11 +53,11 @@ export class LogState extends SegmentCatalog {
       this.#discardAcceptorState();
     super.add(segment);
     this.firstSlot = Math.max(this.firstSlot, (segment.header.discardedThrough ?? 0) + 1);
-    this.touch(segment);
+    this.markRecentlyUsed(segment);
   }
 
   /** Marks the segment's slot table as recently used, and evicts another if too many are cached. */
-  touch(segment: Segment): void {
+  markRecentlyUsed(segment: Segment): void {
     const index = this.#cachedSegments.indexOf(segment);
     if (index >= 0) this.#cachedSegments.splice(index, 1);
     this.#cachedSegments.push(segment);
@@ -115,8 +116,8 @@ export class LogState extends SegmentCatalog {
   }
 
   /**
-   * Returns the metadata records to rewrite after the end of the log was lost. `marker` holds a
-   * copy of the metadata, which is stored apart from the log.
+   * Returns the metadata records to rewrite after the end of the log was lost. `marker` is stored
+   * apart from the log, and holds a copy of the metadata.
    */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     // If the store ID has changed since the marker was written, drop the marker's promise and its
@@ -128,7 +129,7 @@ export class LogState extends SegmentCatalog {
     return new Map([[0, [...restored, ...surviving]]]);
   }
 
-  /** Returns nothing. A truncation needs no record, as every write group header has `firstSlot`. */
+  /** A truncation needs no records of its own, as every write group header holds `firstSlot`. */
   buildTruncationGroup(): undefined {
     return undefined;
   }

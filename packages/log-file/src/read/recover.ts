@@ -33,8 +33,8 @@ export interface SegmentRecoveryResult {
   /** False if the log ends in a sync marker: an empty write group written after an fsync. */
   readonly isSyncMarkerNeeded: boolean;
   /**
-   * The segments whose files appear to be copies. Excludes those written under a former store ID
-   * (the log's identity as an acceptor).
+   * The segments whose files appear to be copies, for example from a backup. Includes only segments
+   * with the current store ID (the log's identity as an acceptor).
    */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
   /** True if the log has lost its tail. The caller must then repair the log. */
@@ -48,7 +48,7 @@ interface LastWriteGroup {
   syncedOffset: number;
   oldestNeededSegment: number;
   needsSyncMarker: boolean;
-  /** True if a later write group recorded a truncation, but has been lost. */
+  /** True if the log was truncated after this write group, and the record of that was lost. */
   isTruncationLost: boolean;
 }
 
@@ -115,10 +115,11 @@ function openSegment(
   const segment = new Segment(file, header);
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
-  const status = compareFileIds(header.fileId, fileId);
+  const copyStatus = compareFileIds(header.fileId, fileId);
   // A log that was copied must get a new store ID. If the segment has an older ID, the log has
   // already received a new one, so do not report the segment.
-  if (status !== 'no' && header.store === identity.store) copiedSegments.set(segment, status);
+  if (copyStatus !== 'no' && header.store === identity.store)
+    copiedSegments.set(segment, copyStatus);
   return segment;
 }
 
@@ -127,7 +128,7 @@ export interface SegmentMismatch {
   readonly offset: number;
   readonly problem: string;
   /** True if only the file size is wrong, so that the contents can still be inspected. */
-  readonly isReadable: boolean;
+  readonly isOnlySizeWrong: boolean;
 }
 
 /**
@@ -143,22 +144,22 @@ export function findSegmentMismatch(
   const { store, formerly } = identity ?? { store: header.store, formerly: [] };
   if (header.store !== store && !formerly.includes(header.store)) {
     const problem = `the segment belongs to store ${header.store}, not ${store}`;
-    return { offset: 16, problem, isReadable: false };
+    return { offset: 16, problem, isOnlySizeWrong: false };
   }
   if (header.sequence !== sequence) {
     const problem = `the file name does not match its sequence number, ${header.sequence}`;
-    return { offset: 12, problem, isReadable: false };
+    return { offset: 12, problem, isOnlySizeWrong: false };
   }
   if (header.size !== size || size % blockBytes !== 0) {
     const problem = `expected a file of ${header.size} bytes, got ${size}`;
-    return { offset: 32, problem, isReadable: true };
+    return { offset: 32, problem, isOnlySizeWrong: true };
   }
   return undefined;
 }
 
 /**
- * Stores each file's current ID (device, inode and birth time) in its header, so that moved files
- * are not mistaken for copies.
+ * Marks the files as originals rather than copies, for the `moved` option. Stores each file's
+ * current ID (device, inode and birth time) in its header.
  */
 export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
@@ -225,8 +226,8 @@ async function readSegment(
     else {
       await checkTailIsTorn(segment, scan, reader);
       // Check that no segment is missing from the start of the log. The last write group records
-      // the oldest segment that must exist. However, a later truncation may have deleted that
-      // segment, and its record may be in a lost tail. The end marker shows whether that happened.
+      // the oldest segment that must exist. However, if the tail was lost, it may have held a
+      // truncation that deleted that segment. The end marker shows whether that happened.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)

@@ -1,6 +1,6 @@
 /**
- * Replays the log of a single replica record by record, without loading it all into memory. The log
- * consists of segment files, which contain write groups (atomic appends) of records.
+ * Replays a log record by record, without loading it all into memory. The log consists of segment
+ * files, which contain write groups (atomic appends) of records.
  */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage';
@@ -16,7 +16,7 @@ export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
-  const corruptCountBefore = state.lost.size;
+  const lostCountBefore = state.lost.size;
   const tracker = trackBallots(visit);
   for (const [i, segment] of [...state.segments].entries()) {
     // A background write may extend the segment, so read only up to its current durable end.
@@ -39,8 +39,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       await reader.close();
     }
   }
-  // If the replay found corrupt ("lost") values, look for intact copies elsewhere in the log.
-  if (state.lost.size > corruptCountBefore) await findIntactCopies(state);
+  // If the replay marked more values as lost, look for intact copies elsewhere in the log.
+  if (state.lost.size > lostCountBefore) await findIntactCopies(state);
   // Replay the log's highest promise, unless a replayed record already had that ballot.
   tracker.finish(state.promise);
 }

@@ -1,7 +1,7 @@
 /**
- * Lists a log's files (*segments*). Unshared and shared logs both extend this class with their own
- * in-memory state. A segment consists of *write groups*. Each write group holds the records of one
- * atomic append.
+ * Lists a log's files (*segments*). A segment consists of *write groups*, each of which holds the
+ * records of one atomic append. Subclasses add the in-memory state of a single replica's log, or of
+ * a log that several replicas share.
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -14,7 +14,7 @@ export abstract class SegmentCatalog {
   readonly segments: Segment[] = [];
   /** The number that the next write group will get. */
   nextGroupNumber = 1;
-  /** The number of the last durable write group with new records. */
+  /** The number of the last durable write group that added records. See `advancePosition`. */
   position = 0;
   /** The log's current store ID: a random ID that changes if the log is copied or rolled back. */
   store: StoreId;
@@ -49,9 +49,9 @@ export abstract class SegmentCatalog {
   }
 
   /**
-   * Updates `position`. Empty write groups do not advance it, and neither does the metadata that is
-   * repeated at the start of a segment (the carry-over). Otherwise a log restored from a backup
-   * could appear up to date just by being opened.
+   * Updates `position`, by which peers detect a log that was restored from an old backup. Merely
+   * opening such a log must not make it look newer. The position therefore ignores empty write
+   * groups, and the metadata that is repeated at the start of a segment (the carry-over).
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);
@@ -76,10 +76,10 @@ export abstract class SegmentCatalog {
   abstract buildTruncationGroup(): WriteGroup | undefined;
 
   /**
-   * True if a truncation is not on disk yet. `firstSlot` is the truncation point that the last
-   * durable write recorded.
+   * True if a truncation is not on disk yet. `writtenFirstSlot` is the truncation point that the
+   * last durable write recorded.
    */
-  abstract hasPendingTruncation(firstSlot: Slot): boolean;
+  abstract hasPendingTruncation(writtenFirstSlot: Slot): boolean;
 
   /**
    * Applies the durable write group at `offset` in `memory`. `corruptOffsets` holds the offsets of

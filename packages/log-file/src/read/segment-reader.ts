@@ -16,7 +16,7 @@ import type { Segment } from './segment.ts';
 
 const chunkBytes = 1024 * 1024;
 
-/** Receives the write group at offset `at` in `memory`, which is reused after the visit ends. */
+/** Receives the write group at offset `at` in `memory`. The memory is reused after the visit. */
 export type WriteGroupVisitor = (
   memory: ByteView,
   at: number,
@@ -112,18 +112,19 @@ export class SegmentReader {
   }
 
   /**
-   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. The
-   * mere presence of later data proves nothing, because blocks may reach the disk in any order.
+   * Finds how far the segment was synced, by reading `syncedOffset` in the headers from offset
+   * `from` on. The mere presence of later data proves nothing, because blocks may reach the disk in
+   * any order.
    */
-  async findSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
-    this.#synced ??= await this.#readSyncedExtent(end, numberMin);
+  async findSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
+    this.#synced ??= await this.#readSyncedExtent(from, numberMin);
     return this.#synced;
   }
 
-  async #readSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
+  async #readSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
     const { size, checksumSeed, sequence } = this.#segment;
     let synced: SyncedExtent = { end: 0, proofOffset: undefined };
-    for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
+    for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readWriteGroupHeader(this.#memory, at - this.#from, at, checksumSeed);
@@ -186,7 +187,7 @@ export function findDamage(
   header: WriteGroupHeader,
 ): WriteGroupDamage | undefined {
   let firstProblem: { problem: string; offset: number } | undefined;
-  let isFatal = false;
+  let isMetadataCorrupt = false;
   const corruptRecords = new Set<number>();
   const areHeadersValid = forEachRecord(memory, at, header, (record) => {
     if (isValueIntact(memory.bytes, record)) return true;
@@ -196,14 +197,19 @@ export function findDamage(
       offset: record.valueAt - at,
     };
     corruptRecords.add(record.at - at);
-    isFatal ||= !isSlotRecord(record);
+    isMetadataCorrupt ||= !isSlotRecord(record);
     return true;
   });
   if (!areHeadersValid) {
     const problem = 'the record headers fail their checksum';
     return { problem, offset: groupHeaderBytes, corruptRecords: undefined };
   }
-  return firstProblem && { ...firstProblem, corruptRecords: isFatal ? undefined : corruptRecords };
+  return (
+    firstProblem && {
+      ...firstProblem,
+      corruptRecords: isMetadataCorrupt ? undefined : corruptRecords,
+    }
+  );
 }
 
 export const shiftOffsets = (offsets: ReadonlySet<number>, by: number): ReadonlySet<number> =>

@@ -1,6 +1,7 @@
 /**
  * Reads write groups (the records of one atomic append) at known offsets in a segment (log file).
- * Reads are synchronous, which is ten times faster for small reads that usually hit the page cache.
+ * The reads are small and usually hit the page cache, so synchronous I/O is ten times faster than
+ * asynchronous I/O.
  */
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';

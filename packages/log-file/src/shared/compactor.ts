@@ -36,7 +36,7 @@ export const copyBytesMax = 1024 * 1024;
 export interface CompactorContext {
   readonly state: SharedLogState;
   readonly appender: Pick<Appender, 'append' | 'onTruncate'>;
-  readonly descriptors: Pick<DescriptorWaiter, 'run'>;
+  readonly descriptorWaiter: Pick<DescriptorWaiter, 'run'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** True if the log is about to run out of segments. */
@@ -52,8 +52,8 @@ interface RecordCopy {
 }
 
 /**
- * Identifies the original record. The ballot is needed because an empty value has the same offset
- * as the next value.
+ * Identifies the original record. The offset alone is ambiguous, because a zero-length value shares
+ * its offset with the next value.
  */
 interface SourceLocation {
   readonly segment: number;
@@ -91,8 +91,8 @@ export class Compactor {
     const [oldest] = state.segments;
     if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
-    // Clear the activity flag, unless this segment is mostly dead. In that case, compaction is
-    // freeing space and may continue with the next segment.
+    // If this segment is mostly dead, compacting it frees space, so continue with the next segment
+    // afterwards. Otherwise, wait for new activity.
     this.#hasActivity = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
@@ -129,8 +129,8 @@ export class Compactor {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
       if (!this.#hasSkippedRecord) state.segmentsWithLostValues.delete(segment.sequence);
-      // Trigger a write, as a truncation does. The segment is reclaimed only once a write marks it
-      // as unneeded.
+      // As after a truncation, schedule a write that marks the segment as unneeded. Only then can
+      // the segment be reclaimed.
       appender.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
@@ -147,16 +147,23 @@ export class Compactor {
   }
 
   async #copyLiveRecords(segment: Segment): Promise<void> {
-    const reader = await this.#context.descriptors.run(() => SegmentReader.open(segment));
+    const reader = await this.#context.descriptorWaiter.run(() => SegmentReader.open(segment));
     const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstGroupNumber } = segment.header;
       const { end, offset, problem } = await reader.scan(
         blockBytes,
         firstGroupNumber,
-        (memory, groupAt, header, corrupt) => {
-          forEachRecord(memory, groupAt, header, (record) => {
-            this.#collectIfLive(segment, record, memory, groupAt, header, corrupt.has(record.at));
+        (memory, writeGroupAt, header, corrupt) => {
+          forEachRecord(memory, writeGroupAt, header, (record) => {
+            this.#collectIfLive(
+              segment,
+              record,
+              memory,
+              writeGroupAt,
+              header,
+              corrupt.has(record.at),
+            );
             return true;
           });
           return this.#copyBytes < bytesMax ? undefined : this.#appendCopies();
@@ -173,14 +180,14 @@ export class Compactor {
     { sequence, file }: Segment,
     stored: StoredRecord,
     memory: ByteView,
-    groupAt: number,
+    writeGroupAt: number,
     header: WriteGroupHeader,
     isCorrupt: boolean,
   ): void {
     const { kind, slot, valueAt, length, checksum } = stored;
     const owner = this.#context.state.owners.get(stored.ownerId);
     if (owner === undefined) return;
-    const offset = header.offset + valueAt - groupAt;
+    const offset = header.offset + valueAt - writeGroupAt;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
     if (isSlotRecord(stored) && !isCorrupt) {
@@ -192,7 +199,7 @@ export class Compactor {
           : { kind: 'vote', slot, vote: { ballot, value } };
       this.#addCopy({ owner, record, from }, recordBytesOf(stored));
     } else if (isSlotRecord(stored) && isLiveAt(owner, slot, from)) {
-      // The value was intact when the log was opened. The next startup will report the corruption.
+      // The value became corrupt after the log was opened. The next startup will report it.
       throw new CorruptionError(file, offset, `the value of slot ${slot} has become unreadable`);
     } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;
@@ -221,10 +228,11 @@ export class Compactor {
     const copies = collected.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.id - b.owner.id || a.record.slot - b.record.slot);
+    const isRelocated = true;
     const writeGroup = buildWriteGroup(
       copies.map(({ record }) => record),
       copies.map(({ owner }) => owner.id),
-      true,
+      isRelocated,
     );
     await new Promise<void>((resolve, reject) => {
       this.#context.appender.append(writeGroup, (error) => (error ? reject(error) : resolve()));

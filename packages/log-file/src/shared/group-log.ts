@@ -93,9 +93,9 @@ export class GroupLog implements LogStore {
   }
 
   /**
-   * Builds one atomic append from `records` and any pending truncation. A `decided-through` record
-   * may mark truncated slots as decided. If it were stored without the truncation, the log could
-   * have decided slots with no value.
+   * Builds one append from `records` and any pending truncation. The two must be stored atomically:
+   * otherwise a `decided-through` record could mark slots as decided that have no value and are not
+   * truncated.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;
@@ -112,7 +112,7 @@ export class GroupLog implements LogStore {
     const located = this.#locateValues(from, to, bytesMax);
     const segments = new Set(located.map(({ segment }) => segment));
     return withPinnedSegments([...segments], () =>
-      this.#storage.descriptors.run(() => readValues(located)),
+      this.#storage.descriptorWaiter.run(() => readValues(located)),
     );
   }
 

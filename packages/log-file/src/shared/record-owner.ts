@@ -35,8 +35,8 @@ export class RecordOwner {
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**
-   * True if recovery restored `metadata` after the end of the log was lost. A replay must then
-   * finish with `metadata`, which may be newer than the surviving appends.
+   * True if recovery restored `metadata` after the end of the log was lost. Its records may then be
+   * newer than the surviving appends, so they must be replayed last.
    */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
@@ -84,9 +84,9 @@ export class RecordOwner {
     return highestSlot >= this.requestedFirstSlot ? highestSlot : 0;
   }
 
-  /** True if some of the replica's appends were in segments numbered below `oldest`. */
-  hasAppendsBefore(oldest: number): boolean {
-    return this.#firstSegment < oldest;
+  /** True if some of the replica's appends were in segments numbered below `segment`. */
+  hasAppendsBefore(segment: number): boolean {
+    return this.#firstSegment < segment;
   }
 
   /** Records a new append by the replica. Not called when the log itself rewrites a record. */

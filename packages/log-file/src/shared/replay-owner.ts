@@ -34,8 +34,8 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
-    // If recovery restored metadata after the end of the log was lost, replay that metadata too,
-    // because the appends may not contain it.
+    // If the end of the log was lost, recovery has restored the metadata. Replay that metadata
+    // last, because it may be newer than the surviving appends.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
   finish(owner.metadata.promise);

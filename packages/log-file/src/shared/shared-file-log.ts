@@ -7,7 +7,10 @@ import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
 
-/** An unshared log needs three segment files. Compaction needs a fourth to copy records into. */
+/**
+ * The log needs room for four segment files: one being written, one being prepared, one being
+ * reclaimed, and one for compaction to copy records into.
+ */
 const segmentsMin = 4;
 
 /** A log directory shared by the replica groups of one process. */
@@ -27,10 +30,10 @@ interface StorageHandle {
 }
 
 /**
- * Returns a log in `directory` that up to 4,096 groups can use over its lifetime. The groups share
- * one lock and one writer, and their concurrent appends share one fsync. Each group has the same
- * guarantees as with `fileLog`, but a disk failure affects all of them. `storeBytesMax` must allow
- * at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
+ * Returns a log in `directory` for up to 4,096 groups. Groups cannot be deleted from it. The groups
+ * share one lock and one writer, and their concurrent appends share one fsync. Each group has the
+ * same guarantees as with `fileLog`, but a disk failure affects all of them. `storeBytesMax` must
+ * allow at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
  */
 export function sharedFileLog(directory: string, options: FileLogOptions = {}): SharedFileLog {
   const resolved = resolveSharedOptions(directory, options);

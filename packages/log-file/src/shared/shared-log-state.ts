@@ -41,7 +41,7 @@ export class SharedLogState extends SegmentCatalog {
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, RecordOwner>();
   readonly liveBytes = new LiveBytes();
-  /** Segments with lost (corrupt) values, retained until compaction records the loss elsewhere. */
+  /** Segments with corrupt values. Each is kept until compaction has recorded what was lost. */
   readonly segmentsWithLostValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
@@ -97,8 +97,8 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // `oldestNeededSegment: 0` makes recovery fail if a segment is missing after a lost tail.
-    // Compaction may have moved that segment's values into the tail that was lost.
+    // Declare all segments as needed (0), so that recovery fails if one is missing after a lost
+    // tail. Compaction may have moved that segment's values into the tail that was lost.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
@@ -139,7 +139,7 @@ export class SharedLogState extends SegmentCatalog {
   }
 
   /**
-   * Applies a write group, and returns false if one of its records is invalid. `lostOffsets`
+   * Applies a write group, and returns false if one of its records is invalid. `corruptOffsets`
    * identifies the records whose values are corrupt.
    */
   applyWriteGroup(
@@ -147,7 +147,7 @@ export class SharedLogState extends SegmentCatalog {
     memory: ByteView,
     writeGroupAt: number,
     header: WriteGroupHeader,
-    lostOffsets?: ReadonlySet<number>,
+    corruptOffsets?: ReadonlySet<number>,
   ): boolean {
     // Only the oldest segment's carry-over is needed. Later ones repeat records already applied,
     // unless those records were in a lost tail.
@@ -156,7 +156,7 @@ export class SharedLogState extends SegmentCatalog {
     const isValid =
       isRedundant ||
       forEachRecord(memory, writeGroupAt, header, (record) => {
-        const isLost = lostOffsets?.has(record.at) ?? false;
+        const isLost = corruptOffsets?.has(record.at) ?? false;
         return this.#applyRecord(segment, record, memory, writeGroupAt, header, isLost);
       });
     if (header.isCarryOver) this.carryOverBytes = header.length;

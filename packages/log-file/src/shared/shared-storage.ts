@@ -18,7 +18,7 @@ import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** The number of groups is limited because each segment starts with about 1 KiB for each group. */
+/** Limited because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
@@ -48,7 +48,7 @@ export class SharedStorage {
     this.#compactor = new Compactor({
       state,
       appender,
-      descriptors: components.descriptors,
+      descriptorWaiter: components.descriptorWaiter,
       logger: context.logger,
       get segmentBytes() {
         return pool.segmentBytes;
@@ -137,9 +137,9 @@ export class SharedStorage {
     // Limit the total pending bytes here, because each replica limits only its own appends.
     if (appender.waitingBytes > waitingBytesMax)
       return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
-    // Fast path: the append fits in the current segment, and the pool's preallocated segments
-    // (`pool.bytesUsed`) provide the space that compaction needs.
-    if (pool.bytesUsed >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
+    // Fast path: the append fits in the current segment, and the spare (preallocated) segments
+    // provide the space that compaction needs.
+    if (pool.spareBytes >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
     // Unlike `bytesFree`, the estimate ignores earlier allocation failures. This lets an append try
     // to allocate again, which is the only way to find out that space has been freed.
     const freeBytes = pool.estimatedBytesFree;
@@ -175,12 +175,12 @@ export class SharedStorage {
     appender.onSpaceAvailable();
   }
 
-  get descriptors(): DescriptorWaiter {
-    return this.#components.descriptors;
+  get descriptorWaiter(): DescriptorWaiter {
+    return this.#components.descriptorWaiter;
   }
 
   async close(): Promise<void> {
-    this.descriptors.stop();
+    this.descriptorWaiter.stop();
     await this.#compactor.stop();
     await this.#components.appender.drain();
     try {

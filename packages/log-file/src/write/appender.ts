@@ -375,8 +375,8 @@ export class Appender {
   }
 
   /**
-   * Rejects every queued append, and also any append made before the first callback runs. Such a
-   * late append may depend on a rejected one, because the caller has not seen the rejection yet.
+   * Rejects the queued appends in a microtask. Appends made in the meantime are rejected too,
+   * because they may depend on the earlier ones.
    */
   #rejectQueue(error: RslError): void {
     this.#isSwitching = false;

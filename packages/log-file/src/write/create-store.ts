@@ -1,4 +1,4 @@
-/** Creates a log (a store) in an empty directory, and cleans up after an interrupted creation. */
+/** Creates a log store in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
@@ -41,7 +41,7 @@ export async function createStore(
   const { segmentBytes, writeBytesMax } = sizes;
   const temp = tempFile(directory, 1);
   const preallocate: FileTask = { kind: 'preallocate', temp, file: spare, bytes: segmentBytes };
-  // Yield between steps, so as not to block other groups on this thread and trigger elections.
+  // Yield between steps. Blocking this thread could trigger elections in other groups that use it.
   for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
   const header = encodeSegmentHeader({
     sequence: 1,
@@ -69,7 +69,7 @@ export function removeUnfinishedStore(
     if (sequence === 1 && isEmptySegment(segmentFile(directory, sequence))) continue;
     throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   }
-  // An end marker records how far the log is durable. A position above 0 means that it held data.
+  // An end marker records how far the log is durable. If that is past 0, the log held data.
   if ((newestEndMarker(readEndMarkers(directory))?.position ?? 0) > 0)
     throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   for (const file of listing.spares) files.remove(file);

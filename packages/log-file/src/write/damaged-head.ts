@@ -5,8 +5,9 @@
  * - The promise and the other metadata survive, either in a later segment (log file) or in the end
  *   marker (a separate record of how far the log was durable).
  *
- * Every segment must start with a *carry-over*, which repeats the log's metadata. If the repair is
- * interrupted, it runs again the next time the log is opened.
+ * Every segment starts with a *carry-over*, a copy of the log's metadata. If the repair discards
+ * the start of a segment, it writes a new carry-over there. An interrupted repair runs again the
+ * next time the log is opened.
  */
 import { CorruptionError } from '@rsl/core';
 import type { OpenContext, Slot } from '@rsl/core/protocol';
@@ -52,7 +53,8 @@ export async function discardDamagedHead(
   const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
   const [oldest] = runs;
   if (oldest === undefined) return false;
-  // The end marker's `lost-tail` record gives the highest slot in which the log may have a vote.
+  // The end marker holds a `lost-tail` record in case the end of the log is ever lost. That record
+  // gives the highest slot in which the log may have a vote.
   const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
   const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
   const slots = new Set(runs.flatMap((run) => run.slots));
@@ -90,9 +92,9 @@ async function findIntactRuns(
       const header = readSegmentHeader(block);
       if (typeof header === 'string') break;
       const mismatch = findSegmentMismatch(header, sequence, size, identity);
-      // A wrong file size (`isReadable`) is ordinary damage. Any other mismatch means that the file
-      // was misplaced or renamed, so give up rather than delete it.
-      if (mismatch !== undefined) return mismatch.isReadable ? runs : [];
+      // A wrong file size is ordinary damage. Any other mismatch means that the file was misplaced
+      // or renamed, so give up rather than delete it.
+      if (mismatch !== undefined) return mismatch.isOnlySizeWrong ? runs : [];
       const end = next?.header.previousEnd;
       const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
       if (run === undefined) break;

@@ -1,13 +1,13 @@
 /**
- * Repairs a log in which one write group (atomic append) is unreadable, when no snapshot can
- * replace the lost records. That write group, the *hole*, is overwritten with a substitute, which
- * contains:
+ * Repairs a log in which one write group (atomic append) is unreadable. That write group, the
+ * *hole*, is overwritten with a substitute, which contains:
  * - the metadata from the end marker (a separate record of how far the log was durable);
  * - a deliberately corrupt value for each *doubtful* slot, meaning a slot whose newest record may
  *   have been in the hole.
  *
- * The log then reports those slots in `LogInfo.damaged`, so that the replica abstains in them and
- * fetches them from its peers. An interrupted repair runs again the next time the log is opened.
+ * The log then reports those slots in `LogInfo.damaged`, so the replica knows that it may have lost
+ * votes there, and fetches the slots from its peers. An interrupted repair runs again the next time
+ * the log is opened.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Slot } from '@rsl/core/protocol';
@@ -23,7 +23,7 @@ import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts
 import { Segment } from '../read/segment.ts';
 import type { RepairContext } from './lost-tail.ts';
 
-/** Limits the memory for doubtful slots. The hole rarely has room for this many records anyway. */
+/** The repair gives up if more slots than this are doubtful, to limit its memory use. */
 const doubtfulSlotsMax = 100_000;
 /** A value that always fails verification: the correct checksum of empty bytes is 0. */
 const corruptValue = { bytes: new Uint8Array(0), checksum: 1 };
@@ -150,7 +150,7 @@ class Survey {
   readonly #marker: EndMarker;
   /** The metadata found in the readable write groups. */
   readonly #metadata = new MetadataRecords();
-  /** The slots through `#checkedThrough` whose newest record may have been in the hole. */
+  /** The doubtful slots found so far. Slots above `#checkedThrough` have yet to be considered. */
   readonly #doubtful = new Set<Slot>();
   #checkedThrough: Slot = 0;
   #decidedThrough: Slot = 0;
@@ -192,10 +192,11 @@ class Survey {
 
   /**
    * Returns the substitute's records. Returns undefined if too many slots are doubtful, or if the
-   * end marker lacks the `lost-tail` record, which bounds the slots and ballots of the log's votes.
+   * end marker has no upper bounds on the slots and ballots of the log's votes.
    */
   buildSubstitute(): FileRecord[] | undefined {
     const saved = this.#marker.records.get(0) ?? [];
+    // The end marker stores the bounds as a `lost-tail` record, even if nothing was lost.
     const voteBounds = saved.find((record) => record.kind === 'lost-tail');
     if (voteBounds === undefined) return undefined;
     this.#markDoubtfulThrough(Math.max(voteBounds.through, this.#decidedThrough));

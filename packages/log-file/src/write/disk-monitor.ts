@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
 export const diskPollIntervalMs = 1_000;
-/** The interval when space is low, as snapshots and deletions can change the free space quickly. */
+/** The poll interval when space is low. Snapshots and deletions can change free space quickly. */
 const urgentPollIntervalMs = 100;
 
 export interface ActiveFile {
@@ -90,8 +90,8 @@ export class DiskMonitor {
     const updateCountBefore = this.#updateCount;
     try {
       const tempFiles = this.#options.tempFiles();
-      // The size of temp files is added to the free space. Measure them before statfs, or bytes
-      // written between the two calls would be counted as free twice.
+      // The size of temp files is added to the free space. Measure them before statfs. Otherwise,
+      // bytes written between the two calls would be counted as free twice.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const stats = await fs.promises.statfs(this.#options.directory);
       const freeBytes = freeBytesOf(stats);
@@ -121,10 +121,11 @@ export class DiskMonitor {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'ENOTDIR') problem = error as Error;
     }
+    if (problem === undefined) return;
     // Ignore the problem if the log switched files during the `stat`, because the log itself may
     // have removed the old file.
-    const isStillActive = problem !== undefined && activeFile().file === file;
-    if (problem && isStillActive && !this.#closed) onFileMissing(problem);
+    const isStillActive = activeFile().file === file;
+    if (isStillActive && !this.#closed) onFileMissing(problem);
   }
 
   close(): void {

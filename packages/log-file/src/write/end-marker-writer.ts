@@ -27,7 +27,7 @@ export interface EndMarkerWriterContext {
   readonly files: FileSystem;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** If true, writes run on Node's thread pool, where they delay neither the caller nor the log. */
+  /** If true, the marker is written on Node's thread pool instead of blocking this thread. */
   readonly isAsync: boolean;
   onFailed(this: void, error: RslError): void;
 }
@@ -66,7 +66,7 @@ export class EndMarkerWriter {
 
   constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
     this.#context = context;
-    // Rewrite a marker file that is unusable, or that may have been copied from elsewhere.
+    // Rewrite a marker file that is unusable, or that may not be the original file.
     this.#versions = stored.map((file) => (file?.copied === 'no' ? versionOf(file) : undefined));
     this.#nextCopy = newestEndMarker(stored) === stored[0] ? 1 : 0;
   }

@@ -39,7 +39,7 @@ export async function lockLog(directory: string): Promise<LockedLog> {
   try {
     const identity = readUnsharedIdentity(directory);
     return {
-      // The field order matters, because the identity file's checksum covers its JSON text.
+      // Order the fields as `parseSuccessor` does, because the checksum covers the JSON text.
       abandon: ({ digest, slot, where }) =>
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
       release: () => lock.release(),

@@ -1,4 +1,4 @@
-/** Opens and closes the parts that a single-group log and a multi-group log have in common. */
+/** Opens and closes the components of a log, whether it serves one group or several. */
 import fs from 'node:fs';
 import { CorruptionError, type RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';
@@ -64,7 +64,7 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly created: boolean;
   /** Whether the log's files appear to be a copy. */
   readonly copied: CopyStatus;
-  /** Identifies the file system; see `LogStore.leaveFree`. */
+  /** The device ID of the file system that holds the log. */
   readonly volume: string;
   readonly state: S;
   readonly pool: SegmentPool;
@@ -74,7 +74,7 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
    * Retries operations that failed for lack of a file descriptor. When closing the log, stop the
    * retries before waiting for pending writes, or the writes could be retried forever.
    */
-  readonly descriptors: DescriptorWaiter;
+  readonly descriptorWaiter: DescriptorWaiter;
   readonly appender: Appender;
   readonly endMarker: EndMarkerWriter;
 }
@@ -234,8 +234,8 @@ function createComponents<S extends SegmentCatalog>(
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
   const usesThread = options.sync === 'thread';
-  const descriptors = new DescriptorWaiter(directory, clock, logger);
-  const writer = descriptors.wrap(setup.writer ?? createWriter(setup));
+  const descriptorWaiter = new DescriptorWaiter(directory, clock, logger);
+  const writer = descriptorWaiter.wrap(setup.writer ?? createWriter(setup));
   const isDirect = usesDirectIo(setup, state.current.file);
   const poolOptions = {
     isDirect,
@@ -263,13 +263,23 @@ function createComponents<S extends SegmentCatalog>(
   };
   const appender: Appender = new Appender(
     { ...options, directory, isDirect },
-    { state, files, writer, pool, clock, random, descriptors, onProgress },
+    { state, files, writer, pool, clock, random, descriptorWaiter, onProgress },
     isSyncMarkerNeeded,
   );
   pool.adjust();
   endMarker.schedule();
   const volume = String(fs.statSync(directory, { bigint: true }).dev);
-  return { ...setup, volume, state, pool, diskMonitor, writer, descriptors, appender, endMarker };
+  return {
+    ...setup,
+    volume,
+    state,
+    pool,
+    diskMonitor,
+    writer,
+    descriptorWaiter,
+    appender,
+    endMarker,
+  };
 }
 
 function usesDirectIo<S extends SegmentCatalog>(setup: LogSetup<S>, file: string): boolean {

@@ -31,8 +31,8 @@ export interface RepairContext {
 
 /**
  * Makes the newest segments (log files) readable after they were truncated or zeroed. Deletes
- * trailing segments that are blank, and extends the last remaining segment to its full size. This
- * destroys no data.
+ * trailing segments that hold no data, and pads the last remaining segment with zeros to its full
+ * size.
  */
 export function restoreSegmentFiles({ directory, identity, files, logger }: RepairContext): void {
   for (const sequence of listDirectory(directory).segments.toReversed()) {
@@ -66,8 +66,8 @@ const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
  * Atomically adds a small segment that holds the records saved in the end marker.
  *
  * Afterwards the log's position (its count of atomic appends, or write groups) equals the marker's
- * position. It must not be higher: peers detect lost appends by comparing positions, and would
- * otherwise miss the loss of appends made after the marker was written.
+ * position. Peers detect lost appends by comparing positions, so a higher position could hide the
+ * loss of appends that were made after the marker was written.
  */
 export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
   const { directory, identity, marker, files, logger } = context;
@@ -82,9 +82,9 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A segment's header records the ID of its file, so that a mismatch reveals a copied log. If
-    // this log is a copy, record the original's ID to preserve that mismatch: the other segments,
-    // which would also reveal the copy, may all be gone.
+    // A copied log is detected because the file ID (inode and birth time) in a segment's header
+    // differs from the actual file's. If this log is a copy, write the original's file ID, so that
+    // the copy is still detected even if this is the only segment left.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -107,8 +107,8 @@ function encodeRepairSegment(
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
     size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
-    // The segment's only write group is a carry-over (repeated metadata), which does not count as
-    // an append. A carry-over numbered n therefore leaves the log at position n - 1.
+    // This leaves the log at `marker.position`. The segment's only write group is a carry-over
+    // (repeated metadata), which does not advance the position.
     firstGroupNumber: marker.position + 1,
     previousEnd: previous?.end ?? 0,
     fileId: marker.fileId,

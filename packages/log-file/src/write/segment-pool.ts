@@ -26,8 +26,8 @@ const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number 
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
 
 /**
- * The volume is low on space if it cannot hold this many more segments. The pool then deletes
- * unneeded files immediately.
+ * The volume is low on space if it has room for fewer than this many new segments. The pool then
+ * deletes unneeded files immediately.
  */
 const lowSpaceSegments = 8;
 /**
@@ -75,7 +75,7 @@ export class SegmentPool {
   /** An `acquire` call that is waiting for the preallocation in progress. */
   #waitingAcquire: (() => void) | undefined;
   #hasWarned = false;
-  /** True if the last preallocation failed, even if the file system still reports free space. */
+  /** True if the last preallocation failed. The file system may still report free space. */
   #hasAllocationFailed = false;
   #headroomBytes = 0;
 
@@ -89,7 +89,7 @@ export class SegmentPool {
   }
 
   /** The total size of the spares. */
-  get bytesUsed(): number {
+  get spareBytes(): number {
     return this.#spares.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
@@ -99,7 +99,7 @@ export class SegmentPool {
    */
   get bytesFree(): number {
     if (!this.#hasAllocationFailed) return this.estimatedBytesFree;
-    return Math.max(0, this.#options.segmentFreeBytes() + this.bytesUsed);
+    return Math.max(0, this.#options.segmentFreeBytes() + this.spareBytes);
   }
 
   /**
@@ -107,10 +107,9 @@ export class SegmentPool {
    */
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
-    const preallocatedBytes = segmentFreeBytes() + this.bytesUsed;
-    // Elections may use the headroom, but commands may not. Cap the amount that includes the
-    // headroom at 75% of the reserve, because commands are refused while less than the reserve is
-    // free.
+    const preallocatedBytes = segmentFreeBytes() + this.spareBytes;
+    // Elections may use the headroom, but commands may not. Commands are refused while the result
+    // is below the reserve, so let the headroom raise the result to at most 75% of the reserve.
     const electionBytes = Math.min(
       preallocatedBytes + this.#allocatableBytes(0),
       0.75 * reserveBytes,
@@ -127,7 +126,7 @@ export class SegmentPool {
    */
   get segmentBytes(): number {
     const { bytesInSegments, disk, segmentBytes } = this.#options;
-    return segmentBytesFor(disk.freeBytes + bytesInSegments() + this.bytesUsed, segmentBytes);
+    return segmentBytesFor(disk.freeBytes + bytesInSegments() + this.spareBytes, segmentBytes);
   }
 
   /** True if the volume has little space beyond the headroom. */
@@ -146,9 +145,9 @@ export class SegmentPool {
 
   setHeadroom(bytes: number): void {
     const { disk } = this.#options;
-    // The headroom shrinks while a snapshot is written, and jumps when an old snapshot is deleted.
-    // Both events change the free disk space. Measure that space again after a large jump, or after
-    // any decrease if space is low.
+    // A change of the headroom often means that a snapshot was written or deleted, which changes
+    // the free space. Measure it again after a large increase, or after any decrease if space is
+    // low.
     const riseBytes = bytes - this.#headroomBytes;
     if (riseBytes < 0 ? this.isVolumeLowOnSpace : riseBytes > disk.freeBytes / 8) disk.measureNow();
     this.#headroomBytes = bytes;
@@ -158,7 +157,7 @@ export class SegmentPool {
   adjust(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
     if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjust());
-    if (!this.#needsSpare(this.bytesUsed)) return;
+    if (!this.#needsSpare(this.spareBytes)) return;
     const bytes = this.#nextSpareBytes;
     if (bytes === 0) return;
     this.#isPreallocating = true;
@@ -188,7 +187,7 @@ export class SegmentPool {
     this.#allocate(Math.max(bytesMin, regularBytes, this.#segmentBytesMin), (error, spare) => {
       if (spare !== undefined) this.#hasAllocationFailed = false;
       // Every spare is too small for this append, but deleting spares may free enough space.
-      const couldFit = bytesMin <= this.#allocatableBytes(0) + this.bytesUsed;
+      const couldFit = bytesMin <= this.#allocatableBytes(0) + this.spareBytes;
       if (isDiskFullCode(error?.code) && couldFit && this.#canDeleteSpare) this.#deleteSpare(retry);
       else done(error, spare);
     });
@@ -205,7 +204,7 @@ export class SegmentPool {
     const { directory, disk } = this.#options;
     const isUrgent = this.isVolumeLowOnSpace;
     const shouldRecycle = isUrgent
-      ? this.#needsSpare(this.bytesUsed)
+      ? this.#needsSpare(this.spareBytes)
       : bytes >= this.segmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
@@ -241,7 +240,7 @@ export class SegmentPool {
     const [oldest] = this.#spares;
     if (disk.freeInodes !== 1 || this.#headroomBytes === 0 || oldest === undefined)
       return Math.min(this.segmentBytes, this.#allocatableBytes(this.#headroomBytes));
-    const wantedBytes = 1.5 * reserveBytes - (this.bytesUsed - oldest.bytes);
+    const wantedBytes = 1.5 * reserveBytes - (this.spareBytes - oldest.bytes);
     const freeBytes = Math.min(disk.freeBytes - this.#headroomBytes, this.#remainingQuotaBytes);
     const bytesMax = Math.min(wantedBytes, freeBytes, segmentBytes);
     const bytes = bytesMax - (bytesMax % this.#segmentBytesMin);
@@ -257,7 +256,7 @@ export class SegmentPool {
     const { disk, reserveBytes, segmentFreeBytes } = this.#options;
     const [spare] = this.#spares;
     if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeLowOnSpace) return false;
-    const otherSpareBytes = this.bytesUsed - spare.bytes;
+    const otherSpareBytes = this.spareBytes - spare.bytes;
     if (!this.#needsSpare(otherSpareBytes)) return true;
     if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
@@ -283,7 +282,7 @@ export class SegmentPool {
   /** The part of `storeBytesMax` that segments and spares do not use. */
   get #remainingQuotaBytes(): number {
     const { storeBytesMax, bytesInSegments } = this.#options;
-    return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
+    return Math.max(0, storeBytesMax - bytesInSegments() - this.spareBytes);
   }
 
   /**
@@ -321,6 +320,6 @@ export class SegmentPool {
   }
 }
 
-/** True if a file of `bytes` can serve as a spare in a log with the option `segmentBytes`. */
+/** True if `bytes` is a valid size for a spare. `segmentBytes` is the maximum segment size. */
 export const isSpareSize = (bytes: number, segmentBytes: number): boolean =>
   bytes >= smallestSegmentBytes(segmentBytes) && bytes <= segmentBytes && bytes % blockBytes === 0;

@@ -28,7 +28,7 @@ export interface SegmentRotatorContext {
   readonly pool: SegmentPool;
   readonly writer: Writer;
   readonly random: Random;
-  readonly descriptors: DescriptorWaiter;
+  readonly descriptorWaiter: DescriptorWaiter;
 }
 
 /** `rotate` calls exactly one of these callbacks, possibly synchronously. */
@@ -99,7 +99,7 @@ export class SegmentRotator {
     carryOver: WriteGroup,
     callbacks: RotationCallbacks,
   ): void {
-    const { descriptors, files, pool, writer } = this.#context;
+    const { descriptorWaiter, files, pool, writer } = this.#context;
     const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
     const open = (): void => {
@@ -110,7 +110,7 @@ export class SegmentRotator {
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
         writer.setTarget({ ...this.#activeFile, isDirect });
       } catch (cause) {
-        if (descriptors.retryLater(cause, open)) return;
+        if (descriptorWaiter.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));
       }
       callbacks.onRotated(new Segment(file, header), carryOver);

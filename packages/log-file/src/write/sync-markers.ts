@@ -43,13 +43,13 @@ export class SyncMarkerScheduler {
   }
 
   #startTimer(delayMs: number): void {
-    const armedForMs = this.#dueAtMs as number;
+    const originalDueAtMs = this.#dueAtMs as number;
     this.#stopTimer = this.#clock.everyMs(delayMs, () => {
       const dueAtMs = this.#dueAtMs;
       this.cancel();
       if (dueAtMs === undefined) return;
-      // A write may have postponed the marker. Treat a timer that fires early as being on time.
-      const remainingMs = dueAtMs - Math.max(armedForMs, this.#clock.nowMs());
+      // Keep waiting only if a write has postponed the marker, not if the timer merely fired early.
+      const remainingMs = dueAtMs - Math.max(originalDueAtMs, this.#clock.nowMs());
       if (remainingMs <= 0) return this.#writeMarker();
       this.#dueAtMs = dueAtMs;
       this.#startTimer(Math.ceil(remainingMs));

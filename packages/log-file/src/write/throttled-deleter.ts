@@ -104,6 +104,6 @@ function closeQuietly(fd: number): void {
   try {
     fs.closeSync(fd);
   } catch {
-    // Safe to ignore: the file's contents are not needed, and the next append reports a bad disk.
+    // Safe to ignore: the file is obsolete. If the disk is failing, the next append will report it.
   }
 }

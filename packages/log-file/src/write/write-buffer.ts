@@ -72,9 +72,9 @@ export class WriteBuffer {
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Limit the write to `writeBytesMax`. After a torn write, recovery erases only that many bytes,
-    // and it must erase every write group's header. A write with only one group may be longer,
-    // because erasing that group's header invalidates the whole write.
+    // Limit the write to `writeBytesMax`. Recovery must erase every group header in a torn write,
+    // but erases only that many bytes. A write with a single group may be longer, because its only
+    // header is at the start.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 

@@ -27,8 +27,8 @@ let targetFd: number | undefined;
 const idleThresholdMs = 2;
 let isIdle = false;
 /**
- * The bytes that are due to be preallocated. Under load, the thread preallocates two bytes for each
- * byte appended.
+ * How many bytes of preallocation are due. Each appended byte adds two, so that preallocation stays
+ * ahead of the writes.
  */
 let preallocationDueBytes = 0;
 

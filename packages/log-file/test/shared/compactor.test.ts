@@ -55,7 +55,7 @@ async function openLogWith(records: readonly LogRecord[]) {
       },
       onTruncate: () => appender.onTruncate(),
     },
-    descriptors: { run: (work) => work() },
+    descriptorWaiter: { run: (work) => work() },
     logger: silentLogger,
     segmentBytes: 64,
     isLowOnSpace: () => true,

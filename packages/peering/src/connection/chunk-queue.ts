@@ -12,7 +12,7 @@ import {
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** Most queues start with a small slab, since a connection may have queues for 1,000 groups. */
+/** Most queues start with a small slab, because a connection has a queue for every group. */
 export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
@@ -58,7 +58,7 @@ export class ChunkQueue {
   /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
-  /** Set to limit the memory used by an unlisted peer, or by a client that has not logged in. */
+  /** Set to limit the memory used by an unknown peer, or by a client that has not logged in. */
   usesSmallSlabs = false;
 
   constructor(slabs: SlabPool, firstBytes: number = slabBytes) {

@@ -87,10 +87,10 @@ export class Connection<Hello = Handshake> {
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
   #unsentBytes = 0;
-  /** True if data has arrived since the previous tick, and ended in the middle of a frame. */
+  /** True if data has arrived since the previous tick, and its last frame is still incomplete. */
   #isMidFrame = false;
   #wroteAtMs: number;
-  /** The numbers of the ping and the pong to send with the next write. */
+  /** The ping and the pong to send with the next write. A pong repeats the number of its ping. */
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
   #isAdmitted = false;
@@ -125,8 +125,8 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Ends the handshake and starts framing. With `channels`, the connection carries control
-   * messages and one numbered channel per Paxos group. Without it, all frames use channel 0.
+   * Ends the handshake and starts framing. If `channels` is given, the connection carries control
+   * messages and one numbered channel per Paxos group. Otherwise all frames use channel 0.
    */
   startFrames(
     peerFrameBytesMax: number,
@@ -179,7 +179,7 @@ export class Connection<Hello = Handshake> {
     this.#scheduler.usesSmallSlabs = true;
   }
 
-  /** True if the other end is a listed peer or a logged-in client, which is never evicted. */
+  /** True for a connection to a listed peer or a logged-in client. It is then never evicted. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
@@ -305,8 +305,8 @@ export class Connection<Hello = Handshake> {
         this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
       return;
     }
-    // Send an unsolicited pong while a frame is arriving. On a slow network, the peer's pings are
-    // stuck behind its frames, so the peer could otherwise conclude that we are dead.
+    // Send an unsolicited pong while a frame is arriving. The peer's pings may be stuck behind that
+    // frame, and without a pong the peer could conclude that we are dead.
     if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
       this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
     this.#isMidFrame = false;

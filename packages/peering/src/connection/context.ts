@@ -43,7 +43,7 @@ export function createConnectionContext<Settings extends LivenessSettings>(
 
 /**
  * Creates a context for client connections. It flushes sooner, in `process.nextTick`, so results do
- * not wait behind replication traffic. Clients and replicas batch their messages themselves.
+ * not wait behind replication traffic.
  */
 export function createClientConnectionContext<Settings extends LivenessSettings>(
   settings: Settings,

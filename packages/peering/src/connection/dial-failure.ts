@@ -73,7 +73,7 @@ export function describeDialError(error: NodeJS.ErrnoException | undefined): Dia
   if (code === 'ECONNRESET' || code === 'EPIPE') {
     return { reason: 'closed', description: `${closed} (${code})` };
   }
-  // If several IP addresses were tried, the error has a code but an empty message.
+  // If Node tried several IP addresses for the host, the error has a code but an empty message.
   const description = `cannot connect (${message === '' ? code : message})`;
   return { reason: code === 'ETIMEDOUT' ? 'timeout' : 'unreachable', description };
 }

@@ -7,8 +7,8 @@ import { guestFrameBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 
 /**
- * Why a message is invalid. `early` means that it came too soon. Each reason has a counter,
- * `invalid.<reason>`.
+ * Why a message is invalid. `early` means that its connection or channel was not ready yet. Each
+ * reason has a counter, `invalid.<reason>`.
  */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
@@ -27,7 +27,8 @@ export const envelopeTypes = {
   frame: 1,
   ping: 2,
   pong: 3,
-  // The handshake `join`, `joined` (or `refused`), `opened` opens a channel. `leave` closes it.
+  // Three messages open a channel: `join`, the reply `joined`, and then `opened`. The reply
+  // `refused` rejects a `join`, and `leave` closes a channel.
   join: 4,
   joined: 5,
   refused: 6,
@@ -40,6 +41,7 @@ export const envelopeTypes = {
   guest: 9,
   /** Tells the receiver that it is now on the sender's list of peers. Cancels `guest`. */
   admitted: 10,
+  // Flow control; see `OffsetType`.
   mark: 11,
   reached: 12,
 } as const;
@@ -52,7 +54,10 @@ export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberTy
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
-/** The size of a `refused` message, excluding the optional group name at its end. */
+/**
+ * A `refused` message holds a 2-byte reason code, optionally followed by two u16 fields and a group
+ * name. This is the size of everything before the name.
+ */
 export const refusedFixedBytes = 6;
 /** The longest group name, in UTF-8 bytes. */
 export const groupBytesMax = 128;
@@ -256,7 +261,7 @@ export class FrameSplitter {
         );
       }
       // The channel must be nonzero on a connection with channels, and zero on any other.
-      if (hasChannels !== channel > 0)
+      if (hasChannels ? channel === 0 : channel !== 0)
         throw new WireViolation('channel', `frame on invalid channel ${channel}`);
       return length;
     }

@@ -16,7 +16,9 @@ export interface Handshake {
   /** The supported protocol versions. In a welcome, both fields hold the chosen version. */
   readonly versionMin: number;
   readonly versionMax: number;
-  /** Two processes share a *link* of two connections (lanes): one for votes, one for bulk data. */
+  /**
+   * Whether this connection carries votes or bulk data. One connection of each kind forms a *link*.
+   */
   readonly lane: Lane;
   /**
    * Feature flags. The receiver must refuse a handshake with an unknown flag in bits 16 to 31, but
@@ -29,8 +31,8 @@ export interface Handshake {
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /**
-   * 16 hex digits that identify the sender's transport, and that change when it restarts. In a
-   * reply, this field is the ID. In a hello, it is the secret from which `processIdOf` derives the
+   * Identifies the sender's transport until it restarts, as 16 hex digits. A welcome or refusal
+   * carries the ID itself. A hello instead carries the secret from which `processIdOf` derives the
    * ID.
    */
   readonly processId: string;

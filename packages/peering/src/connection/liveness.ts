@@ -11,7 +11,10 @@ export class LivenessMonitor {
   #lastActivityMs: number;
   #lastPingMs: number;
   #pingNumber = 0;
-  /** The pending *probe*: a ping with a deadline, sent when another connection is waiting. */
+  /**
+   * The pending *probe*: a ping with a deadline. It is sent when a second connection claims to be
+   * the same peer, and is waiting to replace this one.
+   */
   #probe:
     | { readonly number: number; readonly startMs: number; readonly timeoutMs: number }
     | undefined;
@@ -30,8 +33,8 @@ export class LivenessMonitor {
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     const probe = this.#probe;
-    // Any activity extends the probe's deadline. Otherwise anyone could close a busy connection
-    // whose pong is merely late, because an incoming connection is enough to trigger a probe.
+    // Any activity extends the probe's deadline. Anyone can trigger a probe by connecting, and must
+    // not be able to close a busy connection whose pong is merely late.
     if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }
@@ -46,7 +49,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Records that we are sending an unsolicited pong. Returns its number, 0, which no ping uses. */
+  /** Records a keepalive: a pong that answers no ping. Returns its number, which is always 0. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;

@@ -1,7 +1,8 @@
 /**
  * Flow control for the *bulk lane*, the connection that carries large messages between two
- * processes. It limits the bytes in flight to a window, even within a frame. The kernel would
- * otherwise fill the network's queues, which can hold seconds of data, and delay heartbeats.
+ * processes. It limits the bytes in flight to a window, pausing mid-message if necessary. The
+ * kernel would otherwise fill the network's queues, which can hold seconds of data, and delay
+ * heartbeats.
  *
  * Several times per window, the sender announces a byte offset of the bulk lane in a `mark`
  * message. The receiver answers with `reached` once it has read that far. Both messages travel on
@@ -12,26 +13,30 @@ import type { Chunk } from './chunk-queue.ts';
 import type { OffsetType } from './framing.ts';
 
 const KiB = 1024;
+const MiB = 1024 * KiB;
 const windowBytesMin = 16 * KiB;
 const initialWindowBytes = 32 * KiB;
 /** Offsets wrap around at 2^32, so the window must be much smaller for them to be comparable. */
-const windowBytesMax = 256 * KiB * KiB;
+const windowBytesMax = 256 * MiB;
 /** How long bytes may queue in the network. */
 const queueDelayMs = 50;
 /**
- * Answers that arrive together (*bunched*) indicate a busy process, but only if the window is at
- * least this large. With a smaller window, even a slow network can deliver the bytes of several
- * marks in one TCP segment or TLS record.
+ * Answers that arrive together (*bunched*) were delayed by a busy process, not by the network. This
+ * holds only if the window is at least this large. With a smaller window, even a slow network can
+ * deliver the bytes of several marks in one TCP segment or TLS record.
  */
 const bunchedWindowBytesMin = 128 * KiB;
-/** After this long at the minimum window, assume that a longer route is causing the delay. */
+/**
+ * After this long at the minimum window, assume that round trips are slow because the network route
+ * has changed, not because of queueing.
+ */
 const routeChangeMs = 10_000;
 const marksPerWindow = 4;
 /**
  * The maximum distance between marks. Each answer releases that many bytes in one burst, which must
  * be small enough not to queue for long.
  */
-const markSpacingBytesMax = 2 * KiB * KiB;
+const markSpacingBytesMax = 2 * MiB;
 /**
  * How many of the peer's unanswered marks are kept. Dropping older marks is harmless, because an
  * answer also acknowledges all earlier marks.
@@ -66,7 +71,10 @@ export class Pacer {
   /** The estimated round-trip time without any queueing delay. */
   #baseRoundTripMs = Infinity;
   #minWindowSinceMs = Infinity;
-  /** The start of the current period of `queueDelayMs`, and `#reachedOffset` at that time. */
+  /**
+   * The time and `#reachedOffset` at the start of the current period, which lasts `queueDelayMs`.
+   * The window can grow to the number of bytes acknowledged within one period.
+   */
   #periodStartMs = -Infinity;
   #periodStartOffset = 0;
   #receivedOffset = 0;
@@ -144,8 +152,9 @@ export class Pacer {
     this.#updateBaseRoundTrip(roundTripMs, nowMs);
     // The slack is negative if the mark's bytes queued for too long.
     const slackMs = this.#baseRoundTripMs + queueDelayMs - roundTripMs;
-    // When growing, cap the divisor, so that the window can gain up to 50% per round trip even at
-    // high latency. Otherwise, reaching full throughput would take minutes.
+    // The window changes by the fraction `slackMs / divisorMs`. When it grows, cap the divisor, so
+    // that the window can gain up to 50% per round trip even at high latency. Otherwise, reaching
+    // full throughput would take minutes.
     const divisorMs = slackMs > 0 ? Math.min(roundTripMs, 2 * queueDelayMs) : roundTripMs;
     // At most double the window per round trip, because a slow network may pass a short burst at
     // full speed.
@@ -154,8 +163,8 @@ export class Pacer {
       this.#periodStartMs = nowMs;
       this.#periodStartOffset = mark.offset;
     }
-    // Do not shrink the window for bunched answers. They are late because a process was busy: on a
-    // slow network, answers arrive one at a time.
+    // Let the window grow for bunched answers, even late ones. They are late because a process was
+    // busy: on a slow network, answers arrive one at a time.
     const allowedBytes = mark.inFlightBytes * (isBunched ? Math.max(1.25, factor) : factor);
     const bytes =
       factor < 1 && !isBunched

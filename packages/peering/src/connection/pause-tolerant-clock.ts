@@ -22,7 +22,7 @@ export class PauseTolerantClock {
 
   /**
    * Returns a timestamp for measuring round trips. Unlike `nowMs`, this time also advances between
-   * ticks. It stops while a tick is overdue.
+   * ticks. It stops while a tick is overdue, so that measurements exclude local stalls.
    */
   readUnstalledMs(): number {
     return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);

@@ -1,7 +1,7 @@
 /**
  * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. A
- * *guest* is a replica that is not on the other end's list of peers. A channel has lower limits
- * while either of its ends is a guest.
+ * channel has lower limits while either replica is a *guest*, meaning that the other replica does
+ * not list it as a peer.
  */
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';

@@ -37,7 +37,7 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0,
-    // Our process ID is a hash of `processSecret`. A hello sends the secret to prove the ID.
+    // Anyone can learn our process ID, so a hello instead carries the secret whose hash is the ID.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -65,6 +65,7 @@ export function checkWelcome(
 
 /** Returns the reason to refuse a join, if any. The caller checks for duplicate joins. */
 export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReason | undefined {
+  // 0 is not a valid replica ID. As a `targetId`, it means any replica.
   if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return 'wrong-id';
   return join.id === local.id ? 'own-id' : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * A channel carries one group's frames over a link: a pair of connections ("lanes") to a process.
- * The handshake `join`, `joined`, `opened` opens a channel, and the message `leave` closes it.
+ * A channel carries one group's frames over a link: a pair of connections ("lanes") to a process. A
+ * channel opens with a three-way handshake (`join`, `joined`, `opened`) and closes with `leave`.
  *
  * A peer is *admitted* if it is in the group's peer list (see `setPeers`). Any other peer is a
  * *guest*, which may send only small frames and is soon disconnected. The messages `guest` and
@@ -16,7 +16,7 @@ import type { SendQueue } from '../connection/write-scheduler.ts';
 /** The part of a link that `Channel` and `ChannelOwner` use. */
 export interface ChannelLink {
   /** The lane for latency-sensitive messages, such as votes, and for control messages. */
-  readonly votes: Connection;
+  readonly votesLane: Connection;
   /** The lane for large transfers. Valid only once the link is up. */
   readonly bulkLane: Connection;
   readonly isUp: boolean;
@@ -34,7 +34,7 @@ export interface ChannelLink {
   updateAdmission(channel: Channel): void;
   /** Counts a guest's join. Returns false if guests have joined too often on this link. */
   allowGuestJoin(): boolean;
-  /** Checks that the peer is alive. If so, calls `owner.onAlive`; if not, the link closes. */
+  /** Pings the peer. Calls `owner.onAlive` if the peer responds, and otherwise closes the link. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;
 }
@@ -52,8 +52,8 @@ export class Channel {
   readonly owner: ChannelOwner;
   /** The deadline for the peer to answer our join, or to confirm our acceptance of its join. */
   readonly deadlineMs: number;
-  readonly #votes: SendQueue;
-  readonly #bulk: SendQueue;
+  readonly #votesQueue: SendQueue;
+  readonly #bulkQueue: SendQueue;
   /** The peer's identity. On an outbound channel, undefined until the peer accepts our join. */
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
@@ -79,8 +79,8 @@ export class Channel {
     const onDrain = (): void => {
       if (this.#phase === 'up') owner.onDrain();
     };
-    this.#votes = link.votes.createQueue(this.number, onDrain);
-    this.#bulk = link.bulkLane.createQueue(this.number, onDrain);
+    this.#votesQueue = link.votesLane.createQueue(this.number, onDrain);
+    this.#bulkQueue = link.bulkLane.createQueue(this.number, onDrain);
   }
 
   get peer(): JoinIdentity | undefined {
@@ -104,7 +104,7 @@ export class Channel {
   setGuestDeadline(deadlineMs: number | undefined): void {
     this.#guestDeadlineMs = deadlineMs;
     const type = this.isAdmitted ? 'admitted' : 'guest';
-    this.link.votes.sendControl(type, this.number, new Uint8Array(0));
+    this.link.votesLane.sendControl(type, this.number, new Uint8Array(0));
     this.link.updateAdmission(this);
     this.#updateLimits();
   }
@@ -121,8 +121,8 @@ export class Channel {
 
   #updateLimits(): void {
     const hasGuest = this.#isGuestOfPeer || !this.isAdmitted;
-    this.#votes.setGuestLimits(hasGuest);
-    this.#bulk.setGuestLimits(hasGuest);
+    this.#votesQueue.setGuestLimits(hasGuest);
+    this.#bulkQueue.setGuestLimits(hasGuest);
   }
 
   isConnectedTo({ id, store, instance }: JoinIdentity): boolean {
@@ -138,7 +138,7 @@ export class Channel {
     this.#peer = peer;
     this.#phase = 'up';
     this.#upSinceMs = nowMs;
-    if (this.isOutbound) this.link.votes.sendControl('opened', this.number, new Uint8Array(0));
+    if (this.isOutbound) this.link.votesLane.sendControl('opened', this.number, new Uint8Array(0));
   }
 
   get wasUp(): boolean {
@@ -150,20 +150,22 @@ export class Channel {
   }
 
   send(lane: Lane, parts: readonly Uint8Array[]): boolean {
-    return this.#phase === 'up' && (lane === 'votes' ? this.#votes : this.#bulk).send(parts);
+    return (
+      this.#phase === 'up' && (lane === 'votes' ? this.#votesQueue : this.#bulkQueue).send(parts)
+    );
   }
 
   get queuedBytes(): number {
-    return this.#votes.queuedBytes + this.#bulk.queuedBytes;
+    return this.#votesQueue.queuedBytes + this.#bulkQueue.queuedBytes;
   }
 
   /** Queues `leave` on the votes lane and drops queued bulk data. The owner is not notified. */
   leave(): void {
     if (this.#phase === 'closed') return;
     // On an open channel, use the channel's queue, so that `leave` follows the queued frames.
-    if (this.#phase === 'up') this.#votes.sendControl('leave');
-    else this.link.votes.sendControl('leave', this.number, new Uint8Array(0));
-    this.#bulk.discardPending();
+    if (this.#phase === 'up') this.#votesQueue.sendControl('leave');
+    else this.link.votesLane.sendControl('leave', this.number, new Uint8Array(0));
+    this.#bulkQueue.discardPending();
     this.markClosed();
   }
 
@@ -193,7 +195,7 @@ export interface ChannelOwner extends ProbeOwner {
   onDrain(): void;
 }
 
-/** A request to open a channel that we have received but not answered. */
+/** A peer's request to open a channel, still awaiting our answer. */
 export interface IncomingJoin {
   readonly link: ChannelLink;
   readonly number: number;

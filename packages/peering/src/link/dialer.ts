@@ -36,7 +36,7 @@ export interface DialerSubscriber {
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
   /**
-   * Called when the peer accepts our hello on `votes`, the first of a link's two connections.
+   * Called when the peer accepts our hello on a link's first connection, which carries the votes.
    * Returns the link to use.
    */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;

@@ -82,7 +82,7 @@ export interface Responder {
   readonly id: ReplicaId;
 }
 
-/** Sent to unknown peers. It reveals only that the process serves some other group. */
+/** Sent to an unknown peer that asks for a group not served here, to hide the other groups. */
 export const undisclosedResponder: Responder = { groupCount: 0, group: '', id: 0 };
 
 /** Encodes a `refused` reply: the reason code (u16), optionally followed by a `Responder`. */

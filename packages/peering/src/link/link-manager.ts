@@ -16,7 +16,7 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** The reconnect backoff is reset if a link, or one group's use of a link, lasted this long. */
+/** The reconnect backoff is reset after a connection that stayed up for this long. */
 export const stableAfterMs = 1_000;
 
 /**

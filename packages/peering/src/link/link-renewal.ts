@@ -1,8 +1,9 @@
 /**
- * Reopens the links (pairs of connections to other processes) that use outdated TLS settings, such
- * as our previous certificate. Otherwise they would all close at once when the old CA is no longer
- * trusted. Only one link is closed at a time, and its groups must reconnect before the next link is
- * closed, so the other peers stay reachable.
+ * Reopens the links that use outdated TLS settings, such as our previous certificate. Otherwise
+ * they would all close at once when the old CA is no longer trusted. A *link* is the pair of
+ * connections (`votes` and `bulk`) to another process.
+ *
+ * Links are reopened one at a time, so that the other peers stay reachable.
  */
 import type { TransportContext } from '../connection/context.ts';
 import type { Link } from './link.ts';
@@ -32,7 +33,7 @@ export class LinkRenewal {
   /** Starts reopening the outdated links. Resolves when all have reconnected or one times out. */
   start(): Promise<void> {
     for (const { link } of this.#processes.values())
-      if (link?.votes.security?.isOutdated === true) this.#remaining.add(link);
+      if (link?.votesLane.security?.isOutdated === true) this.#remaining.add(link);
     if (this.#remaining.size === 0 && this.#current === undefined) return Promise.resolve();
     return new Promise((resolve) => void this.#onDone.push(resolve));
   }
@@ -53,7 +54,7 @@ export class LinkRenewal {
       if (link === undefined || !this.#remaining.delete(link)) continue;
       const channelCount = this.#countChannels(processId);
       const deadlineMs = time.nowMs + settings.handshakeTimeoutMs;
-      this.#current = { processId, remote: link.votes.remote, channelCount, deadlineMs };
+      this.#current = { processId, remote: link.votesLane.remote, channelCount, deadlineMs };
       return link.abort('reconnecting with new TLS settings');
     }
     this.stop();

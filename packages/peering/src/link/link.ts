@@ -45,9 +45,7 @@ export const controlBytesMax = 1024 * 1024;
 
 /** The most bytes that each lane may carry before the link is first admitted. */
 const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;
-/**
- * How often guests may join per link in each `handshakeTimeoutMs`. A guest joins once per group.
- */
+/** The most joins that a link accepts from guests per `handshakeTimeoutMs`. */
 const guestJoinsMax = (groupCount: number): number => 8 + 2 * groupCount;
 
 export interface LinkOwner {
@@ -65,7 +63,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   /** Assigned by the dialing side and sent on both lanes, so that the peer can pair them. */
   readonly number: number;
   readonly isOutbound: boolean;
-  readonly votes: Connection;
+  readonly votesLane: Connection;
   readonly #owner: LinkOwner;
   #bulk: Connection | undefined;
   #upSinceMs: number | undefined;
@@ -91,7 +89,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   ) {
     this.number = number;
     this.isOutbound = direction === 'outbound';
-    this.votes = votes;
+    this.votesLane = votes;
     this.#owner = owner;
     this.#nextChannelNumber = this.isOutbound ? 1 : 2;
     this.#unadmittedSinceMs = this.isOutbound ? owner.context.time.nowMs : votes.openedAtMs;
@@ -119,12 +117,12 @@ export class Link implements ConnectionOwner, ChannelLink {
   set bulk(bulk: Connection) {
     invariant(() => this.#bulk === undefined, 'peering-3 a link has one connection for each lane');
     this.#bulk = bulk;
-    bulk.paceWith(this.votes);
+    bulk.paceWith(this.votesLane);
     this.#adopt(bulk);
   }
 
   get bulkLane(): Connection {
-    return this.#bulk ?? this.votes;
+    return this.#bulk ?? this.votesLane;
   }
 
   get isUp(): boolean {
@@ -172,7 +170,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
     this.#nextChannelNumber += 2;
     this.#owner.context.counters.increment('joins');
-    this.votes.sendControl('join', number, encodeJoin(local, targetId));
+    this.votesLane.sendControl('join', number, encodeJoin(local, targetId));
     const channel = new Channel(this, { number, group: local.group }, owner, this.#replyDeadline());
     this.#channels.set(number, channel);
     this.updateAdmission(channel);
@@ -188,13 +186,13 @@ export class Link implements ConnectionOwner, ChannelLink {
     // its frame size limit before it can send a frame.
     if (owner.isAdmitted) this.updateAdmission(channel);
     else channel.setGuestDeadline(this.#replyDeadline());
-    this.votes.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
+    this.votesLane.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
     return channel;
   }
 
   refuse(join: IncomingJoin, reason: RefusalReason, responder?: Responder): void {
     this.#removeJoin(join);
-    this.votes.sendControl(
+    this.votesLane.sendControl(
       'refused',
       join.number,
       encodeRefused(refusalReasons[reason].code, responder),
@@ -219,7 +217,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (this.isAdmitted === wasAdmitted) return;
     this.#wasEverAdmitted = true;
     this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
-    this.votes.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
+    this.votesLane.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
   }
 
   allowGuestJoin(): boolean {
@@ -227,7 +225,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     // Do not reset the count while our replies are still unsent. A closed channel's queue is freed
     // only after it is written, so a guest that never reads could otherwise exhaust our memory.
     const isPeriodOver = time.nowMs - this.#guestJoinsSinceMs >= settings.handshakeTimeoutMs;
-    if (this.#guestJoins === 0 || (isPeriodOver && this.votes.controlBytes === 0)) {
+    if (this.#guestJoins === 0 || (isPeriodOver && this.votesLane.controlBytes === 0)) {
       this.#guestJoins = 0;
       this.#guestJoinsSinceMs = time.nowMs;
     }
@@ -237,12 +235,12 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   probe(owner: ProbeOwner): void {
     this.#probeOwners.add(owner);
-    this.votes.probe(this.#owner.context.settings.probeTimeoutMs);
+    this.votesLane.probe(this.#owner.context.settings.probeTimeoutMs);
   }
 
   cancelProbe(owner: ProbeOwner): void {
     this.#probeOwners.delete(owner);
-    if (this.#probeOwners.size === 0) this.votes.cancelProbe();
+    if (this.#probeOwners.size === 0) this.votesLane.cancelProbe();
   }
 
   onHandshake(bulk: Connection, reply: Handshake): void {
@@ -255,7 +253,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     bulk.startFrames(reply.frameBytesMax, this.channelEvents);
     this.markUp();
     // The dialer paused the votes lane while it waited for this handshake.
-    this.votes.resume();
+    this.votesLane.resume();
   }
 
   onFrame(frame: Uint8Array, number: number): void {
@@ -297,8 +295,8 @@ export class Link implements ConnectionOwner, ChannelLink {
       );
     }
     if (!this.isUp) return;
-    if (this.#bulk !== undefined) this.votes.shareActivityOf(this.#bulk);
-    this.votes.tick();
+    if (this.#bulk !== undefined) this.votesLane.shareActivityOf(this.#bulk);
+    this.votesLane.tick();
     this.#bulk?.tick();
   }
 
@@ -306,7 +304,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   abort(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.votes.close();
+    this.votesLane.close();
     this.#bulk?.close();
     this.#owner.onLinkClosed(this, reason);
     const channels = [...this.#channels.values()];
@@ -323,7 +321,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   /** Sends queued data, then closes both lanes. No events follow. */
   closeGracefully(): void {
     this.#closed = true;
-    this.votes.closeGracefully();
+    this.votesLane.closeGracefully();
     this.#bulk?.closeGracefully();
   }
 
@@ -361,7 +359,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
     this.#highestInboundChannel = number;
     const { group, ...peer } = decodeJoin(body);
-    if (this.votes.controlBytes > controlBytesMax) {
+    if (this.votesLane.controlBytes > controlBytesMax) {
       throw new WireViolation('join', 'the peer sends joins but does not read the replies');
     }
     const join: IncomingJoin = { link: this, number, group, peer };
@@ -369,7 +367,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     const existing = this.#inboundByGroup.get(group);
     if (existing !== undefined && existing.peer?.id !== peer.id) {
       const reason = 'group-already-joined';
-      reportJoinRefused({ group, ...peer }, this.votes.remote, reason, this.#owner.context);
+      reportJoinRefused({ group, ...peer }, this.votesLane.remote, reason, this.#owner.context);
       this.refuse(join, reason);
       return;
     }
@@ -432,7 +430,13 @@ export class Link implements ConnectionOwner, ChannelLink {
     (channel.isAdmitted ? log : strangerLog).writeLimited(
       'warn',
       `${group} ${peer?.id} frame`,
-      { code: error.code, group, peer: peer?.id, remote: this.votes.remote, error: error.message },
+      {
+        code: error.code,
+        group,
+        peer: peer?.id,
+        remote: this.votesLane.remote,
+        error: error.message,
+      },
       'closed a channel after an invalid frame',
     );
     channel.leave();

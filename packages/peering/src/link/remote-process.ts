@@ -27,9 +27,9 @@ export interface RemoteProcessOwner {
  * The link carries frames in both directions for all groups that the two processes share. Its two
  * connections are called *lanes*: `votes` for small messages and `bulk` for large ones.
  *
- * 1. Each side dials, with backoff, every address that a group needs and that has no known link.
+ * 1. If a group needs an address that has no known link, the process dials it, with backoff.
  * 2. The dialer sends a *hello* on the votes lane, and opens the bulk lane if the reply is a
- *    *welcome* rather than a refusal. The votes lane alone therefore decides which link survives.
+ *    *welcome* rather than a refusal. Rules 3 and 4 apply only to hellos on the votes lane.
  * 3. A hello is welcomed if there is no link to its sender. A dialer learns the remote process ID
  *    only from the reply, so two processes that dial simultaneously may welcome each other. Both
  *    sides then keep the link that the process with the higher ID dialed, and drop the other link.
@@ -128,7 +128,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   onLinkUp(link: Link): void {
     const { counters, log } = this.context;
     counters.increment('links');
-    log.debug({ remote: link.votes.remote, dialed: link.isOutbound }, 'link established');
+    log.debug({ remote: link.votesLane.remote, dialed: link.isOutbound }, 'link established');
     this.#owner.onLinkUp(link);
     if (this.#heldHello !== undefined && this.#link === link) link.probe(this);
   }
@@ -136,7 +136,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   onLinkClosed(link: Link, reason: string): void {
     if (link !== this.#link) return;
     this.#link = undefined;
-    this.context.log.debug({ remote: link.votes.remote, reason }, 'link closed');
+    this.context.log.debug({ remote: link.votesLane.remote, reason }, 'link closed');
     this.#owner.onLinkClosed(link, reason);
     const held = this.#heldHello;
     if (held === undefined) return;
@@ -149,7 +149,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       return `refused by ${bulk.remote}: ${refusalReasonOf(reply.reason) ?? reply.reason}`;
     }
     if (reply.processId !== this.processId) return 'the bulk lane reached a different process';
-    if (bulk.security?.fingerprint !== link.votes.security?.fingerprint)
+    if (bulk.security?.fingerprint !== link.votesLane.security?.fingerprint)
       return 'the two lanes have different certificates';
     return checkWelcome(reply, { lane: 'bulk', number: link.number });
   }

@@ -17,8 +17,8 @@ import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
 /**
- * The size at which `send` removes peers that no longer exist from `#peersAwaitingDrain`. No group
- * is this large, so the limit is reached only if many non-members connect with different IDs.
+ * When `#peersAwaitingDrain` has this many entries, `send` removes the peers that no longer exist.
+ * No group is this large, so that happens only if many non-members connect with different IDs.
  */
 const peersAwaitingDrainMax = 1_024;
 
@@ -30,7 +30,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly #events: TransportEvents;
   readonly #onClose: () => void;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Peers for which `send` returned false. `drain` fires when one connects or has queue space. */
+  /** Peers for which `send` returned false. Each gets a `drain` once it can be sent to again. */
   readonly #peersAwaitingDrain = new Set<ReplicaId>();
   readonly #tickingPeers = new Set<Peer>();
   /** For each peer that has no usable address, a description of the problem. */
@@ -56,7 +56,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     if (this.#closed) return;
     const { name } = this.linkManager.linkDeps.backend;
     const ids = new Set(peers.map(({ id }) => id));
-    for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.unlist();
+    for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.revokeAdmission();
     this.#addressErrors.clear();
     for (const { id, addresses } of peers) {
       if (id === this.local.id) continue;

@@ -123,7 +123,7 @@ export class PeerTransport implements Transport {
     const { group, link, peer } = join;
     // Check the certificate first, so that an impostor learns nothing about our groups and cannot
     // disturb the real replica.
-    const problem = checkCertificate(link.votes, group, peer.id, this.#context);
+    const problem = checkCertificate(link.votesLane, group, peer.id, this.#context);
     if (problem !== undefined) return link.refuse(join, problem.reason);
     const endpoint = this.#endpoints.get(group);
     const refusal = endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
@@ -139,7 +139,7 @@ export class PeerTransport implements Transport {
       group: local.group,
       id: local.id,
     };
-    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
+    reportJoinRefused({ group, ...peer }, link.votesLane.remote, reason, this.#context, responder);
     // Anyone who knows a group's name can try to join that group. Reveal the name of another group
     // only over an admitted link, that is, a link that a known peer already uses.
     const redactedResponder =

@@ -104,7 +104,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /** Stops dialing, and makes the peer a guest. Frames that are already queued are still sent. */
-  unlist(): void {
+  revokeAdmission(): void {
     if (!this.#isAdmitted) return;
     this.#isAdmitted = false;
     this.#channel?.setGuestDeadline(this.#nowMs + this.#owner.context.settings.handshakeTimeoutMs);
@@ -227,7 +227,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Closes the channel after sending its queued `votes` frames. The owner gets no more events. */
+  /**
+   * Sends the frames queued for the link's `votes` connection, and closes the channel. The owner
+   * gets no more events.
+   */
   close(): void {
     this.#closed = true;
     this.#dialer?.unsubscribe(this);
@@ -249,13 +252,14 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const { context, local } = this.#owner;
     // Check the certificate before joining. Otherwise a pending join to an impostor could make us
     // hold the real replica's join (rule 2).
-    const problem = checkCertificate(link.votes, local.group, this.id, context);
+    const problem = checkCertificate(link.votesLane, local.group, this.id, context);
     if (problem !== undefined)
       return this.#scheduleRetry(`TLS verification failed: ${problem.detail}`);
     this.#outboundJoin = link.join(this.#owner.local, this.id, this);
     this.#owner.scheduleTicks(this);
   }
 
+  /** Refuses the held join, because the existing link has answered our probe (rule 4). */
   onAlive(link: ChannelLink): void {
     const held = this.#heldJoin;
     const channel = this.#channel;
@@ -367,7 +371,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #onRefusal({ link }: Channel, reason: string, responder: Responder | undefined): void {
     const { context, local } = this.#owner;
     const join = { group: local.group, peer: this.id };
-    reportRefusedByPeer(link.votes.remote, reason, context, join, responder);
+    reportRefusedByPeer(link.votesLane.remote, reason, context, join, responder);
     this.#scheduleRetry(describeRefusal(reason, responder));
   }
 
@@ -387,8 +391,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #holdJoin(join: IncomingJoin): void {
     const held = this.#heldJoin?.join;
     if (held !== undefined) {
-      // Only one join can be held. A new join replaces it only if both come from the same run of
-      // the peer.
+      // Only one join can be held. The new join replaces the held join only if the same running
+      // instance of the peer sent both.
       const { store, instance } = held.peer;
       const isSameInstance = store === join.peer.store && instance === join.peer.instance;
       this.#refuse(isSameInstance ? held : join, 'busy');
@@ -419,7 +423,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   #refuse(join: IncomingJoin, reason: RefusalReason): void {
     const { group, link, peer } = join;
-    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#owner.context);
+    reportJoinRefused({ group, ...peer }, link.votesLane.remote, reason, this.#owner.context);
     link.refuse(join, reason);
   }
 
@@ -440,7 +444,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#identity = identity;
     channel.markUp(this.#nowMs, peer);
     const { context, local } = this.#owner;
-    const { remote } = channel.link.votes;
+    const { remote } = channel.link.votesLane;
     const fields = { group: local.group, peer: this.id, remote, joined: channel.isOutbound };
     context.log[this.#isAdmitted ? 'info' : 'debug'](fields, 'peer is up');
     const held = this.#heldJoin?.join;

@@ -52,7 +52,7 @@ export async function inspectSnapshots(
     const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.inspectCopy);
     const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.statDraft);
     const { count: damageCount, list: damage } = inspector.damageList;
-    // Use a second inspector, so that an error in reading the quarantined file is not reported.
+    // Errors in reading the quarantined file go to a throwaway inspector, and are not reported.
     const [quarantined] = await new Inspector(directory, options).inspectAll(
       names.filter(isQuarantined),
       inspector.inspectQuarantined,
@@ -162,7 +162,7 @@ class Inspector {
     return { file, fileBytes: await handle.length() };
   };
 
-  /** Reports snapshots of different groups as damage, as a replica would refuse the directory. */
+  /** Reports damage if the snapshots' groups differ. A replica refuses such a directory. */
   checkSameGroup(snapshots: readonly InspectedSnapshot[]): void {
     const readable = snapshots.filter(({ group }) => group !== undefined);
     for (const { file, group } of readable) {

@@ -40,6 +40,7 @@ export interface SnapshotsReport {
   readonly usedBy: string | undefined;
   /** The committed snapshots, newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
+  /** Partial downloads of peers' snapshots. */
   readonly copies: readonly InspectedCopy[];
   /** Unfinished saves: in progress, or cut short by a crash. Opening the store deletes them. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];

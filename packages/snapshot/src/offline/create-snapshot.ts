@@ -68,8 +68,8 @@ export async function createSnapshot<S>(
   options: CreateSnapshotOptions<S>,
 ): Promise<RestoredBackup> {
   checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
-  const edited = editedStateOf<S>(options, 'data');
-  const instance = edited?.machine.create({ checks: false });
+  const editOptions = editOptionsOf<S>(options, 'data');
+  const instance = editOptions?.machine.create({ checks: false });
   const { slot = 1, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
   checkIntegerOption('version', version, 1, instance?.version ?? 65_535);
@@ -78,13 +78,14 @@ export async function createSnapshot<S>(
     yield createEmptyImage(1, timeMs, version);
   }
   async function* body(): AsyncGenerator<Uint8Array> {
-    if (edited === undefined || instance === undefined)
+    if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
     await instance.open?.();
     if (version > 1) executeEmptySlot(instance, { slot, timeMs, version });
-    await edited.edit(instance.state);
+    await editOptions.edit(instance.state);
     yield* instance.save(version);
   }
+  // `writeInitialState` replaces slot 1 with `options.slot`, if that is set.
   return writeInitialState(options, { from: undefined, slot: 1, image, body });
 }
 
@@ -102,8 +103,8 @@ export async function rewriteSnapshot<S>(
     transform: true,
     onProgress: true,
   });
-  const edited = editedStateOf<S>(options, 'transform');
-  if (edited === undefined) {
+  const editOptions = editOptionsOf<S>(options, 'transform');
+  if (editOptions === undefined) {
     const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;
     if (typeof transform !== 'function')
       throw new InvalidOptionError('transform', 'expected a function');
@@ -112,14 +113,14 @@ export async function rewriteSnapshot<S>(
     });
   }
   return restoreWithBody(options, async function* (chunks, version) {
-    const instance = edited.machine.create({ checks: false });
+    const instance = editOptions.machine.create({ checks: false });
     if (version > (instance.version ?? 1)) {
       const problem = `has version ${instance.version}, but the backup has version ${version}`;
       throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
     }
     await instance.open?.();
     await instance.load(chunks, version);
-    await edited.edit(instance.state);
+    await editOptions.edit(instance.state);
     yield* instance.save(version);
   });
 }
@@ -128,7 +129,7 @@ export async function rewriteSnapshot<S>(
  * Returns `machine` and `edit`, or undefined if the option named by `alternative` is set instead.
  * Throws unless `options` uses exactly one of these two forms.
  */
-function editedStateOf<S>(options: object, alternative: string): EditedState<S> | undefined {
+function editOptionsOf<S>(options: object, alternative: string): EditedState<S> | undefined {
   const { edit, machine } = options as Partial<EditedState<S>>;
   const hasAlternative = Reflect.get(options, alternative) !== undefined;
   const hasMachineOrEdit = (machine ?? edit) !== undefined;
@@ -141,9 +142,7 @@ function editedStateOf<S>(options: object, alternative: string): EditedState<S> 
   return { machine, edit };
 }
 
-/**
- * Yields copies of the chunks, because the store keeps them and the source may reuse its buffer.
- */
+/** Yields a copy of each chunk, because the source may reuse its buffer. */
 async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
   const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
   for await (const chunk of bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes) {

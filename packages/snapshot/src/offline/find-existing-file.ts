@@ -2,16 +2,13 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/**
- * The search depth. A data directory has only one level of subdirectories. The limit also keeps the
- * search from following a cycle of symbolic links forever.
- */
+/** Limits the search, so that it cannot follow a cycle of symbolic links forever. */
 const depthMax = 2;
 
 /**
- * Returns the path of any file under `directory`, or undefined if it is missing or has no files.
- * Ignores empty subdirectories and `lost+found`, which appear where new volumes are mounted.
- * Rejects if a directory cannot be read.
+ * Returns the path of the first file found under `directory`, or undefined if the directory is
+ * missing or has no files. Ignores empty subdirectories and `lost+found`, which appear where new
+ * volumes are mounted. Rejects if a directory cannot be read.
  */
 export const findExistingFile = (directory: string): Promise<string | undefined> =>
   findIn(directory, depthMax);

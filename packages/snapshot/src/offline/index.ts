@@ -1,6 +1,6 @@
 /**
- * Offline tools for the snapshots and log of a stopped replica: replay, restore from backup, and
- * creating or rewriting the snapshot that a new group starts from.
+ * Offline tools for the snapshots and log of a stopped replica. They replay the log, restore a
+ * backup, and create or rewrite the snapshot that a new group starts from.
  *
  * ```ts
  * import { openDecidedLog } from '@rsl/log-file/inspect';

@@ -5,7 +5,7 @@ export interface OfflineProgress {
   /** The current step. `done` and `total` are in slots for `executing`, and otherwise in bytes. */
   readonly kind: 'verifying' | 'loading' | 'executing' | 'writing';
   readonly done: number;
-  /** Undefined while a snapshot of unknown size is written. */
+  /** Undefined while writing a snapshot whose size is not known in advance. */
   readonly total: number | undefined;
 }
 

@@ -44,7 +44,7 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
   return restoreWithBody(options, undefined);
 }
 
-/** Restores a backup. If set, `body` rewrites the state machine's data in the restored snapshot. */
+/** Restores a backup, optionally rewriting the state machine's data with `body`. */
 export async function restoreWithBody(
   options: RestoreBackupOptions,
   body: ImageChanges['body'],

@@ -1,6 +1,6 @@
 /**
  * Wraps the protocol of a replica that has lost its state: it has no valid snapshot, and its log
- * starts after slot 1. The log still holds the replica's promise and votes, so the protocol runs
+ * has been truncated. The log still holds the replica's promise and votes, so the protocol runs
  * and votes, but it executes nothing and does not lead until a peer's snapshot is installed.
  *
  * The inner protocol starts as if it had a snapshot of the slot just before the log. The log's
@@ -89,7 +89,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     }
   }
 
-  /** Requests a snapshot that covers every slot before the start of the log. */
+  /** Requests a snapshot of all slots before the log. The snapshot layer ignores `peer`. */
   get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
     return { kind: 'snapshot-needed', neededSlot: restored.firstSlot - 1, peer: self };

@@ -27,7 +27,7 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
-  /** A second limit on unanswered requests, which keeps chunks from saturating a slow network. */
+  /** Limits the unanswered requests, so that chunks do not saturate a slow network. */
   readonly #congestionWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
@@ -65,7 +65,7 @@ export class ChunkWindow {
   }
 
   /** Bytes that were requested but are not yet written. */
-  get inFlightBytes(): number {
+  get unwrittenBytes(): number {
     return this.#requested - this.#written;
   }
 
@@ -74,14 +74,14 @@ export class ChunkWindow {
     const ranges: ChunkRange[] = [];
     for (;;) {
       const bytes = Math.min(this.#chunkBytes, this.totalBytes - this.#requested);
-      if (bytes === 0 || this.inFlightBytes + bytes > this.#windowBytes) break;
+      if (bytes === 0 || this.unwrittenBytes + bytes > this.#windowBytes) break;
       if (!this.#congestionWindow.hasRoomFor(bytes)) break;
       this.#congestionWindow.add(bytes, nowMs);
       ranges.push(this.#request(this.#requested, bytes, nowMs));
       this.#requested += bytes;
     }
     invariant(
-      () => this.inFlightBytes <= this.#windowBytes,
+      () => this.unwrittenBytes <= this.#windowBytes,
       'fetch-2 bytes requested but not yet written fit in the window',
     );
     return ranges;

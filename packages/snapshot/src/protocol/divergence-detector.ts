@@ -1,6 +1,6 @@
 /**
  * Detects members whose states differ. All members compute a digest of their state at the same
- * slots and broadcast it. A quorum with equal digests determines which state is right. The
+ * slots and broadcast it. If a quorum reports the same digest, that digest is taken as correct. The
  * *verdict* says which replica is wrong, and is `unknown` until there is such a quorum.
  */
 import { Quorum } from '@rsl/core/internal';
@@ -15,7 +15,7 @@ import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { digestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** The maximum number of peers to track. No group is this large. */
+/** A safety limit on the number of peers whose digests are stored. */
 const peersMax = 256;
 
 export interface DivergenceDetectorContext {
@@ -94,8 +94,9 @@ export class DivergenceDetector {
   }
 
   /**
-   * While states differ, periodically compares the digests again, in case the members have changed.
-   * If the verdict is `unknown`, also requests the peers' digests, in case a message was lost.
+   * While states differ, periodically compares the digests again, because a membership change can
+   * alter the verdict. If the verdict is `unknown`, also requests the peers' digests, in case a
+   * message was lost.
    */
   onTick(nowMs: number, out: SnapshotOutbox): void {
     if (this.#difference === undefined) return;

@@ -56,9 +56,8 @@ export class FetchTarget {
 
   /**
    * Returns the offer to download, preferring the partially downloaded snapshot. If no peer offers
-   * that snapshot, waits (returns undefined) for up to `giveUpMs`, and then returns the best other
-   * offer. The wait ends as soon as all peers have responded, because a waiting leader stalls its
-   * group.
+   * that snapshot, returns undefined until all peers have responded or `giveUpMs` has passed. After
+   * that, returns the best other offer.
    */
   chooseOffer(
     sources: SourceSelector,

@@ -1,12 +1,13 @@
 /**
- * Buffers protocol inputs while a snapshot is being installed. For a status input, such as a peer's
- * connection state, only the latest is retained. A read is dropped if the buffer is full, and times
- * out. A response for another layer (protocol plug-in) is never dropped: each layer limits its own
- * outstanding requests, so these responses cannot pile up.
+ * Buffers protocol inputs while a snapshot is being installed.
+ * - Of a status input, such as a peer's connection state, only the latest is retained.
+ * - If the buffer is full, a new read is dropped, and its caller times out.
+ * - A response for a layer (protocol plug-in) is never dropped. These responses cannot pile up,
+ *   because each layer limits its outstanding requests.
  */
 import type { Input } from '@rsl/core/protocol';
 
-const voteInputs = new Set<Input['kind']>([
+const kindsAffectingVotes = new Set<Input['kind']>([
   'admitted',
   'clock-skew',
   'closing',
@@ -19,7 +20,7 @@ const voteInputs = new Set<Input['kind']>([
  * Returns true for inputs that affect voting. They must never be buffered, because a replica keeps
  * voting while it waits for a snapshot.
  */
-export const affectsVotes = (input: Input): boolean => voteInputs.has(input.kind);
+export const affectsVotes = (input: Input): boolean => kindsAffectingVotes.has(input.kind);
 
 export class InputBuffer {
   readonly #inputsMax: number;

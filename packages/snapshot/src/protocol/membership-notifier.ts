@@ -1,7 +1,7 @@
 /**
  * Turns the protocol's effects into membership and leadership notifications. A membership is
- * reported only when one of its slots is about to execute. This is because a snapshot of slot n
- * must store the membership of slot n + 1, which may not be the latest membership.
+ * reported only when one of its slots is about to execute. A snapshot must store the membership of
+ * the next slot to execute, even if the protocol already knows a newer one.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
@@ -30,7 +30,7 @@ export class MembershipNotifier {
     // executes slots that precede the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
-    // A `stop` ends a configuration, so make sure that the next slot triggers a notification.
+    // A `stop` value is the last in its membership, so the next slot must trigger a notification.
     this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
     return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }

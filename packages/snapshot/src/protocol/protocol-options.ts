@@ -43,7 +43,7 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often a replica repeats its request to peers for snapshots or state digests. */
+  /** How often a replica asks its peers again for snapshot offers or state digests. */
   queryIntervalMs: 1_000,
   /** How long to collect snapshot offers before choosing the source: the peer to download from. */
   offerWaitMs: 250,
@@ -79,7 +79,7 @@ export const defaultProtocolOptions = {
 
   // ---- installing (loading) a downloaded snapshot
 
-  /** The most protocol inputs queued during an install. Beyond that, client reads are dropped. */
+  /** Once this many protocol inputs are queued during an install, new client reads are dropped. */
   bufferedInputsMax: 65_536,
 
   // ---- comparing states

@@ -1,6 +1,6 @@
 /**
- * Decides when a fetch that the user has requested (`fetchNow`) is over. `SnapshotFetcher` does the
- * download, but retries forever. This class makes sure that the caller gets a result.
+ * Decides the outcome of a `fetchNow` call. `SnapshotFetcher` does the download, but retries
+ * forever. This class makes sure that the caller gets a result.
  */
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import type { FetchOutcome, SnapshotResponse } from '../messages.ts';

@@ -16,7 +16,7 @@ import type { DigestsMessage, SnapshotMessage, StateDigest } from '../messages.t
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
-/** How many recent digests a replica retains and sends. */
+/** How many recent digests of its state a replica retains and sends. */
 export const digestsMax = 4;
 /** The limit on a membership's JSON size. A group of 31 members needs about a tenth of this. */
 const membershipBytesMax = 256 * 1024;

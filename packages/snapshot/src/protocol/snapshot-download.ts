@@ -20,7 +20,7 @@ export class SnapshotDownload {
   /** Tracks the requested chunks. Undefined until the store reports how many bytes it has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
-  /** The sources used so far. All are notified at the end, and penalized if the copy is corrupt. */
+  /** The sources used so far. Each is sent `done` at the end, or penalized for a corrupt copy. */
   readonly usedSources = new Set<ReplicaId>();
   /** Measures the wait for the source's next chunk. Restarts whenever the source delivers one. */
   readonly #stallTimer: TransferTimer;
@@ -56,7 +56,7 @@ export class SnapshotDownload {
     return this.#window?.hasReceivedNothing === true;
   }
 
-  /** Restarts the timeout of `hasNoLiveSource`, after this replica was cut off from all peers. */
+  /** Restarts the timeout of `hasNoLiveSource`. Called when an isolated replica regains contact. */
   resetTimeout(nowMs: number): void {
     this.#lastProgressAtMs = nowMs;
   }
@@ -65,8 +65,8 @@ export class SnapshotDownload {
     return this.#stallTimer.hasExpired(this.#source, this.#options.stallMs, nowMs);
   }
 
-  get inFlightBytes(): number {
-    return this.#window?.inFlightBytes ?? 0;
+  get unwrittenBytes(): number {
+    return this.#window?.unwrittenBytes ?? 0;
   }
 
   /**

@@ -86,11 +86,11 @@ export class SnapshotFetcher {
     return this.#state.kind === 'installing';
   }
 
-  get inFlightBytes(): number {
-    return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
+  get unwrittenBytes(): number {
+    return this.#state.kind === 'copying' ? this.#state.copy.unwrittenBytes : 0;
   }
 
-  /** The bytes that a `state` fetch has yet to write, even between attempts. Otherwise 0. */
+  /** The bytes that a `state` fetch has yet to write, or 0 if there is no such fetch. */
   get missingBytes(): number {
     return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }
@@ -101,7 +101,10 @@ export class SnapshotFetcher {
     this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
   }
 
-  /** Starts a `store` fetch of a snapshot at or after `neededSlot`. Undefined cancels the fetch. */
+  /**
+   * Starts a `store` fetch of a snapshot at or after `neededSlot`. If `neededSlot` is undefined,
+   * cancels the current `store` fetch instead.
+   */
   fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
     if (neededSlot !== undefined) {
       if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
@@ -266,7 +269,8 @@ export class SnapshotFetcher {
     if (state.kind === 'installing' && response.kind === 'install-failed') {
       return this.#onInstallFailed(state.meta, nowMs, out);
     }
-    // Ignore responses for an abandoned copy, which is already suspended or committed.
+    // Handle only responses for the current copy. An earlier copy is already suspended or
+    // committed.
     if (state.kind !== 'copying' || !('requestId' in response)) return;
     if (response.kind === 'read' || response.kind === 'read-failed') return;
     if (response.requestId !== state.copy.requestId) return;

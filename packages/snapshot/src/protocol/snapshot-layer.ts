@@ -81,7 +81,7 @@ export class SnapshotLayer implements Protocol {
   }
 
   get view(): ReplicaView {
-    // Report no free slots during an install, so that nothing is proposed.
+    // Allow no proposals during an install.
     const { view } = this.#inner;
     return this.#fetcher.isInstalling ? { ...view, freeSlots: 0 } : view;
   }
@@ -98,8 +98,8 @@ export class SnapshotLayer implements Protocol {
   }
 
   /** Snapshot bytes that were requested but are not yet written. */
-  get inFlightBytes(): number {
-    return this.#fetcher.inFlightBytes;
+  get unwrittenBytes(): number {
+    return this.#fetcher.unwrittenBytes;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
@@ -109,12 +109,12 @@ export class SnapshotLayer implements Protocol {
     this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
-      'snap-4 nothing is dispatched while a snapshot is installed (R8)',
+      'snap-4 nothing is dispatched during a snapshot install (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
       () => this.#fetcher.isInstalling || this.#bufferedInputs.size === 0,
-      'snap-5 inputs are buffered only while a snapshot is installed',
+      'snap-5 inputs are buffered only during a snapshot install',
     );
     return this.#out.drain();
   }
@@ -202,7 +202,7 @@ export class SnapshotLayer implements Protocol {
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
     this.#divergence.onTick(nowMs, this.#out);
-    this.#endFetch(
+    this.#endFetchIfDone(
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
@@ -236,7 +236,7 @@ export class SnapshotLayer implements Protocol {
 
   /**
    * Removes unusable snapshots from an offer: those of another group (the peer was started with the
-   * wrong directory), and those whose `layout` is a format version that this build cannot load.
+   * wrong directory), and those in a format that this build cannot load.
    */
   #filterOffer(message: SnapshotMessage): SnapshotMessage {
     if (message.kind !== 'offer') return message;
@@ -274,7 +274,7 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
     this.#fetcher.onResponse(response, nowMs, this.#out);
-    this.#endFetch(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
+    this.#endFetchIfDone(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
     if (response.kind === 'snapshots') {
       this.#fetcher.onPartialCopy(response.partialCopy);
       this.#truncateLog(nowMs);
@@ -291,7 +291,7 @@ export class SnapshotLayer implements Protocol {
     this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
   }
 
-  #endFetch(outcome: FetchOutcome | undefined, nowMs: number): void {
+  #endFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
     if (outcome === undefined) return;
     this.#requestedFetch = undefined;
     this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
@@ -375,8 +375,8 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * Downloads a snapshot if this replica is the leader and its newest snapshot is stale. This
-   * replaces the leader's automatic saves under the `followersOnly` option.
+   * Downloads a snapshot if this replica is the leader and its newest snapshot is stale. With the
+   * `followersOnly` option, the leader does this instead of saving snapshots automatically.
    */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { downloadAfterBytes, downloadAfterSlots } = this.#options;

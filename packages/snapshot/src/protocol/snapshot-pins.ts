@@ -1,7 +1,7 @@
 /**
- * Pins (prevents the deletion of) each snapshot that peers are downloading, and the log after it.
+ * A *pin* prevents the deletion of a snapshot that peers are downloading, and of the log after it.
  * A peer holds at most one pin, which expires after `pinMs` without progress. When a download has
- * finished, the log stays pinned, because the peer needs the slots after the snapshot next.
+ * finished, the log stays pinned, because the peer still needs the slots after the snapshot.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';

@@ -100,7 +100,7 @@ export class SnapshotServer {
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
-    // Request at most one save per `giveUpMs`.
+    // Limit how often peers can trigger a save.
     if (nowMs - this.#saveRequestedAtMs < this.#options.giveUpMs) return;
     this.#saveRequestedAtMs = nowMs;
     out.toApplication({ kind: 'save-needed', neededSlot });

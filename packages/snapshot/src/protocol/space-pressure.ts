@@ -1,10 +1,9 @@
 /**
- * Uses the log's free space to decide when to save a snapshot and how much of the log to retain. It
- * does not matter whether that space is limited by a shared volume, a quota or a fixed size.
+ * Uses the log's free space to decide when to save a snapshot and how much of the log to retain.
  *
  * - The *reserve* (`logReserveBytes`) is log space that is kept free for elections.
  * - The *room* is the log's free space beyond the reserve.
- * - The *snapshot space* is disk space (headroom) that the log leaves free for the next snapshot.
+ * - The *snapshot space* is disk space that the log leaves free for the next snapshot.
  *
  * As the room shrinks, the snapshot service is sent a `space-needed` request with a level:
  *
@@ -90,7 +89,7 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    // Save only if truncating the log afterwards could free a quarter of the room. A snapshot
+    // Save only if truncating the log afterwards could increase the room by a quarter. A snapshot
     // itself uses up room, so without this check each save could trigger the next.
     const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
     // Do not save during a download. The save would compete with it for space, and the downloaded
@@ -105,10 +104,12 @@ export class SpacePressure {
   }
 
   /**
-   * Called after the user's `saveNow` succeeds. If the log is still full, the state itself fills
-   * the volume, so this method lends the log some snapshot space for commands that delete data.
-   * Automatic saves lend nothing, because ordinary commands would use up the loan. If a later
-   * snapshot does not fit, `onStoreFull` recovers the space from the log's reserve.
+   * Called after the user's `saveNow` succeeds. If the log is still full, the state is too large
+   * for the volume, and the user must run commands that delete data. To make room for those
+   * commands, lends the log some of the snapshot space. `onStoreFull` takes the loan back if a
+   * later snapshot does not fit.
+   *
+   * Automatic saves lend nothing, because ordinary commands would use up the loan.
    */
   onSavedOnRequest(): void {
     this.#wasStoreFull = false;

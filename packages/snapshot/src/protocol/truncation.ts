@@ -10,9 +10,7 @@ export interface RetentionState {
   /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
-  /**
-   * The most slots that the log has space to keep before the newest snapshot. Default: no limit.
-   */
+  /** How many slots from before the newest snapshot fit in the log. Default: no limit. */
   readonly slotsThatFit?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }
@@ -32,8 +30,9 @@ type Options = Pick<
  * 3. A peer is copying a snapshot or has just copied it, and needs the slots that follow. Without
  *    them, the peer would install the snapshot only to start over with a newer one, forever.
  *
- * `slotsThatFit` limits the first two reasons. `retainSlotsMax` and `retainBytesMax` are hard
- * limits on all three. The byte limits count only the values that were executed since startup.
+ * At most `slotsThatFit` slots are retained for reasons 1 and 2. `retainSlotsMax` and
+ * `retainBytesMax` apply whatever the reason. The byte limits count only the values that were
+ * executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;

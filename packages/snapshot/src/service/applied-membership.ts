@@ -14,7 +14,6 @@ interface Notification {
 export class AppliedMembership {
   #executedThrough: Slot = 0;
   #loadedSlot: Slot = 0;
-  /** The slot of the last executed stop (the log value that ends a configuration). */
   #stopSlot: Slot = 0;
   #membership: Membership | undefined;
   /** Notifications for future slots, in slot order. */
@@ -25,7 +24,10 @@ export class AppliedMembership {
     return this.#membership;
   }
 
-  /** The last slot that ended a configuration, or 0 if no such slot has executed since startup. */
+  /**
+   * The slot of the last executed *stop*, the log value that ends a configuration. It is 0 if no
+   * stop has executed since startup.
+   */
   get stopSlot(): Slot {
     return this.#stopSlot;
   }
@@ -51,7 +53,7 @@ export class AppliedMembership {
     this.#applyPending();
   }
 
-  /** Called after a snapshot of `slot` is loaded. `membership` is undefined for a backup. */
+  /** Called after a snapshot of `slot` is loaded. A restored backup has no `membership`. */
   onLoaded(slot: Slot, membership: Membership | undefined): void {
     this.#executedThrough = slot;
     this.#loadedSlot = slot;

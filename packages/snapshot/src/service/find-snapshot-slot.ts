@@ -1,4 +1,4 @@
-/** Finds the newest valid snapshot, whose slots need not be recovered from a corrupt log. */
+/** Finds the newest valid snapshot. A corrupt log may discard the slots that it includes. */
 import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';

@@ -48,8 +48,9 @@ export type SnapshotProgress =
 export interface SnapshotOperation {
   readonly kind: 'saving' | 'copying' | 'loading';
   readonly slot: Slot;
-  /** The bytes processed so far. `bytesTotal` is the snapshot's size, or undefined while saving. */
+  /** The bytes processed so far. */
   readonly bytes: number;
+  /** The snapshot's size, or undefined while saving. */
   readonly bytesTotal: number | undefined;
 }
 

@@ -22,7 +22,7 @@ export interface SaveImageHooks {
   readonly onWritten: (totalBytes: number) => void;
   /** Returns monotonic time. If omitted, only the byte count decides when to call `throttle`. */
   readonly nowMs?: () => number;
-  /** Receives the bytes written since the previous call. Resolves when the save may continue. */
+  /** `bytes` is the amount written since the last call. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
 

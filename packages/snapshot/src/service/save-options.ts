@@ -61,10 +61,12 @@ export interface SaveOptions extends NumericOptions {
    */
   readonly followersOnly: boolean;
   /**
-   * What to do when state digests differ. With `stop`, the default, a replica that differs from a
-   * quorum sets its snapshots aside and stops with RSL_DIVERGED. If no quorum agrees, the replica
-   * rejects reads and new commands. `warn` only logs, which suits state machines that may serialize
-   * equal states to different bytes. It does not affect the library's check of command results.
+   * What to do when state digests differ.
+   * - `stop` (the default): a replica that differs from a quorum quarantines its snapshots and
+   *   stops with RSL_DIVERGED. If no quorum agrees, the replica rejects reads and new commands.
+   * - `warn`: only log the difference. Use it if equal states may serialize to different bytes.
+   *
+   * Replicas also compare their command results. This option does not affect that check.
    */
   readonly onDiverged: 'stop' | 'warn';
   /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */

@@ -1,7 +1,7 @@
 /**
  * Decides when a snapshot is due. Intervals are measured in slots, in bytes, and in leader time
- * (how long the group has had a leader). All three advance identically on every member, so each
- * member offsets its intervals to keep the members from saving at the same time.
+ * (how long the group has had a leader). All three advance identically on every member, which would
+ * make all members save at once. To avoid that, each member offsets its intervals.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -55,7 +55,7 @@ export class SavePolicy {
   readonly #timeTrigger: IntervalTrigger;
   #bytesSinceSave = 0;
   #bytesThreshold: number;
-  #isPastStaggeredSave = false;
+  #isPastFirstInterval = false;
   #memberIndex = 0;
   #memberCount = 1;
   #isLeader = false;
@@ -83,7 +83,7 @@ export class SavePolicy {
     this.#memberCount = memberCount;
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
-    if (this.#isPastStaggeredSave) return;
+    if (this.#isPastFirstInterval) return;
     // Only the first byte threshold needs staggering, because later ones count from the last save.
     this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
   }
@@ -107,7 +107,7 @@ export class SavePolicy {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(leaderTimeMs);
     if (this.#bytesSinceSave > 0) {
-      this.#isPastStaggeredSave = true;
+      this.#isPastFirstInterval = true;
       this.#bytesThreshold = this.#options.everyBytes;
     }
     this.#bytesSinceSave = 0;
@@ -123,7 +123,7 @@ export class SavePolicy {
    */
   onRequestedSave(slot: Slot, leaderTimeMs: number): void {
     this.restartIntervals(slot, leaderTimeMs);
-    this.#isPastStaggeredSave = false;
+    this.#isPastFirstInterval = false;
     this.stagger(this.#memberIndex, this.#memberCount);
   }
 

@@ -1,4 +1,4 @@
-/** Raises alarms while the newest snapshot is too large, or space for more snapshots is low. */
+/** Raises alarms while the newest snapshot is too large or the snapshot store is low on space. */
 import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
 

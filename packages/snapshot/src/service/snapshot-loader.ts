@@ -47,8 +47,7 @@ export class SnapshotLoader {
    * Rejects:
    * - With RSL_WRONG_STORE if a snapshot and the log belong to different groups.
    * - With RSL_INCOMPATIBLE if the snapshot needs newer software.
-   * - With the last attempt's I/O error if no snapshot loads and the log has been truncated. The
-   *   snapshot may be readable after a restart.
+   * - With the last attempt's I/O error if no snapshot loads and the log has been truncated.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -86,10 +85,10 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Loads a snapshot into the state machine. Pass 'verified' if it needs no integrity check. */
-  async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
+  /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
+  async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
-    // A newer layout is fatal, whereas an older layout only makes this snapshot unusable.
+    // `layout` is the format version. A newer one is fatal; an older one fails only this load.
     checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);

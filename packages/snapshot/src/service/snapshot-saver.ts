@@ -74,7 +74,7 @@ export interface SnapshotSaverContext {
    */
   readonly divergenceError: () => Error | undefined;
   /** Called with the bytes written so far during a save, and with 0 if the save fails. */
-  readonly onDraftBytes: (bytes: number) => void;
+  readonly onSaveProgress: (bytes: number) => void;
   /** Called when a save has failed for lack of space. */
   readonly onStoreFull: () => void;
   /** Stops the replica after an unexpected error. */
@@ -270,7 +270,7 @@ export class SnapshotSaver {
     } catch (cause) {
       const nowMs = clock.nowMs();
       this.#earlyRetryAtMs = nowMs + Math.max(earlyRetryMsMin, nowMs - startMs);
-      this.#context.onDraftBytes(0);
+      this.#context.onSaveProgress(0);
       this.#context.reporter.end('saving');
       this.#onFailure(slot, toError(cause), waiters);
     }
@@ -293,7 +293,7 @@ export class SnapshotSaver {
       isAborted,
       onWritten: (bytes) => {
         reporter.report({ kind: 'saving', slot, bytes });
-        this.#context.onDraftBytes(bytes);
+        this.#context.onSaveProgress(bytes);
       },
       nowMs: () => clock.nowMs(),
       throttle: (bytes) => waitForThrottle(throttle, this.#isUrgent ? 0 : bytes, clock, isAborted),
@@ -323,8 +323,8 @@ export class SnapshotSaver {
     // Retries can be frequent while the log is full, so log them only once per `saveRetryMs`.
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
       this.#failureLoggedAtMs = clock.nowMs();
-      // An unserializable value in the state is logged as an error: every retry will fail until a
-      // command or a new release removes that value.
+      // Log an unserializable value as an error, because every retry will fail for as long as the
+      // state contains that value.
       if (error instanceof UnsupportedValueError)
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');

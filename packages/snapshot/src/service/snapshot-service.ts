@@ -38,7 +38,7 @@ import { StateHasher } from './state-hasher.ts';
 /** An upper bound on the engine's outstanding requests. Only an assertion checks it. */
 const queuedRequestsMax = 4_096;
 
-/** Requests that need no disk I/O, and so bypass the queue. */
+/** Requests whose handlers do not wait for disk I/O, and so bypass the queue. */
 const immediateKinds = [
   'membership-changed',
   'leadership-changed',
@@ -116,7 +116,7 @@ export class SnapshotService implements ApplicationLayer {
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
     alarms.onSnapshots(catalog.loadable);
-    this.#respond({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
+    this.#sendToEngine({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
     space.onSnapshots();
     if (result.kind !== 'awaiting-snapshot') return;
     this.#isAwaitingSnapshot = true;
@@ -164,8 +164,9 @@ export class SnapshotService implements ApplicationLayer {
   /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow().then((saved) => {
-      // The engine needs this event only if the store may share a volume with the log.
-      if (this.#store.footprint !== undefined) this.#respond({ kind: 'saved-on-request' });
+      // The engine uses this event to divide disk space between the log and the snapshots. A store
+      // without a `footprint` method shares no disk with the log.
+      if (this.#store.footprint !== undefined) this.#sendToEngine({ kind: 'saved-on-request' });
       return saved;
     });
   }
@@ -175,7 +176,7 @@ export class SnapshotService implements ApplicationLayer {
     // snapshots, which may be needed to rebuild a correct state.
     const error = this.#startedComponents.divergence.error;
     if (error !== undefined) return Promise.reject(error);
-    return this.#fetchCall.join(() => this.#respond({ kind: 'fetch-requested' }));
+    return this.#fetchCall.join(() => this.#sendToEngine({ kind: 'fetch-requested' }));
   }
 
   pauseSaving(): void {
@@ -227,12 +228,12 @@ export class SnapshotService implements ApplicationLayer {
       // Do not report the snapshots during startup. The engine would truncate the slots that they
       // cover before the snapshots have been verified.
       if (!this.#isStartupLoadDone) return;
-      this.#respond({ kind: 'snapshots', snapshots });
+      this.#sendToEngine({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
       this.#startedComponents.space.onSnapshots();
     });
     const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
-    const respond = (response: SnapshotResponse): void => this.#respond(response);
+    const respond = (response: SnapshotResponse): void => this.#sendToEngine(response);
     const hasher = new StateHasher({ state, options, clock, logger, respond });
     const space = this.#createSpaceReclaimer(catalog, divergence);
     const saver = this.#createSaver({ replica, catalog, divergence, reporter, space });
@@ -259,7 +260,7 @@ export class SnapshotService implements ApplicationLayer {
       catalog,
       logger: this.#context.logger,
       mayBeDiverged: () => divergence.error !== undefined,
-      respond: (response) => this.#respond(response),
+      respond: (response) => this.#sendToEngine(response),
       enqueue: (task) => this.#enqueue(task),
       onCorrupt: (meta, error) => this.#onSnapshotLost(meta, error),
       onFreed: () => this.#startedComponents.saver.onSpaceFreed(),
@@ -285,14 +286,14 @@ export class SnapshotService implements ApplicationLayer {
       logger,
       reporter,
       divergenceError: () => divergence.error,
-      onDraftBytes: (bytes) => space.onDraftBytes(bytes),
+      onSaveProgress: (bytes) => space.onDraftBytes(bytes),
       onStoreFull: () => space.onStoreFull('save'),
       fail: (error) => replica.fail(error),
     });
   }
 
   /** Sends a message to the engine, either to answer a request or to report an event. */
-  #respond(response: SnapshotResponse | undefined): void {
+  #sendToEngine(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
     if (response.kind === 'copy-failed' && response.code === 'RSL_STORAGE_FULL')
       this.#startedComponents.space.onStoreFull('copy');
@@ -355,7 +356,7 @@ export class SnapshotService implements ApplicationLayer {
     if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
-    // A backup cannot be served to peers, so schedule the save of a regular snapshot.
+    // Without a membership, the backup cannot be served to peers. Schedule a regular snapshot.
     this.#policy.markSnapshotMissing();
   }
 
@@ -367,9 +368,9 @@ export class SnapshotService implements ApplicationLayer {
       case 'release':
         return readers.release(request.digest);
       case 'copy':
-        return this.#respond(await copyWriter.begin(request.meta, request.requestId));
+        return this.#sendToEngine(await copyWriter.begin(request.meta, request.requestId));
       case 'write':
-        return this.#respond(await copyWriter.write(request.bytes));
+        return this.#sendToEngine(await copyWriter.write(request.bytes));
       case 'commit':
         return this.#commit();
       case 'suspend-copy':
@@ -385,7 +386,7 @@ export class SnapshotService implements ApplicationLayer {
     if (this.#unreportedReplayBytes === undefined) return;
     this.#unreportedReplayBytes += bytes;
     if (this.#unreportedReplayBytes < replayReportBytes) return;
-    this.#respond({ kind: 'replayed', slot, bytes: this.#unreportedReplayBytes });
+    this.#sendToEngine({ kind: 'replayed', slot, bytes: this.#unreportedReplayBytes });
     this.#unreportedReplayBytes = 0;
   }
 
@@ -396,11 +397,11 @@ export class SnapshotService implements ApplicationLayer {
     // with this replica's digests, and together they could outvote a correct member.
     const refusal = divergence.error?.code;
     if (refusal !== undefined)
-      return this.#respond({ kind: 'read-failed', requestId, code: refusal });
+      return this.#sendToEngine({ kind: 'read-failed', requestId, code: refusal });
     try {
-      this.#respond({ kind: 'read', requestId, bytes: await readers.read(request) });
+      this.#sendToEngine({ kind: 'read', requestId, bytes: await readers.read(request) });
     } catch (error) {
-      this.#respond({ kind: 'read-failed', requestId, code: errorCodeOf(error) });
+      this.#sendToEngine({ kind: 'read-failed', requestId, code: errorCodeOf(error) });
       const meta = readers.metaOf(digest);
       const isGone = errorCodeOf(error) === 'RSL_SNAPSHOT_GONE';
       if (meta === undefined || !(isGone || isCorrupt(error))) return;
@@ -424,7 +425,7 @@ export class SnapshotService implements ApplicationLayer {
   async #commit(): Promise<void> {
     const { copyWriter, catalog } = this.#startedComponents;
     const response = await copyWriter.commit();
-    this.#respond(response);
+    this.#sendToEngine(response);
     if (response?.kind === 'copied') await catalog.onAdded();
   }
 
@@ -432,26 +433,26 @@ export class SnapshotService implements ApplicationLayer {
     const { replica, catalog, hasher, loader, saver } = this.#startedComponents;
     const meta = catalog.findByDigest(digest);
     if (meta === undefined) {
-      return this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
+      return this.#sendToEngine({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
     }
     await Promise.all([saver.suspend(), hasher.suspend()]);
     try {
       // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
       // snapshot may be retrying a local file that failed to load at startup, so verify that one.
-      await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
+      await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'skip-verify');
     } catch (cause) {
       const error = toError(cause);
       if (isFatal(error)) return replica.fail(error);
       // Quarantine the snapshot, except after an I/O error. Such an error may be transient, and
       // this may be the only snapshot.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
-      this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
+      this.#sendToEngine({ kind: 'install-failed', code: errorCodeOf(error) });
       hasher.resume();
       return saver.resume();
     }
     this.#isAwaitingSnapshot = false;
     this.#onLoaded(meta, replica);
-    this.#respond({ kind: 'installed', slot: meta.slot, membership: meta.membership });
+    this.#sendToEngine({ kind: 'installed', slot: meta.slot, membership: meta.membership });
     hasher.resume();
     saver.resume();
   }

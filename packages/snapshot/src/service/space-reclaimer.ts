@@ -11,11 +11,11 @@ import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
-/** The size of the *draft*, the snapshot being saved, is reported in steps of this many bytes. */
+/** A *draft* is a snapshot that is being saved. Its size is reported in steps of this size. */
 const draftStepBytes = 1024 * 1024;
-/** This much of a save may still be in the store's buffers, and so take no space yet. */
+/** How many bytes of a draft may still be in the store's buffers rather than on disk. */
 const bufferedBytesMax = 2 * draftStepBytes;
-/** After a save, older snapshots are deleted unless there is room for this many more. */
+/** Older snapshots are deleted after a save if there is no room for this many new ones. */
 const headroomSnapshots = 2;
 /** Used instead of `headroomSnapshots` once the log is filling up. */
 const headroomSnapshotsIfLogFilling = 3;
@@ -138,9 +138,9 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Measures the newest snapshot and reports its size, so that the log leaves that much space free
-   * for the next snapshot. If space is low, first deletes older snapshots, so that the report does
-   * not make the log appear full and refuse commands.
+   * Measures and reports the size of the newest snapshot. The log then leaves that much space free
+   * for the next snapshot. If space is low, that could make the log appear full, so this method
+   * deletes older snapshots before it reports.
    */
   async #measure(): Promise<void> {
     const { catalog } = this.#context;
@@ -184,7 +184,7 @@ export class SpaceReclaimer {
     });
   }
 
-  /** Returns true if the snapshot is intact. A corrupt snapshot is set aside and replaced. */
+  /** Returns true if the snapshot is intact. Passes a corrupt snapshot to `onCorrupt`. */
   async #verify(meta: SnapshotMeta): Promise<boolean> {
     const { catalog, enqueue, onCorrupt } = this.#context;
     try {

@@ -52,12 +52,12 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
   }
 }
 
-// Throws if the snapshots have different group IDs. A new group may reuse an old group's name while
-// having lower slot numbers. If both groups shared a directory, the old group's snapshot would look
-// newest and would be restored.
+// Throws if the snapshots come from different groups. Compares group IDs, because a new group may
+// reuse an old group's name. If both shared a directory, the old group's snapshot could have the
+// highest slot, and would then be restored by mistake.
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
-  // A snapshot restored from a backup has an empty membership, so it is allowed in any group.
+  // Skip the check for a snapshot without a membership, which is what restoring a backup creates.
   if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);

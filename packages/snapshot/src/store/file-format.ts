@@ -1,17 +1,17 @@
 /**
- * The snapshot file format. Integers are little-endian.
+ * The snapshot file format. The *content* is the saved state. Integers are little-endian.
  *
  *   offset  bytes
  *        0      8  'RSLSNAP1'
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }. The
- *                  saved state is called the content, and `layout` is the version of its format.
+ *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }.
+ *                  `layout` is the version of the content's format.
  *        …      …  chunks, each: data length (4), CRC-32 of the 4-byte chunk number and data (4),
  *                  data. All but the last hold `chunkBytes` of content, and none is empty. In
- *                  version 2, data that is shorter than the chunk's content is deflated. A sparse
- *                  hole follows such data, so that compression does not change any offsets.
+ *                  version 2, a chunk is stored deflated if that makes it shorter. The saved space
+ *                  is left as a sparse hole, so that compression does not change any offsets.
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
@@ -47,8 +47,9 @@ export interface SnapshotHeader {
 }
 
 export interface SnapshotFooter {
-  /** The length of the content. `digest` is the content's SHA-256, in hex. */
+  /** The length of the content. */
   readonly bytes: number;
+  /** The content's SHA-256, in hex. */
   readonly digest: string;
 }
 

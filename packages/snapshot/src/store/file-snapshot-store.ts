@@ -131,9 +131,9 @@ export class FileSnapshotStore implements SnapshotStore {
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
       try {
-        // Report the full length even for a compressed (sparse) file, so that enough space is
-        // reserved for the next snapshot. That snapshot may not compress as well, and some file
-        // systems report too few allocated blocks just after a write.
+        // A compressed snapshot is a sparse file. Report its length, not its allocated size: the
+        // next snapshot may not compress as well, and some file systems report too few allocated
+        // blocks just after a write.
         return { volume, newestBytes: await file.length() };
       } finally {
         await file.close();
@@ -237,7 +237,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#assertOpen();
     const slots = [...this.#committed.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#committed.delete(slot);
-    // Delete the last snapshot separately, so that the directory is synced only once.
+    // Sync the directory only once, after the final deletion.
     const last = slots.pop();
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {
@@ -324,7 +324,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const info = await readMetadata(file);
     if (info.header !== undefined) this.#checkGroup(info.header);
     if (!isReadable(info)) {
-      // Throw instead of quarantining, so that the newer software can still load the snapshot.
+      // Do not quarantine a file in a newer format: the release that wrote it can still load it.
       if (info.isNewerVersion === true) throw newerVersionError(name);
       return undefined;
     }

@@ -19,10 +19,7 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /**
-   * The number and content of the last chunk read. `#lastContent` is cleared if `read` hands that
-   * buffer to its caller.
-   */
+  /** The last chunk read. `#lastContent` is cleared if `read` hands that buffer to its caller. */
   #lastChunkNumber = -1;
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */

@@ -37,7 +37,10 @@ export interface SnapshotWriterOptions {
   readonly expected?: SnapshotMeta;
   /** Bypasses the page cache. */
   readonly isDirect?: boolean;
-  /** True if the store lists a snapshot at `target`, or another writer may be committing one. */
+  /**
+   * True if a failed commit must not delete `target`, because the store already lists a snapshot
+   * there or another writer may be committing one.
+   */
   readonly isTargetNeeded: () => boolean;
   readonly onClosed: () => void;
   readonly onCommitted: (meta: SnapshotMeta) => void;
@@ -52,7 +55,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** The batch being filled, in its on-disk form. It is swapped with `#spareBatch` when written. */
   #batch: Buffer;
   #spareBatch: Buffer | undefined;
-  /** The number of the batch's first chunk. */
+  /** The index in the file of the batch's first chunk. */
   #batchFirstChunk = 0;
   /** The size of the batch's complete chunks, including their prefixes. */
   #batchBytes = 0;
@@ -69,7 +72,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #hasSyncFailed = false;
   /** Bytes written since the latest fsync started. */
   #unsyncedBytes = 0;
-  /** True if an fsync is pending or has failed. Even readable data may then not be on disk. */
+  /** True if an fsync is pending or has failed, so written data may be only in the page cache. */
   #isDurabilityInDoubt = false;
 
   private constructor(options: SnapshotWriterOptions) {
@@ -213,7 +216,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
-      // With an infinite content length, `readChunk` expects a full chunk.
+      // `bytes` is the snapshot's length. Passing Infinity makes `readChunk` expect a full chunk.
       const chunk = { number: this.#chunkCount, bytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;

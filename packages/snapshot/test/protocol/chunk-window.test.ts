@@ -108,7 +108,7 @@ test('drains every byte exactly once and stays within the window, for any arriva
         const range = requested[index % Math.max(1, requested.length)];
         if (range !== undefined) receive(range.offset, Math.min(length, range.bytes));
         if (shouldWrite) window.onWritten(drained.length);
-        expect(window.inFlightBytes).toBeLessThanOrEqual(400);
+        expect(window.unwrittenBytes).toBeLessThanOrEqual(400);
       }
       // Deliver the chunks that are still missing.
       for (let turns = 0; !window.isComplete && turns < 50; turns += 1) {

@@ -74,7 +74,7 @@ class InvariantChecker {
   #checkNode(node: TestNode): void {
     const { inner, service, layer, pendingRequests } = node;
     // Memory is bounded: for chunks that are not yet written, and for reads on behalf of peers.
-    expect(layer.inFlightBytes).toBeLessThanOrEqual(this.#windowBytes);
+    expect(layer.unwrittenBytes).toBeLessThanOrEqual(this.#windowBytes);
     const unwritten = pendingRequests.reduce(
       (sum, { item }) => sum + (item.kind === 'write' ? item.bytes.length : 0),
       0,

@@ -99,9 +99,7 @@ function forEachSlotValue(
 ): void {
   for (const { group, offset, record } of records) {
     if (replicaGroup !== undefined && group !== replicaGroup) continue;
-    if (record.kind === 'vote' || record.kind === 'decided') {
-      if ('bytes' in record) visit(record, offset);
-    }
+    if (record.kind === 'vote' || record.kind === 'decided') visit(record, offset);
   }
 }
 

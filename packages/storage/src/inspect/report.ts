@@ -27,8 +27,8 @@ export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
   /**
-   * The store ID in the header, which may be an earlier ID of the log. Undefined if the header is
-   * unreadable or belongs to another segment.
+   * The store ID in the segment's header. The log's ID may have changed since. Undefined if the
+   * header is unreadable or belongs to another segment.
    */
   readonly store: StoreId | undefined;
   /** The file size. */
@@ -38,8 +38,8 @@ export interface InspectedSegment {
   /** The number of write groups. */
   readonly groups: number;
   /**
-   * Whether this file is a copy: `'files'` if it was copied, for example from a backup, and
-   * `'device'` if only its device ID changed.
+   * `'files'` if this file is a copy, for example from a backup. `'device'` if it may be a copy:
+   * only its device number has changed, which a reboot can also cause.
    */
   readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
@@ -74,7 +74,7 @@ export interface InspectedStore {
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
-  /** The slots that the replica does not execute, in ascending order. */
+  /** The slots that the `skip` option has excluded from execution, in ascending order. */
   readonly skippedSlots: readonly Slot[];
   /** The number of this replica's last write group. Write groups are numbered from 1. */
   readonly position: number;

@@ -22,10 +22,10 @@ export class StoreSummary {
   #wereFilesCopied: boolean;
   readonly #metadata = new MetadataRecords();
   readonly #losses = new LostValues();
-  readonly #slotsWithLoss: LostSlots;
+  readonly #lostInFirstScan: LostSlots;
   /**
-   * For each slot in `#slotsWithLoss`, the ballots of its intact records. A decided value is listed
-   * as undefined.
+   * For each slot in `#lostInFirstScan`, the ballots of its intact records. A decided value is
+   * listed as undefined.
    */
   readonly #intactBallots = new Map<Slot, (Ballot | undefined)[]>();
   lostTail: InspectedStore['lostTail'];
@@ -34,14 +34,14 @@ export class StoreSummary {
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
 
-  constructor(entry: OwnerEntry, slotsWithLoss: LostSlots) {
+  constructor(entry: OwnerEntry, lostInFirstScan: LostSlots) {
     this.group = entry.group;
     this.replica = entry.replica;
     this.store = entry.store;
     this.firstSlot = entry.firstSlot;
     this.position = entry.position;
     this.#wereFilesCopied = entry.copied;
-    this.#slotsWithLoss = slotsWithLoss;
+    this.#lostInFirstScan = lostInFirstScan;
   }
 
   /**
@@ -66,7 +66,7 @@ export class StoreSummary {
 
   #recordIntact(slot: Slot, ballot: Ballot | undefined): void {
     this.#losses.markIntact(slot, ballot);
-    if (!this.#slotsWithLoss.has(slot)) return;
+    if (!this.#lostInFirstScan.has(slot)) return;
     this.#intactBallots.set(slot, [...(this.#intactBallots.get(slot) ?? []), ballot]);
   }
 

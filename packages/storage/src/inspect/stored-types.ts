@@ -8,11 +8,9 @@ export interface StoreIdentity {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
+  /** Earlier store IDs, which segment headers may still contain. */
   readonly formerly: readonly StoreId[];
-  /**
-   * The new group, if disaster recovery replaced this log's group. The log then cannot be opened.
-   */
+  /** The group that replaced this one in a disaster recovery. If set, the log cannot be opened. */
   readonly successor?: Successor;
 }
 
@@ -20,7 +18,7 @@ export interface StoreIdentity {
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** The owner's random ID as an acceptor. A changed ID takes effect at this record. */
+  /** The random ID that identifies the owner as an acceptor, from this entry onward. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
   /**

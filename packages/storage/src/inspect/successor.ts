@@ -1,6 +1,7 @@
 /**
- * When a group permanently loses its majority, disaster recovery starts a new group from one
- * member's state. That member's log is then marked as abandoned, and records its successor group.
+ * When a group permanently loses its majority, disaster recovery starts a new group, the
+ * *successor*, from one member's state. It then marks that member's log as abandoned, and records
+ * the successor there.
  */
 import { StorageError } from '@rsl/core';
 import type { Slot } from '@rsl/core/protocol';

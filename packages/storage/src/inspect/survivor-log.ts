@@ -13,11 +13,13 @@ export interface SurvivorLog extends DecidedLog {
    * to be decided: this member's votes are the only evidence left of what a majority accepted.
    */
   readonly knownThrough: Slot;
-  /** The number of slots after `decidedThrough` with unusable values, such as those after a gap. */
+  /**
+   * The number of slots after `decidedThrough` whose values are ignored, for example after a gap.
+   */
   readonly omittedSlots: number;
 }
 
-/** Options for `openSurvivorLog`. */
+/** Options for opening a `SurvivorLog`. */
 export interface SurvivorLogOptions extends DecidedLogOptions {
   /** The member's newest snapshot, which may be ahead of the log. */
   readonly snapshot?: Pick<SnapshotMeta, 'membership' | 'slot'> | undefined;

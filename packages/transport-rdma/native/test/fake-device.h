@@ -3,7 +3,9 @@
 
 namespace {
 
-/** The process's only device, shared as in librdmacm. Once removed, its last user frees it. */
+/**
+ * As in librdmacm, all users share one device object. The last user of a removed device frees it.
+ */
 struct Device : ibv_context {
   int users = 0;
   bool removed = false;
@@ -60,7 +62,7 @@ bool is_removed(const ibv_context *context) {
 void leak(void *object) {
   static auto &leaked = *new std::vector<void *>;
   leaked.push_back(object);
-  objects -= 1;
+  live_objects -= 1;
 }
 
 /** Destroys `object`. If its device has been removed, leaks the object and returns EIO instead. */

@@ -17,7 +17,7 @@ struct Id : rdma_cm_id {
   Id *other = nullptr;
   uint16_t port = 0;
   int unacknowledged = 0;
-  /** False for an inbound id until it is accepted. The kernel sends it no device removal event. */
+  /** False for an inbound id that is not accepted yet, which gets no device removal event. */
   bool gets_events = true;
   std::vector<uint8_t> payload;
 };
@@ -26,7 +26,7 @@ std::vector<Id *> ids;
 std::map<uint16_t, Id *> listeners;
 uint16_t next_port = 40'000;
 
-/** Queues an event for `id`. Pads the private data to `bytes`, as a real device does. */
+/** Queues an event for `id`. Pads `payload` to a length of `bytes`, as a real device does. */
 void post_event(Id *id, rdma_cm_event_type type, int status = 0,
                 const std::vector<uint8_t> *payload = nullptr, size_t bytes = 0) {
   auto *event = new CmEvent{};
@@ -106,7 +106,7 @@ void connect_pairs(Id *one, Id *two) {
 extern "C" {
 
 rdma_event_channel *rdma_create_event_channel() {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   const bool has_device = !is_missing("device", ENODEV) && !is_missing("uverbs", ENODEV);
   if (!has_device || is_missing("permission", EACCES) || is_missing("rdma_ucm", ENOENT))
     return nullptr;
@@ -116,20 +116,20 @@ rdma_event_channel *rdma_create_event_channel() {
   return channel;
 }
 void rdma_destroy_event_channel(rdma_event_channel *base) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *channel = static_cast<EventChannel *>(base);
   if (channel->ids != 0) abort_with("event channel destroyed before its ids");
   ::close(channel->fd);
   destroy(channel);
 }
 int rdma_create_id(rdma_event_channel *channel, rdma_cm_id **id, void *context, rdma_port_space) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail()) return -1;
   *id = new_id(channel, context);
   return 0;
 }
 int rdma_destroy_id(rdma_cm_id *base) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *id = static_cast<Id *>(base);
   if (id->unacknowledged != 0) abort_with("id has unacknowledged events; this would hang");
   if (id->qp != nullptr) abort_with("id destroyed before its queue pair");
@@ -147,7 +147,7 @@ int rdma_destroy_id(rdma_cm_id *base) {
   return 0;
 }
 int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail(EADDRNOTAVAIL)) return -1;
   const auto *v4 = reinterpret_cast<sockaddr_in *>(address);
   if (address->sa_family != AF_INET || ntohl(v4->sin_addr.s_addr) >> 24 != 127) {
@@ -160,7 +160,7 @@ int rdma_bind_addr(rdma_cm_id *id, sockaddr *address) {
   return 0;
 }
 int rdma_listen(rdma_cm_id *base, int) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (lacks_device(base) || should_fail()) return -1;
   auto *id = static_cast<Id *>(base);
   if (listeners.count(id->port) != 0 && listeners[id->port] != nullptr) {
@@ -173,7 +173,7 @@ int rdma_listen(rdma_cm_id *base, int) {
 uint16_t rdma_get_src_port(rdma_cm_id *id) { return htons(static_cast<Id *>(id)->port); }
 
 int rdma_resolve_addr(rdma_cm_id *id, sockaddr *, sockaddr *to, int) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail()) return -1;
   id->verbs = open_device();
   if (id->verbs == nullptr) return -1;
@@ -182,7 +182,7 @@ int rdma_resolve_addr(rdma_cm_id *id, sockaddr *, sockaddr *to, int) {
   return 0;
 }
 int rdma_resolve_route(rdma_cm_id *id, int) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (lacks_device(id) || should_fail()) return -1;
   post_event(static_cast<Id *>(id), RDMA_CM_EVENT_ROUTE_RESOLVED);
   return 0;
@@ -190,7 +190,7 @@ int rdma_resolve_route(rdma_cm_id *id, int) {
 int rdma_set_option(rdma_cm_id *, int, int, void *, size_t) { return 0; }
 
 int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *attributes) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   static uint32_t next_qp_number = 1;
   if (lacks_device(id) || should_fail(ENOMEM)) return -1;
   auto *pair = track(new Pair{});
@@ -204,7 +204,7 @@ int rdma_create_qp(rdma_cm_id *id, ibv_pd *domain, ibv_qp_init_attr *attributes)
   return 0;
 }
 void rdma_destroy_qp(rdma_cm_id *id) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *pair = static_cast<Pair *>(id->qp);
   if (pair->other != nullptr) pair->other->other = nullptr;
   pairs.erase(std::find(pairs.begin(), pairs.end(), pair));
@@ -212,7 +212,7 @@ void rdma_destroy_qp(rdma_cm_id *id) {
   destroy(pair);
 }
 int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (lacks_device(base) || should_fail()) return -1;
   auto *id = static_cast<Id *>(base);
   if (parameters->private_data_len > 56) abort_with("connect private data exceeds 56 bytes");
@@ -235,7 +235,7 @@ int rdma_connect(rdma_cm_id *base, rdma_conn_param *parameters) {
   return 0;
 }
 int rdma_accept(rdma_cm_id *base, rdma_conn_param *parameters) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (lacks_device(base) || should_fail()) return -1;
   auto *id = static_cast<Id *>(base);
   if (parameters->private_data_len > 196) abort_with("accept private data exceeds 196 bytes");
@@ -251,7 +251,7 @@ int rdma_accept(rdma_cm_id *base, rdma_conn_param *parameters) {
   return 0;
 }
 int rdma_reject(rdma_cm_id *base, const void *, uint8_t) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *id = static_cast<Id *>(base);
   if (id->other == nullptr) return 0;
   Id *other = id->other;
@@ -260,14 +260,14 @@ int rdma_reject(rdma_cm_id *base, const void *, uint8_t) {
   return 0;
 }
 int rdma_disconnect(rdma_cm_id *id) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   disconnect(static_cast<Id *>(id));
   return 0;
 }
 int rdma_get_cm_event(rdma_event_channel *base, rdma_cm_event **event) {
   auto *channel = static_cast<EventChannel *>(base);
   while (take_signal(channel->fd)) {
-    std::lock_guard<std::mutex> lock(fabric);
+    std::lock_guard<std::mutex> lock(fabric_mutex);
     // Skip stale signals. Destroying an id removes its events but does not reset the eventfd.
     if (channel->waiting.empty()) continue;
     auto *first = channel->waiting.front();
@@ -279,7 +279,7 @@ int rdma_get_cm_event(rdma_event_channel *base, rdma_cm_event **event) {
   return -1;
 }
 int rdma_ack_cm_event(rdma_cm_event *event) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   static_cast<Id *>(event->id)->unacknowledged -= 1;
   delete static_cast<CmEvent *>(event);
   return 0;
@@ -287,7 +287,7 @@ int rdma_ack_cm_event(rdma_cm_event *event) {
 
 /** Drops all outstanding work and sends a removal event to every id that can receive one. */
 void fake_remove_device() {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   ibv_context *device = remove_device();
   if (device == nullptr) return;
   for (Pair *pair : pairs) {
@@ -305,7 +305,7 @@ void fake_remove_device() {
   }
 }
 void fake_return_device() {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   is_unplugged = false;
 }
 

@@ -1,5 +1,5 @@
 // An in-process fake of libibverbs and librdmacm, for machines without an RDMA device. It models
-// the behavior that exposes bugs: a thread reads send slots asynchronously, receiver-not-ready
+// the behavior that exposes bugs: a thread reads send buffers asynchronously, receiver-not-ready
 // errors are counted, queues have exactly the requested size, and destroying an object that is in
 // use aborts. Tests can make any call fail, and can remove and restore the device.
 #include <arpa/inet.h>
@@ -25,11 +25,11 @@
 namespace {
 
 // Never destroyed, because the device thread runs until the process exits.
-std::mutex &fabric = *new std::mutex;
+std::mutex &fabric_mutex = *new std::mutex;
 std::condition_variable &work_posted = *new std::condition_variable;
 /** Counts down to the injected failure; 0 disables it. */
 int calls_until_failure = 0;
-int objects = 0;
+int live_objects = 0;
 int receivers_not_ready = 0;
 
 bool should_fail(int error = EIO) {
@@ -38,7 +38,10 @@ bool should_fail(int error = EIO) {
   return true;
 }
 
-/** Returns true and sets errno if the environment variable RSL_FAKE_VERBS equals `prerequisite`. */
+/**
+ * Whether to simulate a host that lacks `prerequisite`, as requested by the environment variable
+ * RSL_FAKE_VERBS. If so, also sets errno.
+ */
 bool is_missing(const char *prerequisite, int error) {
   const char *missing = std::getenv("RSL_FAKE_VERBS");
   if (missing == nullptr || std::strcmp(missing, prerequisite) != 0) return false;
@@ -117,11 +120,12 @@ struct Pair : ibv_qp {
     done().push(entry);
   }
 
-  void flush(ibv_wc_status first = IBV_WC_WR_FLUSH_ERR) {
+  /** Breaks the pair and fails all posted requests. Only the first send reports `status`. */
+  void flush(ibv_wc_status status = IBV_WC_WR_FLUSH_ERR) {
     broken = true;
     for (const Send &send : sends) {
-      complete(send.work.wr_id, first, IBV_WC_SEND, 0);
-      first = IBV_WC_WR_FLUSH_ERR;
+      complete(send.work.wr_id, status, IBV_WC_SEND, 0);
+      status = IBV_WC_WR_FLUSH_ERR;
     }
     for (const Receive &receive : receives)
       complete(receive.wr_id, IBV_WC_WR_FLUSH_ERR, IBV_WC_RECV, 0);
@@ -129,7 +133,7 @@ struct Pair : ibv_qp {
     receives.clear();
   }
 
-  /** Transfers one message. Returns false if none can be transferred. */
+  /** Transfers one message, or fails the pair if its peer is gone. False if it did neither. */
   bool step() {
     if (sends.empty() || broken) return false;
     if (other == nullptr || other->broken) {
@@ -160,7 +164,7 @@ std::vector<Pair *> pairs;
 
 /** The device thread. */
 void run_device() {
-  std::unique_lock<std::mutex> lock(fabric);
+  std::unique_lock<std::mutex> lock(fabric_mutex);
   for (;;) {
     bool moved = false;
     for (size_t i = 0; i < pairs.size(); i++) moved = pairs[i]->step() || moved;
@@ -175,7 +179,7 @@ void run_device() {
 }
 
 int post_send(ibv_qp *qp, ibv_send_wr *work, ibv_send_wr **bad_work) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &pair = *static_cast<Pair *>(qp);
   *bad_work = work;
   if (should_fail(ENOMEM)) return ENOMEM;
@@ -194,7 +198,7 @@ int post_send(ibv_qp *qp, ibv_send_wr *work, ibv_send_wr **bad_work) {
 }
 
 int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **bad_work) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &pair = *static_cast<Pair *>(qp);
   *bad_work = work;
   if (should_fail(ENOMEM)) return ENOMEM;
@@ -206,7 +210,7 @@ int post_receive(ibv_qp *qp, ibv_recv_wr *work, ibv_recv_wr **bad_work) {
 }
 
 int poll_queue(ibv_cq *cq, int count_max, ibv_wc *entries) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto &queue = *static_cast<Queue *>(cq);
   int count = 0;
   for (; count < count_max && !queue.done.empty(); count++) {
@@ -224,7 +228,7 @@ int poll_queue(ibv_cq *cq, int count_max, ibv_wc *entries) {
 }
 
 int arm_queue(ibv_cq *cq, int) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (should_fail()) return EIO;
   auto &queue = *static_cast<Queue *>(cq);
   queue.armed = true;
@@ -233,13 +237,13 @@ int arm_queue(ibv_cq *cq, int) {
 
 template <typename T>
 T *track(T *object) {
-  objects += 1;
+  live_objects += 1;
   return object;
 }
 
 template <typename T>
 int destroy(T *object) {
-  objects -= 1;
+  live_objects -= 1;
   delete object;
   return 0;
 }
@@ -253,38 +257,38 @@ extern "C" {
 
 /** Makes the nth call from now fail, once. */
 void fake_fail_after(int calls) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   calls_until_failure = calls;
 }
 /** Whether the injected failure has occurred. */
 bool fake_has_failed() {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   return calls_until_failure == 0;
 }
 int fake_objects() {
-  std::lock_guard<std::mutex> lock(fabric);
-  return objects;
+  std::lock_guard<std::mutex> lock(fabric_mutex);
+  return live_objects;
 }
 int fake_receivers_not_ready() {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   return receivers_not_ready;
 }
 
 int ibv_fork_init() { return 0; }
 
 ibv_pd *ibv_alloc_pd(ibv_context *context) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (is_removed(context) || should_fail()) return nullptr;
   auto *domain = track(new ibv_pd{});
   domain->context = context;
   return domain;
 }
 int ibv_dealloc_pd(ibv_pd *domain) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   return destroy_on(domain->context, domain);
 }
 ibv_mr *ibv_reg_mr(ibv_pd *domain, void *memory, size_t length, int access) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (access != IBV_ACCESS_LOCAL_WRITE) abort_with("memory registered with remote access");
   if (is_removed(domain->context) || should_fail(ENOMEM) || is_missing("memory", ENOMEM))
     return nullptr;
@@ -296,11 +300,11 @@ ibv_mr *ibv_reg_mr(ibv_pd *domain, void *memory, size_t length, int access) {
   return region;
 }
 int ibv_dereg_mr(ibv_mr *region) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   return destroy_on(region->context, region);
 }
 ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (is_removed(context) || should_fail()) return nullptr;
   auto *channel = track(new CompletionChannel{});
   channel->context = context;
@@ -308,11 +312,11 @@ ibv_comp_channel *ibv_create_comp_channel(ibv_context *context) {
   return channel;
 }
 int ibv_destroy_comp_channel(ibv_comp_channel *base) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *channel = static_cast<CompletionChannel *>(base);
   if (channel->refcnt != 0) {
     if (!is_removed(channel->context)) abort_with("completion channel destroyed before its queue");
-    // As in libibverbs, a queue that could not be destroyed keeps the channel and descriptor open.
+    // Destroying the queue failed. As in libibverbs, the channel and its descriptor stay open.
     leak(channel);
     return EBUSY;
   }
@@ -320,7 +324,7 @@ int ibv_destroy_comp_channel(ibv_comp_channel *base) {
   return destroy(channel);
 }
 ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channel *channel, int) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   if (is_removed(context) || should_fail()) return nullptr;
   auto *queue = track(new Queue{});
   queue->context = context;
@@ -331,7 +335,7 @@ ibv_cq *ibv_create_cq(ibv_context *context, int entries, void *, ibv_comp_channe
   return queue;
 }
 int ibv_destroy_cq(ibv_cq *cq) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   auto *queue = static_cast<Queue *>(cq);
   if (queue->unacknowledged != 0) abort_with("queue has unacknowledged events; this would hang");
   for (Pair *pair : pairs)
@@ -341,7 +345,7 @@ int ibv_destroy_cq(ibv_cq *cq) {
 }
 int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) {
   if (!take_signal(channel->fd)) return -1;
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   Queue *signaled = static_cast<CompletionChannel *>(channel)->queue;
   signaled->unacknowledged += 1;
   *queue = signaled;
@@ -349,7 +353,7 @@ int ibv_get_cq_event(ibv_comp_channel *channel, ibv_cq **queue, void **context) 
   return 0;
 }
 void ibv_ack_cq_events(ibv_cq *cq, unsigned count) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   static_cast<Queue *>(cq)->unacknowledged -= static_cast<int>(count);
 }
 int ibv_modify_qp(ibv_qp *, ibv_qp_attr *, int) { return 0; }
@@ -383,11 +387,11 @@ ibv_device **ibv_get_device_list(int *count) {
 void ibv_free_device_list(ibv_device **) {}
 const char *ibv_get_device_name(ibv_device *) { return "fake0"; }
 ibv_context *ibv_open_device(ibv_device *) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   return is_missing("permission", EACCES) ? nullptr : open_device();
 }
 int ibv_close_device(ibv_context *context) {
-  std::lock_guard<std::mutex> lock(fabric);
+  std::lock_guard<std::mutex> lock(fabric_mutex);
   close_device(context);
   return 0;
 }

@@ -29,7 +29,7 @@ bool run_transfer(const char *folder, bool busy_poll = false) {
   }
 }
 
-/** Checks that a sender pauses when it runs out of credits, and resumes when the receiver does. */
+/** Checks that a sender pauses when it runs out of credits, until the receiver reads again. */
 void test_stalled_receiver(const char *folder) {
   const rsl::Settings settings = rsl::make_settings(folder);
   rsl::TestSide one(settings, bytes_to_send), two(settings, 0);

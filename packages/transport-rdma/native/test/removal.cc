@@ -1,7 +1,7 @@
-// Repeats a transfer, removing the device one step later each time and then restoring it. Both
-// sides must be notified exactly once and release their resources, and a new endpoint must work.
-// Build with sanitizers. The argument is the directory of the fake libraries. Prints the number of
-// steps tested.
+// Tests the removal of the device at every step of a transfer. Both sides must be notified exactly
+// once and release their resources. Once the device is restored, a new endpoint must work. Build
+// with sanitizers. The argument is the directory of the fake libraries. Prints the number of steps
+// tested.
 #include <dirent.h>
 
 #include "two-sides.h"

@@ -28,7 +28,7 @@ Function fake(const char *folder, const char *name) {
   return reinterpret_cast<Function>(symbol);
 }
 
-constexpr Layout layout = {512, 16};
+constexpr Layout layout = {/*slot_bytes=*/512, /*credits=*/16};
 
 inline Settings make_settings(const char *folder, const char *host = "127.0.0.1") {
   Settings settings;
@@ -103,6 +103,7 @@ struct TestSide {
     } else if (event.kind == kEstablished && event.lane == lane) {
       open();
     } else if (event.kind == kMessage && event.lane == lane) {
+      // `arg1` is the message's offset in the slab, and `arg2` is its length.
       for (uint32_t i = 0; i < event.arg2; i++) {
         if (endpoint.slab().get()[event.arg1 + i] != byte_at(received++)) fail_test("corrupt data");
       }

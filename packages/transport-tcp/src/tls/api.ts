@@ -1,4 +1,4 @@
-/** The public types of TLS and of the address resolver. */
+/** The public types for configuring TLS and address resolution. */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { Role } from '@rsl/core';
 
@@ -46,8 +46,8 @@ export interface AuthorizeRequest {
    */
   readonly certificate: X509Certificate;
   /**
-   * The identities that the certificate has according to its URI names and the `members` and
-   * `clients` options. May be empty.
+   * The certificate's identities, taken from the URIs in its subjectAltName and from the `members`
+   * and `clients` options. May be empty.
    */
   readonly identities: readonly TlsIdentity[];
   /** The address of the other end, as `host:port`. */

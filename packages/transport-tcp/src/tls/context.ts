@@ -24,8 +24,8 @@ export interface TlsEnvironment {
 }
 
 const warningIntervalMs = 3_600_000;
-/** The most refusals that are logged in ten seconds. */
-const logKeysMax = 64;
+/** The maximum number of connection problems that are logged in any ten seconds. */
+const loggedProblemsMax = 64;
 const intermediatesMax = 6;
 /** How many connections a reload checks at once, to avoid flooding the `authorize` hook. */
 const concurrentRechecksMax = 64;
@@ -49,7 +49,7 @@ export class TlsContext {
     this.#secureContext = createSecureContextFor(settings);
     this.#authorize = authorize;
     this.#environment = environment;
-    this.#log = new RateLimitedLog(logger, () => clock.nowMs(), logKeysMax);
+    this.#log = new RateLimitedLog(logger, () => clock.nowMs(), loggedProblemsMax);
     this.tick();
   }
 

@@ -14,7 +14,7 @@ export interface TlsDial {
   readonly group: string | undefined;
   readonly onread?: OnReadOpts;
   /** Whether to send the other end the reason if we refuse its certificate. */
-  readonly sendsNotice: boolean;
+  readonly sendsRefusalReason: boolean;
   onSecured(session: TlsSession): void;
   /**
    * Called if we refuse the other end's certificate. The socket then closes by itself. Other
@@ -39,7 +39,7 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
   );
   const refuse = (problem: TlsProblem): void => {
     tls.report('refused', remote, problem);
-    socket.end(dial.sendsNotice ? encodeNotice(problem.reason) : '').resume();
+    socket.end(dial.sendsRefusalReason ? encodeNotice(problem.reason) : '').resume();
     setTimeout(() => socket.destroy(), lingerMs).unref();
     // The `authorize` hook may fail temporarily. Report that as 'closed', so that a client retries.
     const reason = problem.reason === 'authorize-failed' ? 'closed' : 'tls';

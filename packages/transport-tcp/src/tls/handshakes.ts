@@ -5,7 +5,7 @@ import { chooseEvicted } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
-/** A plaintext socket, or a TLS socket that has finished its handshake. Not in flowing mode. */
+/** A plaintext socket, or a TLS socket after its handshake. It is not emitting `data` yet. */
 export type SecuredSocket = Socket & { readonly security: TlsSession };
 
 export interface HandshakeLimits {

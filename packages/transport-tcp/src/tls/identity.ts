@@ -6,7 +6,7 @@ import type { X509Certificate } from 'node:crypto';
 import type { ClientIdentity, Role } from '@rsl/core';
 import type { TlsIdentity } from './api.ts';
 
-/** The values of each attribute type of a subject, such as `CN`. */
+/** A certificate's subject, as a map from each attribute type (such as `CN`) to its values. */
 export type SubjectAttributes = ReadonlyMap<string, readonly string[]>;
 
 /** One entry of the option `members` or `clients`. */

@@ -25,8 +25,8 @@ export const describeTlsRefusal = (reason: TlsRefusalReason): string =>
   refusalReasons[reason].description;
 
 /**
- * Encodes the notice that a dialer sends when it refuses the listener's certificate: 'RSL' and the
- * reason code. The notice replaces the dialer's first message. It is needed because Node cannot
+ * Encodes the notice that the connecting end sends, in place of its first message, when it refuses
+ * the listener's certificate: 'RSL' and the reason code. The notice is needed because Node cannot
  * send a TLS alert after the TLS handshake has completed.
  */
 export const encodeNotice = (reason: TlsRefusalReason): Uint8Array =>

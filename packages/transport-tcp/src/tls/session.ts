@@ -49,7 +49,9 @@ export class TlsSession implements SocketSecurity {
     return this.handshake?.chain?.certificate.fingerprint256;
   }
 
-  /** True if a new connection would use another local certificate, or TLS instead of plaintext. */
+  /**
+   * True if a new connection would use a different local certificate, or TLS instead of plaintext.
+   */
   get isOutdated(): boolean {
     const { chain, mode } = this.#owner.settings;
     if (this.handshake === undefined) return mode !== 'dial-plaintext';

@@ -204,7 +204,7 @@ function parseRules(
   });
 }
 
-/** Checks our own certificate as a peer with the same settings would, except for `authorize`. */
+/** Checks our certificate as a peer with the same settings would. Skips the `authorize` hook. */
 export function checkOwnChain(
   settings: TlsSettings,
   nowMs: number,

@@ -33,7 +33,10 @@ export interface TlsAcceptorOptions {
   readonly id?: number | undefined;
   /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
-  /** Maximum connections that are in their handshake or being refused. Defaults to 1024. */
+  /**
+   * Maximum pending handshakes. The same limit applies separately to refused connections that have
+   * not closed yet. Defaults to 1024.
+   */
   readonly handshakesMax?: number;
   /** Time allowed from `accept` to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
@@ -152,7 +155,7 @@ export async function dialTls(target: HostPort, options: DialTlsOptions): Promis
       const { description, reason } = describeDialError(cause && explainTlsError(cause));
       reject(new ConnectError(remote, reason, description, { cause }));
     };
-    const dial = { target, remote, group, sendsNotice: false, onRefused: fail };
+    const dial = { target, remote, group, sendsRefusalReason: false, onRefused: fail };
     const socket = dialMember(tls, { ...dial, onSecured: () => resolve(socket) });
     socket.on('error', fail).once('close', () => fail());
     timer = setTimeout(() => {

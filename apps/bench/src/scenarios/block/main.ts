@@ -27,7 +27,7 @@ interface GroupResult extends ProbeStats {
   /** `logAppends` and `framesSent` count what this group's leader did while it was blocked. */
   readonly logAppends: number;
   readonly framesSent: number;
-  /** The time from the end of the block until the blocked replica had caught up. */
+  /** How long the replica took to catch up once it was unblocked. */
   readonly caughtUpMs: number;
 }
 

@@ -44,7 +44,7 @@ export async function measureIdle(
   const after = measureMemory();
   const cpu = sampleCpu();
   await sleep(1_000 * seconds);
-  const cpuPercent = roundTo(100 * coresUsedSince(cpu, 4), 2);
+  const cpuPercent = roundTo(100 * coresUsedSince(cpu, /* decimals */ 4), 2);
   const wakeMs = await measureWakeLatency(groups);
   await closeGroups(groups);
   const perGroup = (kind: 'rss' | 'heap'): number =>

@@ -9,13 +9,14 @@ export interface SaturatedGroupsReport {
   readonly groups: number;
   readonly singleGroupInFlight: number;
   readonly perGroupInFlight: number;
-  /** Each round measures one group and then many. The rates are medians, in commands per second. */
+  /** Each round measures one group and then many. */
   readonly rounds: number;
+  /** This rate and the next are medians over the rounds, in commands per second. */
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
   /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. */
   readonly ratio: number;
-  /** Like `ratio`, but for commands per second of CPU time, which background load affects less. */
+  /** Like `ratio`, but compares commands per CPU-second. Less sensitive to background load. */
   readonly cpuRatio: number;
 }
 

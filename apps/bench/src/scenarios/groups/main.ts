@@ -9,7 +9,7 @@ interface Options {
   readonly groups: number; // The number of idle groups.
   readonly seconds: number; // How long the idle groups are observed.
   readonly loaded: number; // The number of groups under load.
-  readonly rounds: number; // How often the measurement under load is repeated.
+  readonly rounds: number; // The number of measurements under load.
   readonly backend: BackendKind;
 }
 

@@ -21,7 +21,7 @@ export function encodeFill(from: number, count: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
+/** Encodes a command of the given size (at least 5) that overwrites the start of one value. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
   command.writeUInt8(opcodes.patch, 0);

@@ -18,7 +18,7 @@ class PhaseRecorder {
   /** The number of commands sent during this phase. */
   offered = 0;
   errors = 0;
-  /** The number of commands acknowledged during this phase, whenever they were sent. */
+  /** The number of commands acknowledged during this phase, including those sent earlier. */
   acknowledged = 0;
   #durationMs = 0;
 

@@ -13,8 +13,8 @@ export interface ValueStore {
 }
 
 /**
- * Stores each value as a string. With 1 GiB of values, garbage collection then costs more than
- * saving a snapshot.
+ * Stores each value as a string. With 1 GiB of strings, garbage collection costs more than saving a
+ * snapshot does.
  */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();

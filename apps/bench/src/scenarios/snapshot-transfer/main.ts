@@ -38,7 +38,7 @@ const slowdownMax = 3;
  * per value, and for loaded chunks that have not yet been garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
-const cacheEvictionMs = 1_000;
+const cacheEvictionLoadMs = 1_000;
 /** The follower has caught up once it is within this many slots of the surviving source. */
 const lagSlotsMax = 200;
 /** How often to check the follower's progress. More frequent polling would slow it down. */
@@ -103,7 +103,7 @@ async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Prom
   const leader = await waitForLeader(sources);
   await leader.rpc.fill(0, load.keys);
   // A leader can serve truncated slots from its cache, so run more commands to evict those slots.
-  await leader.rpc.measureMaxThroughput(load, cacheEvictionMs);
+  await leader.rpc.measureMaxThroughput(load, cacheEvictionLoadMs);
   await waitForCatchUp([leader, ...sources]);
   const saved = await saveMatchingSnapshots(sources);
   await Promise.all(
@@ -155,7 +155,7 @@ async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapsh
   const { keys, perSecond } = workload;
   const survivor = (killed: number) =>
     cluster.replica(sourceIds.find((id) => id !== killed) as number);
-  // Both sources generate load, because one of them will be killed.
+  // Both sources generate load, so that some load remains after one of them is killed.
   const load = { perSecond: perSecond / sourceIds.length, commandBytes, keys };
   await Promise.all(sourceIds.map((id) => cluster.replica(id).rpc.startLoad(load)));
   const before = sourceIds.map((id) => cluster.replica(id).residentBytes);

@@ -28,8 +28,8 @@ export const atLeast = (metric: string, value: number, min: number): TargetResul
 const throughputAtLeast = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
   atLeast('commands/s', commandsPerSecond, min);
 
-// Latency targets use the median latency of all runs. The summary reports only the run with the
-// median throughput, and at a fixed rate, that could be any run.
+// Latency targets use the median over all runs. The summary's own latencies come from the run with
+// the median throughput, which is an arbitrary run if the rate is fixed.
 
 function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
   const p99Ms = median(runs.map(({ p99Us }) => p99Us)) / 1_000;

@@ -1,7 +1,7 @@
 /** Write operations shared by hashes, sets and sorted sets, including their keyspace events. */
 import type { Collection, Entry, ReadonlyEntry } from '../../state/entry.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { itemBytesByType, withSlack } from '../../state/memory-model.ts';
+import { itemBytesByType, withHeapOverhead } from '../../state/memory-model.ts';
 import type { Work } from '../../state/work.ts';
 import { checkItemLimit, checkKeyLimit, collectionOf } from '../values.ts';
 import { stepsTo } from './plan.ts';
@@ -63,7 +63,7 @@ export function estimateStore(
 ): void {
   const stepsPerItem = type === 'set' ? stepsTo.changeTable : stepsTo.changeTree;
   work.itemSteps += count * stepsPerItem + Math.floor(textBytes / storedBytesPerStep);
-  work.growthBytes += count * itemBytesByType[type] + withSlack(textBytes);
+  work.growthBytes += count * itemBytesByType[type] + withHeapOverhead(textBytes);
 }
 
 /** Stores `result` under its key, or deletes the key if `result` is empty. Returns its size. */
@@ -73,7 +73,7 @@ export function store(keyspace: Keyspace, result: Entry, event: string): number 
   const current = keyspace.find(key);
   if (size > 0) {
     if (current === undefined) checkKeyLimit(keyspace, 1);
-    keyspace.adopt(key, result, 0);
+    keyspace.adopt(key, result, 0); // 0 means no expiry.
     keyspace.notify(type, event, key);
   } else if (current !== undefined) {
     keyspace.remove(current);

@@ -12,7 +12,7 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { tryChargeVisit, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeIteration, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface CommandForm {
@@ -24,8 +24,8 @@ interface CommandForm {
 
 const noMembers = new SetValue();
 /**
- * The cost of parsing an argument, in steps (the unit of a command's work limit). The cost is high
- * because parsing a hexadecimal weight uses bigints.
+ * The cost of parsing an argument, in steps (the unit of a command's work limit). It allows for the
+ * slow case of a `WEIGHTS` value in hexadecimal, which is parsed with bigints.
  */
 const stepsPerArgument = 16;
 const hashedBytesPerStep = 32;
@@ -43,7 +43,7 @@ function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Command
   return { operation, operands, aggregate: 'SUM', limit: Infinity, hasScores: false };
 }
 
-/** Parses the LIMIT options, starting at argument `first`. LIMIT 0 means unlimited. */
+/** Parses `LIMIT n`, starting at argument `first`. The last LIMIT wins, and 0 means unlimited. */
 function parseLimit(args: Args, first: number): number {
   let limit = 0;
   for (let i = first; i < args.count; i += 2) {
@@ -130,7 +130,7 @@ export function planCombination(
     if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
     return {
       estimate(work) {
-        if (type === 'zset') tryChargeVisit(work, args.count * stepsPerArgument);
+        if (type === 'zset') tryChargeIteration(work, args.count * stepsPerArgument);
         estimate(work, combination, form);
       },
       execute(reply) {

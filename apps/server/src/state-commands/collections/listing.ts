@@ -11,7 +11,7 @@ import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
-import { tryChargeVisit, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeIteration, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
 
 /** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
@@ -45,7 +45,7 @@ export const planStringPerItem =
     const items = collectionOf(keyspace.find(args.text(0)), Type) ?? new Type();
     return {
       estimate(work) {
-        if (!tryChargeVisit(work, items.size)) return;
+        if (!tryChargeIteration(work, items.size)) return;
         for (let i = 0; i < items.size; i++) work.addString(textAt(items, i));
       },
       execute(reply) {
@@ -75,7 +75,7 @@ export const planScan =
     const first = isSmall ? 0 : Math.max(0, end - count);
     return {
       estimate(work) {
-        if (!tryChargeVisit(work, 2 * (end - first))) return;
+        if (!tryChargeIteration(work, 2 * (end - first))) return;
         let nameBytes = 0;
         for (let i = first; i < end; i++) {
           nameBytes += items.nameAt(i).length;

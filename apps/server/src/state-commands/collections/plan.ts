@@ -46,11 +46,11 @@ export const planned = (plan: Planner): Pick<StateCommand, 'estimate' | 'execute
 export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
 
 /**
- * Adds `steps` to `work` before an estimate iterates over items. Returns false if the work limit is
- * exceeded, in which case the estimate must skip the iteration. Otherwise the steps also count as
- * the cost of making the estimate.
+ * Charges `steps` for a loop over items that an estimate is about to run. Returns false if that
+ * exceeds the work limit, in which case the estimate must skip the loop. A loop that does run is
+ * also added to `estimationSteps`, which are charged even if the command is then refused.
  */
-export function tryChargeVisit(work: Work, steps: number): boolean {
+export function tryChargeIteration(work: Work, steps: number): boolean {
   work.itemSteps += steps;
   if (work.stepsLeft < 0) return false;
   work.estimationSteps += steps;

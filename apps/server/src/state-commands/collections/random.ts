@@ -11,7 +11,7 @@ import { formatDouble } from '../parsing/floats.ts';
 import { collectionOf, requireInteger, setOf } from '../values.ts';
 import { removeItems } from './changes.ts';
 import { estimateValue, positionsFrom } from './listing.ts';
-import { tryChargeVisit, type Planner, replyOnly, stepsTo } from './plan.ts';
+import { tryChargeIteration, type Planner, replyOnly, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
@@ -32,9 +32,9 @@ function draw(random: ReplicatedRandom, size: number, count: number): number[] {
   });
 }
 
-function parseCount(args: Args, valuesOption: string | undefined): number {
+function parseCount(args: Args, withValuesKeyword: string | undefined): number {
   if (args.count === 1) return 1;
-  if (valuesOption === undefined && args.count > 2) throw new CommandError(syntaxError);
+  if (withValuesKeyword === undefined && args.count > 2) throw new CommandError(syntaxError);
   const count = requireInteger(args.text(1));
   if (count < -int64Max) {
     // The wording, including its missing word, is copied from Redis.
@@ -42,8 +42,8 @@ function parseCount(args: Args, valuesOption: string | undefined): number {
       `ERR value is out of range, value must between ${-int64Max} and ${int64Max}`,
     );
   }
-  if (valuesOption !== undefined && args.count > 2) {
-    if (args.count > 3 || !args.is(2, valuesOption)) throw new CommandError(syntaxError);
+  if (withValuesKeyword !== undefined && args.count > 2) {
+    if (args.count > 3 || !args.is(2, withValuesKeyword)) throw new CommandError(syntaxError);
     if (count < -int64Max / 2n || count > int64Max / 2n) {
       throw new CommandError('ERR value is out of range');
     }
@@ -52,16 +52,16 @@ function parseCount(args: Args, valuesOption: string | undefined): number {
 }
 
 export const planRandom =
-  (Type: new () => Collection, valuesOption?: string): Planner =>
+  (Type: new () => Collection, withValuesKeyword?: string): Planner =>
   (keyspace, args) => {
-    const count = parseCount(args, valuesOption);
+    const count = parseCount(args, withValuesKeyword);
     const [hasCount, hasValues] = [args.count > 1, args.count > 2];
     const items = collectionOf(keyspace.find(args.text(0)), Type);
     if (items === undefined)
       return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
-        if (!tryChargeVisit(work, Math.abs(Math.min(count, items.size)) * stepsTo.pickRandom))
+        if (!tryChargeIteration(work, Math.abs(Math.min(count, items.size)) * stepsTo.pickRandom))
           return;
         // A copy of the generator predicts the choices of `execute` without changing the state.
         for (const position of draw(keyspace.random.copy(), items.size, count)) {
@@ -93,7 +93,7 @@ export const planRandomPop: Planner = (keyspace, args) => {
     draw(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      if (!tryChargeVisit(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
+      if (!tryChargeIteration(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
         work.itemSteps += stepsTo.changeTable + Math.floor(member.length / bytesPerStep);

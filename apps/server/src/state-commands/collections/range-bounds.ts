@@ -1,4 +1,4 @@
-/** Parses a range of ranks, scores or names, and finds its ranks in a sorted set. */
+/** Parses a range of ranks, scores or member names, and resolves it to ranks in a sorted set. */
 import { afterAllMembers, type SortedSet } from '../../state/collections/sorted-set.ts';
 import { CommandError } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';

@@ -1,4 +1,4 @@
-/** Lists, stores, counts and removes ranges of a sorted set. */
+/** The commands that read, store, count or remove a range of a sorted set. */
 import type { Args } from '../../args.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
 import { type ScoredMember, SortedSet } from '../../state/collections/sorted-set.ts';
@@ -11,10 +11,10 @@ import { formatDouble } from '../parsing/floats.ts';
 import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
-import { tryChargeVisit, type Planner, stepsTo } from './plan.ts';
+import { tryChargeIteration, type Planner, stepsTo } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
 
-/** `count` consecutive items of the sorted set `members`, starting at rank `first`. */
+/** A range of the sorted set `members`: `count` items, starting at rank `first`. */
 export interface Selection extends Ranks {
   readonly members: SortedSet;
 }
@@ -59,7 +59,7 @@ function parseOptions(args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
 function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
   const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, implied);
   const [from, to] = [args.text(keyIndex + 1), args.text(keyIndex + 2)];
-  // A reversed range of scores or names is given with its maximum first.
+  // A reversed BYSCORE or BYLEX range is given with its maximum first.
   const findRanks =
     isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
   const members = sortedSetOf(keyspace.find(args.text(keyIndex))) ?? noMembers;
@@ -81,7 +81,7 @@ export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
  * exceeds the work limit.
  */
 export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
-  tryChargeVisit(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+  tryChargeIteration(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);

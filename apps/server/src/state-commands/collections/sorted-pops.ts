@@ -12,10 +12,10 @@ import { estimateRemoval, itemsOf, removeRange, itemsForEstimate, writeMembers }
 
 /**
  * The format of the reply:
- * - `flat`: ZPOPMIN or ZPOPMAX without a count.
- * - `scores`: ZPOPMIN or ZPOPMAX with a count.
- * - `key-and-pairs`: ZMPOP or BZMPOP.
- * - `key-and-item`: BZPOPMIN or BZPOPMAX.
+ * - `flat`: `[member, score]`, for ZPOPMIN or ZPOPMAX without a count.
+ * - `scores`: as with WITHSCORES, for ZPOPMIN or ZPOPMAX with a count.
+ * - `key-and-pairs`: `[key, [[member, score], …]]`, for ZMPOP or BZMPOP.
+ * - `key-and-item`: `[key, member, score]`, for BZPOPMIN or BZPOPMAX.
  */
 type ReplyShape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
 

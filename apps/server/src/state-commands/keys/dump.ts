@@ -1,6 +1,7 @@
 /**
- * DUMP and RESTORE. A payload consists of a signature, the type name, a string count, the strings,
- * and a little-endian CRC-32 of the preceding bytes. The count and the string lengths are varints.
+ * DUMP and RESTORE. A key's value is flattened into strings, such as a hash's fields and values. A
+ * payload consists of a signature, the type name, the number of strings, the strings, and a
+ * little-endian CRC-32 of the preceding bytes. The number and the string lengths are varints.
  */
 import { crc32 } from 'node:zlib';
 import type { Args } from '../../args.ts';
@@ -30,7 +31,7 @@ const signature = 'RSL\x01';
 const checksumBytes = 4;
 /** The cost of encoding one string, in steps (units of work). */
 const stepsPerString = 5;
-/** The estimated overhead per string, for its length prefix or the digits of a score. */
+/** The estimated overhead per string, for its length prefix or the digits of a sorted-set score. */
 const extraBytesPerString = 16;
 
 export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {

@@ -26,7 +26,7 @@ const frequencyNotTracked =
 const embeddedStringBytesMax = 44;
 
 /** Estimates the cost of OBJECT or MEMORY from the longest reply, that of OBJECT HELP. */
-export function estimateDescription(_keyspace: Keyspace, _args: Args, work: Work): void {
+export function estimateObjectOrMemory(_keyspace: Keyspace, _args: Args, work: Work): void {
   work.itemSteps += helpLines.object.length;
   for (const line of helpLines.object) work.addString(line);
 }

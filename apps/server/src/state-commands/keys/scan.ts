@@ -52,16 +52,13 @@ const wholeTable = ({ size }: Keyspace, args: Args): Page => ({
   type: undefined,
 });
 
-/**
- * Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. If the number of keys
- * alone costs more than `stepsAvailable`, skips measuring their lengths and returns the largest
- * possible page, which is enough to show that the command is over budget.
- */
+/** Returns the range of entries to scan, limited by COUNT and `pageStepsMax`. */
 function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page {
   // Cursor 0 begins a new scan, at the highest index.
   const end = Math.min(parseScanCursor(args.text(0)) || Infinity, keyspace.size);
   const { count, pattern, type } = parseScanOptions(args, 1);
   const countMax = Math.min(count, end, Math.floor(pageStepsMax / stepsPerKey));
+  // If the number of keys already puts the command over budget, skip measuring their lengths.
   if (countMax * stepsPerKey > stepsAvailable) return { start: end - countMax, end, pattern, type };
   let start = end;
   for (let steps = 0; start > end - countMax && steps < pageStepsMax; ) {

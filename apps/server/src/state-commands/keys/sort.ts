@@ -4,7 +4,7 @@ import type { ReplySink } from '../../resp/reply-sink.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import type { ReadonlyEntry } from '../../state/entry.ts';
 import { syntaxError, wrongType } from '../../state/error-messages.ts';
-import { memoryModel, withSlack } from '../../state/memory-model.ts';
+import { memoryModel, withHeapOverhead } from '../../state/memory-model.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError, type StateCommand } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
@@ -13,7 +13,10 @@ import { deleteKey } from './delete.ts';
 import { ignoreCommandErrors } from './estimates.ts';
 import { createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
 
-/** In a pattern, `*` stands for the item, `->` selects a hash field, and `#` is the item itself. */
+/**
+ * The parsed arguments. In a BY or GET pattern, `*` is replaced by the item to form a key, and `->`
+ * selects a field of the hash at that key. The pattern `#` yields the item itself.
+ */
 interface SortRequest {
   source: ReadonlyEntry | undefined;
   byPattern: string;
@@ -26,6 +29,7 @@ interface SortRequest {
   destination: string | undefined;
 }
 
+// Work is estimated in *steps*. One step is about the cost of replying with one short list item.
 const stepsPerLookup = 6;
 const lookedUpBytesPerStep = 16;
 
@@ -94,6 +98,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   if (work.stepsLeft < 0) return;
   work.estimationSteps += lookupSteps;
   const items = itemsOf(source);
+  // An upper bound on the size of the values that `pattern` yields for any `itemCount` items.
   const bytesMaxOf = (pattern: string, itemCount: number): number => {
     const lengths = items.map((item) => lookUp(keyspace, pattern, item)?.length ?? 0);
     const longest = lengths.reduce((a, b) => Math.max(a, b));
@@ -105,7 +110,8 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   work.itemSteps += Math.floor((bytesMaxOf(byPattern, size) * comparisonsPerItem) / bytesPerStep);
   const count = Math.min(request.count, items.length);
   for (const pattern of getPatterns) {
-    const bytes = withSlack(bytesMaxOf(pattern, count)) + count * memoryModel.listItemBytes + 1;
+    const bytes =
+      withHeapOverhead(bytesMaxOf(pattern, count)) + count * memoryModel.listItemBytes + 1;
     if (request.destination === undefined) work.replyBytes += bytes;
     else work.growthBytes += bytes;
   }
@@ -144,7 +150,8 @@ function store(keyspace: Keyspace, key: string, values: readonly (string | undef
 function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRequest): string[] {
   const rows = items.map((item) => {
     const weight = lookUp(keyspace, request.byPattern, item);
-    // With ALPHA, a missing weight sorts before an empty one. Numeric sorts break ties by item.
+    // An item's weight is the value that it is sorted by. With ALPHA, a missing weight sorts before
+    // an empty one. Numeric sorts break ties by item.
     return request.isAlpha
       ? { item, rank: weight === undefined ? 0 : 1, text: weight ?? '' }
       : { item, rank: parseWeight(weight ?? ''), text: item };

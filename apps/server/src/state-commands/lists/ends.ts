@@ -26,7 +26,10 @@ export function pushIfExists(keyspace: Keyspace, args: Args, end: ListEnd, reply
   else push(keyspace, args, end, reply);
 }
 
-/** Returns the list's writable entry, creating it if needed. Throws if a limit is exceeded. */
+/**
+ * Returns the list's writable entry, creating it if needed. Throws if there would be too many items
+ * or keys.
+ */
 function openForPush(keyspace: Keyspace, key: string, newItems: number): Entry {
   const current = keyspace.find(key);
   checkItemLimit((listOf(current)?.length ?? 0) + newItems);

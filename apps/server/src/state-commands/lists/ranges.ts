@@ -76,7 +76,7 @@ export function lrange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   for (let i = first; i < first + count; i++) reply.bulk(items.at(i));
 }
 
-export function estimateRange(keyspace: Keyspace, range: Range, work: Work): void {
+export function estimateLrange(keyspace: Keyspace, range: Range, work: Work): void {
   const items = keyspace.find(range.key)?.value;
   if (items instanceof List) work.addListItems(items, ...clampRange(range, items.length));
 }
@@ -101,7 +101,7 @@ export function ltrim(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   reply.simple('OK');
 }
 
-export function estimateTrim(keyspace: Keyspace, range: Range, work: Work): void {
+export function estimateLtrim(keyspace: Keyspace, range: Range, work: Work): void {
   const length = listOf(keyspace.find(range.key))?.length ?? 0;
   const [, count] = clampRange(range, length);
   work.itemSteps += Math.min(count, length - count);

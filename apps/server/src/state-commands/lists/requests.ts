@@ -24,7 +24,7 @@ export function findFirst(keyspace: Keyspace, keys: readonly string[]): Readonly
   return undefined;
 }
 
-/** Parses `numkeys key... end [COUNT count]`, starting at argument `first`. */
+/** Parses `numkeys key... LEFT|RIGHT [COUNT count]`, starting at argument `first`. */
 export function parseMultiPop(
   args: Args,
   first: number,

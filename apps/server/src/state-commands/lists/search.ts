@@ -15,7 +15,7 @@ import { requireAtLeast } from './requests.ts';
 
 const comparedBytesPerStep = 256;
 /** The longest RESP encoding of an index. */
-const indexBytes = 11;
+const indexBytesMax = 11;
 const zeroRankError =
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... " +
   'or use negative to start from the end of the list';
@@ -27,7 +27,7 @@ interface Search {
   /** The maximum number of matches. Undefined means 1, and makes LPOS reply without an array. */
   readonly matchesMax?: number | undefined;
   readonly skippedMatches?: number;
-  readonly itemsMax?: number;
+  readonly itemsMax?: number; // The maximum number of items to scan.
 }
 
 /** Returns the matching indexes in search order, and the work done. Stops after `stepsMax`. */
@@ -59,9 +59,9 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     work.itemSteps += steps;
     return indexes;
   }
-  // The search stopped at the step limit, so `steps` may be far below its real cost. Assume a full
-  // scan, but keep the assumed cost within `stepsMax`, so that a guess cannot mark the command as
-  // too costly to retry.
+  // The search stopped early, so `steps` may be far below its real cost. Assume a full scan, but
+  // cap that guess at `workLimits.stepsMax`. Above that limit, a command is refused as too costly
+  // even when the server is idle.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
   work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));
@@ -102,7 +102,7 @@ export function estimateLpos(keyspace: Keyspace, search: Search, work: Work): vo
   if (items === undefined) return;
   const { length } = estimateSearch(items, search, work);
   work.itemSteps += length;
-  work.replyBytes += length * indexBytes;
+  work.replyBytes += length * indexBytesMax;
 }
 
 export function parseLinsert(args: Args): Search {
@@ -120,7 +120,7 @@ export function linsert(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   if (pivot === undefined) return reply.integer(-1);
   checkItemLimit(length + 1);
   const index = args.is(1, 'AFTER') ? pivot + 1 : pivot;
-  // Pop items from the nearer end up to `index`, push the new item, and push them back.
+  // Pop items from the nearer end up to `index`, push the new item, and restore the popped items.
   const end = index < length - index ? 'left' : 'right';
   const entry = keyspace.makeWritable(current);
   const popped: string[] = [];

@@ -1,6 +1,7 @@
 /**
  * Converts the time arguments of commands to expiry times on the clock `Keyspace.timeMs`. That
- * clock is `timeOffsetMs` ahead of Unix time.
+ * clock never goes back, so after an operator sets the group's time back, it stays `timeOffsetMs`
+ * ahead of Unix time.
  */
 import { formatInvalidExpiry } from '../../state/error-messages.ts';
 import type { Integer } from '../../state/integers.ts';
@@ -14,7 +15,7 @@ export const timeFormats = ['EX', 'PX', 'EXAT', 'PXAT'] as const;
 export type TimeFormat = (typeof timeFormats)[number];
 
 /** Documents how the commands that set an expiry differ from Redis. */
-export const lateExpiryDifference =
+export const expiryCapDifference =
   'An expiry time after 2^53 − 1 ms (in about 285,000 years) is reduced to that time.';
 
 /**

@@ -127,7 +127,10 @@ function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigin
   return 2n * (top % bottom) + (quotient & 1n) > bottom ? quotient + 1n : quotient;
 }
 
-/** Returns the absolute value as a double. Avoids `**`, which is inexact in some versions of V8. */
+/**
+ * Returns the absolute value as a double. Assembles the IEEE 754 bits directly, because
+ * `2 ** exponent` is inexact in some versions of V8.
+ */
 function magnitudeOf({ significand, exponent }: Finite): number {
   if (significand === 0n) return 0;
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);

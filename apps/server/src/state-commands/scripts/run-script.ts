@@ -1,4 +1,4 @@
-/** Compiles and runs a Lua script, deducts its work from the budget, and writes its reply. */
+/** Compiles and runs a Lua script within the command's work budget, and writes its reply. */
 import { ScriptAbort } from '../../lua/engine-codec.ts';
 import { memoryPages, pageBytes } from '../../lua/engine-layout.ts';
 import { LuaEngine } from '../../lua/lua-engine.ts';
@@ -80,9 +80,8 @@ function runAndCharge(
   if (scripts.stepsLeft === 0) throw abortError({ reason: 'work' });
   const engine = LuaEngine.shared;
   const result = engine.run(words, keyCount, scripts.stepsLeft, calls);
-  // After a fault, charge the whole remaining budget instead of the measured work. The instruction
-  // count at a hardware trap may depend on how V8 compiled the engine, and so may differ between
-  // replicas.
+  // If the Lua engine crashed, charge the whole remaining budget. The work measured at a
+  // WebAssembly trap may depend on how V8 compiled the engine, and so may differ between replicas.
   const isFault = result instanceof ScriptAbort && result.reason === 'fault';
   scripts.charge(scripts.stepsLeft - (isFault ? 0 : engine.stepsLeft));
   if (result instanceof ScriptAbort || result[0] !== 'syntaxError') return result;

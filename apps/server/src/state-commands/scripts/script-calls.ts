@@ -1,4 +1,4 @@
-/** Executes the commands that one script calls, within its limits on work, memory and writing. */
+/** Executes the commands that one script calls, and enforces the script's limits and flags. */
 import { Args } from '../../args.ts';
 import { decodeCommand, LuaReplyWriter, ScriptAbort } from '../../lua/engine-codec.ts';
 import { LuaEngine, type ScriptHost } from '../../lua/lua-engine.ts';
@@ -37,7 +37,7 @@ export class ScriptCalls implements ScriptHost {
     this.#scriptFlags = flags;
   }
 
-  setVersion(version: 2 | 3): void {
+  setRespVersion(version: 2 | 3): void {
     this.#reply.version = version;
   }
 
@@ -95,6 +95,7 @@ export class ScriptCalls implements ScriptHost {
     const engine = LuaEngine.shared;
     work.reset(engine.stepsLeft);
     if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
+    // 'arguments' means that the command's cost depends only on its arguments.
     if (command.estimate !== 'arguments') command.estimate(this.#keyspace, args, work);
     engine.spend(work.steps);
     if (work.growthBytes === 0) return;

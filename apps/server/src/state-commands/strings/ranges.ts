@@ -4,13 +4,13 @@ import type { ReplySink } from '../../resp/reply-sink.ts';
 import { stringTooLong } from '../../state/error-messages.ts';
 import { parseInteger } from '../../state/integers.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
-import { withSlack } from '../../state/memory-model.ts';
+import { withHeapOverhead } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { checkKeyLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
 
-/** The number of bytes that can be copied for one step, the unit of a command's cost. */
+/** A command's cost is measured in steps. Copying this many bytes costs one step. */
 const copiedBytesPerStep = 256;
 
 export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {
@@ -46,7 +46,7 @@ export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): vo
   const { length } = stringOrEmpty(keyspace, args.text(0));
   // `setRange` makes three passes over the value: it allocates a buffer, fills it, and decodes it.
   work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
-  work.growthBytes += withSlack(Math.max(0, offset - length));
+  work.growthBytes += withHeapOverhead(Math.max(0, offset - length));
 }
 
 export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void {

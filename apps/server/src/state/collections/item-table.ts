@@ -8,8 +8,8 @@ export const smallItemsMax = 128;
 const shardBits = 10;
 const itemsPerShard = 1 << shardBits;
 /**
- * Each item occupies three array cells: its name, its value and its key in the name index. Storing
- * the key avoids hashing a long name again when the item moves.
+ * Each item occupies three array cells: its name, its value and its key in `#index`. The key of a
+ * very long name is a SHA-256 digest, which would be costly to recompute when the item moves.
  */
 const cellsPerItem = 3;
 
@@ -89,14 +89,14 @@ export abstract class ItemTable<Value> {
    * Returns a copy-on-write clone that replaces this table. Afterwards this table can only be read
    * by position, which is all that a snapshot save needs.
    */
-  createSuccessor(): this {
-    const successor = new (this.constructor as new () => this)();
-    successor.#shards = this.#shards.slice();
-    successor.#index = this.#index;
-    successor.#size = this.#size;
-    successor.#generation = this.#generation + 1;
+  cloneForWriting(): this {
+    const clone = new (this.constructor as new () => this)();
+    clone.#shards = this.#shards.slice();
+    clone.#index = this.#index;
+    clone.#size = this.#size;
+    clone.#generation = this.#generation + 1;
     this.#index = undefined;
-    return successor;
+    return clone;
   }
 
   #names(): NameIndex {

@@ -14,13 +14,14 @@ export const indexKeyOf = (name: string): string =>
     ? name
     : `\u0100${createHash('sha256').update(name, 'latin1').digest('base64')}`;
 
-/** The smallest Map that gets tombstones (see `NameIndex`). V8 often rebuilds smaller Maps. */
+/** A Map below this size needs no tombstones (see `NameIndex`), because V8 rebuilds it often. */
 const tombstoneMapSizeMin = 1_024;
-const tombstoneBytes = 200;
+const tombstoneOverheadBytes = 200;
 /**
- * The tombstone bytes allowed per item before a cleanup: about 2% of an item's estimated memory.
+ * Tombstones are cleaned up once they exceed this many bytes per key in the Map. That is about 2%
+ * of the estimated memory of a key and its value.
  */
-const tombstoneBytesPerItem = 4;
+const tombstoneBudgetPerKey = 4;
 
 /**
  * A map whose keys are the results of `indexKeyOf`.
@@ -35,9 +36,9 @@ export class NameIndex<Value = number> {
   /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
   #overflow: SnapshotMap<string, Value> | undefined;
   /**
-   * The keys deleted since the last cleanup, and their estimated size. Equal strings can be
-   * separate copies in memory, so `keys` maps each key to the copy that the caller passed last. The
-   * cleanup keeps only that copy.
+   * The keys deleted since the last cleanup, and their estimated size. When a key reuses its
+   * tombstone, the Map and the caller may hold two copies of the same string. `keys` records the
+   * caller's copy, so that the cleanup can free the Map's copy.
    */
   #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
 
@@ -78,8 +79,8 @@ export class NameIndex<Value = number> {
     const tombstones = (this.#tombstones ??= { keys: new Map<string, string>(), bytes: 0 });
     primary.set(key, undefined);
     tombstones.keys.set(key, key);
-    tombstones.bytes += tombstoneBytes + 2 * key.length;
-    if (tombstones.bytes <= primary.size * tombstoneBytesPerItem) return;
+    tombstones.bytes += tombstoneOverheadBytes + 2 * key.length;
+    if (tombstones.bytes <= primary.size * tombstoneBudgetPerKey) return;
     // Clean up all tombstones.
     for (const latestCopy of tombstones.keys.values()) {
       const value = primary.get(latestCopy);

@@ -2,9 +2,8 @@
  * A sorted set: a table of members, and a tree that orders them by score and then by name.
  *
  * The tree comes from functional-red-black-tree, which finds an item's rank, or the item at a rank,
- * in O(log n). The sorted-btree package has no API for ranks. The tree is immutable, so sharing it
- * with a snapshot save costs nothing. The tree's shape differs after a snapshot is loaded, so no
- * result may depend on that shape.
+ * in O(log n). The tree is immutable, so sharing it with a snapshot save costs nothing. The tree's
+ * shape differs after a snapshot is loaded, so no result may depend on that shape.
  */
 import createTree from 'functional-red-black-tree';
 import { ItemTable } from './item-table.ts';
@@ -42,10 +41,10 @@ export class SortedSet extends ItemTable<ScoredMember> {
     return item;
   }
 
-  override createSuccessor(): this {
-    const successor = super.createSuccessor();
-    successor.#tree = this.#tree;
-    return successor;
+  override cloneForWriting(): this {
+    const clone = super.cloneForWriting();
+    clone.#tree = this.#tree;
+    return clone;
   }
 
   /** The number of members that sort before `item`, which need not be in the set. */

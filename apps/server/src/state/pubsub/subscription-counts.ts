@@ -59,7 +59,7 @@ export class SubscriptionCounts {
     p: new Map(),
     s: new Map(),
   };
-  /** The cost of matching a channel against all patterns: fixed, and per 16 bytes of its name. */
+  /** Matching a channel against all patterns costs `fixed + per16Bytes * length / 16` steps. */
   readonly #matchSteps = { fixed: 0, per16Bytes: 0 };
   /** The remaining budget for matching. Each slot resets it, so snapshots need not store it. */
   #matchStepsLeft = 0;

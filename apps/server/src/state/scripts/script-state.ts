@@ -1,7 +1,8 @@
 /**
  * The replicated state of scripting: the script cache, and a meter of the scripts' recent work.
  * Work is counted in deterministic units called *steps*. A script's work is unknown until it ends,
- * so a script may start whenever the meter is low enough, and is charged afterwards.
+ * so a script may start whenever the meter is low enough, and its steps are added afterwards. The
+ * meter drains at the start of each slot.
  */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import { workLimits, WorkMeter } from '../work.ts';
@@ -23,9 +24,9 @@ export const scriptLimits = {
 } as const;
 
 /**
- * The highest meter reading at which a script may start, depending on the cost of its previous run
- * (`unknown` if it has not run). The thresholds are more than `stepsMax` apart, so a script cannot
- * raise the meter enough to block scripts that have a higher threshold.
+ * The highest meter reading at which a script may start, by the cost of its previous run (`unknown`
+ * if it has not run). The thresholds are more than `stepsMax` apart, so that, for example, `costly`
+ * scripts alone cannot raise the meter enough to block `unknown` ones.
  */
 const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;

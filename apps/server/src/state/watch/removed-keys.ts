@@ -5,7 +5,7 @@
 import type { Cursor } from '../../encoding.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
-export const removedKeysMin = 16_384;
+export const rememberedKeysMin = 16_384;
 /** Only this many bytes at each end of a key are hashed, so that long keys are cheap to expire. */
 const hashedBytesPerEnd = 512;
 
@@ -19,7 +19,7 @@ export class RemovedKeys {
   add(key: string, version: number): void {
     const hash = hashOf(key);
     this.#newer.set(hash, Math.max(version, this.#newer.get(hash) ?? 0));
-    if (this.#newer.size < removedKeysMin) return;
+    if (this.#newer.size < rememberedKeysMin) return;
     for (const forgotten of this.#older.values()) this.addUnknownKeys(forgotten);
     this.#older = this.#newer;
     this.#newer = new Map();

@@ -52,9 +52,7 @@ export class AccessControl {
     this.#clock = clock;
   }
 
-  /**
-   * True if the client must authenticate. Without TLS or a users file, every client is an admin.
-   */
+  /** True if the client must authenticate. With neither TLS nor a users file, it is an admin. */
   isRequiredFor({ identity, isEncrypted }: ClientConnection): boolean {
     return this.#users !== undefined || identity !== undefined || isEncrypted === true;
   }

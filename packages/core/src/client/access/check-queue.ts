@@ -9,7 +9,7 @@ export interface QueuedCheck {
   readonly username: string;
 }
 
-/** `#failureCounts` is cleared when it reaches this size, and when the queue becomes idle. */
+/** The failure counts are cleared when they have this many keys, or when the queue becomes idle. */
 const failureKeysMax = 4_096;
 
 const keysOf = ({ host, username }: QueuedCheck): readonly [string, string] => [

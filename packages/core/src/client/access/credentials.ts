@@ -17,7 +17,7 @@ export interface CredentialOptions {
 }
 
 /** False if dialing `address` would expose the client's password to the network. */
-export function canDial(address: string, options: CredentialOptions): boolean {
+export function isSafeToDial(address: string, options: CredentialOptions): boolean {
   const { allowPlaintext, auth, connector } = options;
   if (auth === undefined || allowPlaintext === true) return true;
   return connector.isConfidential?.(address) === true;
@@ -25,7 +25,7 @@ export function canDial(address: string, options: CredentialOptions): boolean {
 
 /**
  * Throws InvalidOptionError if `auth` is invalid or would expose the password to the network. Error
- * messages never quote `auth`, because any part of it may be the password.
+ * messages never quote `auth`, in case the caller put the password in the wrong field.
  */
 export function checkCredentials(addresses: readonly string[], options: CredentialOptions): void {
   const { allowPlaintext = false, auth } = options;
@@ -43,7 +43,7 @@ export function checkCredentials(addresses: readonly string[], options: Credenti
     throw new InvalidOptionError('auth.username', `expected ${usernameRule}`);
   if (typeof auth.password !== 'string' || !isValidPassword(Buffer.from(auth.password)))
     throw new InvalidOptionError('auth.password', `expected a string of ${passwordRule}`);
-  const exposed = addresses.find((address) => !canDial(address, options));
+  const exposed = addresses.find((address) => !isSafeToDial(address, options));
   if (exposed !== undefined) throw exposedPasswordError(exposed);
 }
 

@@ -68,7 +68,7 @@ export function createUsers(contents: string | Uint8Array): Users {
   return new UserTable(contents);
 }
 
-/** Parses the option `users`, unless it is absent or the result of `createUsers`. */
+/** Parses the `users` option if it holds file contents, and otherwise returns it unchanged. */
 export function resolveUsers(users: string | Uint8Array | Users | undefined): Users | undefined {
   if (users === undefined || users instanceof UserTable) return users;
   return new UserTable(users as string | Uint8Array);

@@ -9,7 +9,7 @@ import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
-/** How long to try each address. The time doubles once both fail, to allow slow handshakes. */
+/** How long to try each address. The time doubles after each round, to allow slow handshakes. */
 const attemptMsMin = 1_000;
 const attemptMsMax = 8_000;
 

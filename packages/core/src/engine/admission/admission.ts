@@ -2,7 +2,7 @@
  * Access control between the transport and the rest of the engine. Sorts each connected peer into
  * classes such as `member` (see `PeerClass`), and gives the transport the list of peers to admit.
  * - A *guest* is a peer that is not on that list. It is limited to small frames.
- * - A *reader* may read the log. Other components are told only about the connections of readers.
+ * - A *reader* may read the log. Other components see a peer as connected only if it is a reader.
  * - A *trusted* peer (`sourceClasses`) may report what was decided.
  * - A *seed* is a peer to contact while this replica has no group or cannot reach its group.
  *
@@ -102,7 +102,7 @@ export class Admission {
 
   /**
    * Returns the classes of a peer. A disconnected member is still classified as a member, so that
-   * messages for it are passed to the transport. The transport rejects them, and then emits `drain`
+   * sends to it reach the transport and fail there. The failure makes the transport emit `drain`
    * when the member reconnects.
    */
   classesOf(id: ReplicaId): ReadonlySet<PeerClass> {
@@ -214,8 +214,8 @@ export class Admission {
       this.#receivedRefusals.onDisconnected(id);
     }
     this.#updateReader(id);
-    // The peer list needs an update if the peer is a former member or if any peer is trusted,
-    // because such a peer may be listed only while it is connected.
+    // Update the peer list only for peers that may be listed just while connected: a former member,
+    // or any peer if this replica has neither a group nor seeds.
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
     // Defer `flush`, so that the peer list does not change inside the transport's own event.
     this.#needsFlush = true;
@@ -338,8 +338,8 @@ export class Admission {
   /**
    * Marks this replica as cut off once it has been out of contact with its group for an election
    * timeout. The replica is in contact if it is a voter that knows a leader, or if it is connected
-   * to a quorum. That quorum either still runs the group, or will learn and report the next
-   * configuration.
+   * to a quorum. A quorum is enough because, if the membership has changed, the quorum will learn
+   * the new configuration and report it.
    */
   #checkContact(nowMs: number): void {
     const tracker = this.#tracker;

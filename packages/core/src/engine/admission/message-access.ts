@@ -1,8 +1,7 @@
 /**
- * Defines which classes of peers (see `PeerClass`) may send and receive each core message.
- * `readers` may read the log, and `sources` are trusted to report what was decided. A `seed` is a
- * contact supplied by the operator, a `new-store` peer has a member's ID but a different log, and a
- * `guest` is any unknown peer.
+ * Defines which classes of peers may send and receive each core message. `PeerClass` describes the
+ * classes. Two sets of classes recur: `readers` may read the log, and `sources` are trusted to
+ * report what was decided.
  *
  * Any message that this table does not allow is dropped. Layers (protocol plug-ins) declare the
  * rules for their own messages in their `LayerCodec`.
@@ -24,7 +23,7 @@ const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
 
 const fromMembers: MessageAccess = { from: members, to: readers };
-const learners: PeerClasses = [...readers, 'predecessor', 'former'];
+const valueExchangers: PeerClasses = [...readers, 'predecessor', 'former'];
 
 export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, MessageAccess>> = {
   // Consensus.
@@ -49,7 +48,7 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'learn-request': { from: [...readers, 'former'], to: sources },
   'learn-reply': { from: sources, to: [...readers, 'former'] },
 
-  // Reads and commands of other replicas.
+  // Subscriptions, reads and forwarded commands.
   subscribe: { from: readers, to: members },
   'read-request': { from: readers, to: members },
   'read-reply': fromMembers,
@@ -62,16 +61,16 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   wake: { from: readers, to: members },
 
   // Connection probes. Any peer that may send or receive values may probe its connection.
-  'link-probe': { from: learners, to: learners },
-  'link-echo': { from: learners, to: learners },
-  'link-progress': { from: learners, to: learners },
+  'link-probe': { from: valueExchangers, to: valueExchangers },
+  'link-echo': { from: valueExchangers, to: valueExchangers },
+  'link-progress': { from: valueExchangers, to: valueExchangers },
 
-  // Status. A non-member's reply is used only to learn what that replica supports.
+  // Status polls.
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
 
-  // Rollback detection, which checks that a log was not replaced by an older copy. Each peer
-  // reports the version of its own log only, and replies from non-voters are ignored.
+  // Rollback detection, which checks that a log was not replaced by an older copy. Non-members can
+  // safely take part: a peer reports only on its own log, and only voters' replies count.
   'store-version': { from: known, to: known },
   'store-version-reply': { from: members, to: known },
 
@@ -92,7 +91,10 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
  */
 export const crossConfigSenders: PeerClasses = [...readers, 'former'];
 
-/** True if the frame header must omit the group and configuration, as a guest may receive it. */
+/**
+ * True if the frame header must omit the group and configuration, because the message may go to an
+ * unknown peer.
+ */
 export const isAnonymous = (kind: EngineMessageKind): boolean =>
   kind === 'discover' || kind === 'not-admitted';
 

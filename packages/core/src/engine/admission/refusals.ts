@@ -68,10 +68,7 @@ export class SentRefusals {
 
 export class ReceivedRefusals {
   readonly #self: ReplicaId;
-  /**
-   * The latest refusal from each peer. Only known peers are recorded, which bounds the size of this
-   * map and of `#admittingPeers`.
-   */
+  /** The latest refusal from each peer. */
   readonly #refusals = new Map<ReplicaId, { reason: RefusalReason; atMs: number }>();
   readonly #admittingPeers = new Set<ReplicaId>();
 

@@ -29,10 +29,7 @@ export class ElectionControl {
   readonly #pendingChanges: (() => void)[] = [];
   #oldestAppend: { readonly number: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
-  /**
-   * Resolves `awaitHandover`, which makes the application call its `canLead` hook again. Undefined
-   * while no `awaitHandover` call is pending.
-   */
+  /** The resolve function of the pending `awaitHandover` call, if there is one. */
   #notifyOfHandover: (() => void) | undefined;
   #heldHandover: { readonly input: Input; readonly untilMs: number } | undefined;
 
@@ -46,7 +43,10 @@ export class ElectionControl {
     return canLead(this.#state.policy, this.#context.self.id);
   }
 
-  /** Resolves once the protocol has the policy. The caller must already have woken the engine. */
+  /**
+   * Queues the policy for the protocol, and resolves once the protocol has processed it. Call the
+   * engine's `wake` first, which schedules that processing.
+   */
   setPolicy(policy: ElectionPolicy): Promise<void> {
     const { logger, pushInput } = this.#context;
     this.#state.policy = policy;
@@ -80,7 +80,7 @@ export class ElectionControl {
    * Holds back a `timeout-now` (a leader's request to take over) while the `canLead` hook is asked
    * again. Returns true if `input` was held back, in which case the caller must not queue it.
    */
-  tryHoldHandover(input: Input & { kind: 'message' }): boolean {
+  tryDelayLeaderHandover(input: Input & { kind: 'message' }): boolean {
     const notify = this.#notifyOfHandover;
     if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldHandover === undefined) return false;
@@ -107,7 +107,7 @@ export class ElectionControl {
     this.#isLogStalled = isLogStalled;
   }
 
-  onStalled(slot: Slot): void {
+  onSlotStalled(slot: Slot): void {
     this.#context.counters.increment('stalledTerms');
     const message = 'stepping down because a slot stays undecided; check the network to the peers';
     this.#context.logger.warn({ slot }, message);

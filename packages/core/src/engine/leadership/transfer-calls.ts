@@ -30,7 +30,7 @@ interface PendingCall {
   /** The ballot of the leader to which the request was last sent. */
   askedBallot: Ballot | undefined;
   askedAtMs: number;
-  /** The last failure after which the call tried again. */
+  /** The most recent retryable failure. It becomes the outcome if the deadline passes. */
   failure: TransferFailure | undefined;
 }
 
@@ -148,9 +148,9 @@ export class TransferCalls {
   }
 
   /**
-   * True if `leader` fulfills the call. If the target already appeared to lead when the call began,
-   * it may in fact have crashed. Such a call waits for a new ballot, or for the target's
-   * confirmation in `onReply`.
+   * True if `leader` is the leader that the call asked for. A target that already appeared to lead
+   * when the call began may in fact have crashed. In that case, the call waits for a new ballot, or
+   * for the target's confirmation in `onReply`.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;

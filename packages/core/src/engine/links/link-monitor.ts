@@ -23,7 +23,7 @@ class LaneProbes {
   /** Every message sent before this time has arrived or is lost. */
   clearedAtMs: number;
   probedAtMs = -Infinity;
-  /** When the oldest probe without an echo was sent, or a little later. */
+  /** Approximately when the oldest unanswered probe was sent. */
   waitingSinceMs = Infinity;
   isProbeDue = false;
   /** The timestamp of the peer's latest probe, until this replica has echoed it. */
@@ -84,9 +84,8 @@ export class LinkMonitor implements LinkView {
   }
 
   /**
-   * Records that the peer is responsive. Called for Paxos messages, forwarded commands, and
-   * messages of plug-ins such as snapshots. A peer sends those only if it accepts this replica's
-   * messages, so it will also echo probes.
+   * Records that the peer is responsive, and can be expected to echo probes. Called for Paxos
+   * messages, forwarded commands, and messages of plug-ins such as snapshots.
    */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
@@ -132,14 +131,15 @@ export class LinkMonitor implements LinkView {
     link.wasHeardSinceTick = true;
     if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
-    // Ignore an echo with a future timestamp, whose probe was sent before this replica restarted.
+    // Ignore an echo with a future timestamp: it answers a probe from before a restart.
     else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
   }
 
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
-    // Each probe is echoed with its own route. An `inbound` probe also gets a `votes` echo.
+    // `route` says what the probe tests: the votes lane, or one direction of the bulk lane. An
+    // `inbound` probe is echoed on both lanes, and any other probe is echoed once.
     if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }

@@ -27,7 +27,7 @@ export class Compatibility {
 
   /**
    * `applicationVersion` is the state machine's version. `local` holds the capabilities that this
-   * replica advertises. The version in `local` is lower if the `groupVersionMax` option caps it.
+   * replica advertises, which include a lower version if the `groupVersionMax` option caps it.
    */
   constructor(
     self: ReplicaId,
@@ -85,7 +85,7 @@ export class Compatibility {
     return isUnchanged ? current : { protocolVersion, applicationVersion, payloadBytesMax };
   }
 
-  /** Returns why this replica cannot take part, judging by a member's reply. */
+  /** Given a member's status reply, returns why this replica is incompatible, or undefined. */
   findProblem(reply: StatusReply, membership: Membership): string | undefined {
     return (
       versionProblemOf(reply.settings, this.#applicationVersion) ??
@@ -95,8 +95,8 @@ export class Compatibility {
 
   /**
    * Returns an error message if this replica lacks a layer that all other voters have, provided
-   * that those voters form a quorum. This is checked only once per start, so that a rolling restart
-   * can add a layer to a running group.
+   * that those voters form a quorum. This is checked only once per start. Otherwise, during a
+   * rolling restart that adds a layer, the last replica to be restarted would fail the check.
    */
   #findMissingLayerProblem(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);

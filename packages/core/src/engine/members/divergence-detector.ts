@@ -10,8 +10,9 @@ import type { Slot } from '../../paxos/slot.ts';
 export interface Divergence {
   /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
   readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
-  /** The first slot known to differ, and the checksum that differs in it. */
+  /** The first slot known to differ. */
   readonly slot: Slot;
+  /** Which checksum differs in that slot. */
   readonly of: keyof Checksums;
   /** The last slot before `slot` in which no difference was found. */
   readonly after: Slot;
@@ -19,7 +20,7 @@ export interface Divergence {
   readonly others: readonly ReplicaId[];
 }
 
-/** A range of slots, `(after, slot]`, that had different effects on this replica and a member. */
+/** The range of slots, `(after, slot]`, in which this replica and a member began to differ. */
 interface Difference extends Pick<Divergence, 'after' | 'of' | 'slot'> {
   /**
    * True once a quorum has agreed with this replica in these slots, which shows that the other

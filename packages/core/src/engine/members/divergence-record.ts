@@ -1,25 +1,28 @@
 /**
- * Records in the log that this replica's state differs from another member's, and may be wrong. The
- * replica refuses reads and commands in that case, and the record makes it continue to refuse them
- * after a restart. See docs/decisions/0042.
+ * Persists the fact that this replica's state differs from another member's, and may be wrong. Such
+ * a replica refuses reads and commands, and the log record makes it continue to refuse them after a
+ * restart. See docs/decisions/0042.
  */
 import type { RecordedDifference } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 
 /**
- * What reported a difference:
- * - `earlier-run`: the log, at startup.
- * - `checksums`: a comparison of checksums with other members.
- * - `verdict`: a quorum disagrees with this replica, so the replica stops.
- * - A number: the protocol plug-in (layer) with that channel ID.
+ * Where a difference was reported:
+ * - `earlier-run`: in the log, at startup.
+ * - `checksums`: in a comparison of checksums with other members.
+ * - `verdict`: in the final finding that a quorum disagrees, which stops this replica.
+ * - A number: in the protocol plug-in (layer) with that channel ID.
  */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
 export class DivergenceRecord {
   readonly #context: Pick<EngineContext, 'persist'>;
   readonly #differences = new Map<Source, RecordedDifference>();
-  /** The slot of the state that was loaded at startup, or 0 once a snapshot has replaced it. */
+  /**
+   * The last slot whose effects were loaded from disk at startup. It is `Infinity` until that slot
+   * is known, and 0 once a snapshot has replaced the loaded state.
+   */
   #restoredThrough: Slot = Infinity;
 
   constructor(context: Pick<EngineContext, 'persist'>, inherited: RecordedDifference | undefined) {
@@ -54,8 +57,8 @@ export class DivergenceRecord {
     const { after, of, slot } = this.inherited;
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // If the suspect slots were executed again or replaced by a snapshot, accept agreement that
-    // starts at any slot (`Infinity`). The peers may no longer have the checksums for those slots.
+    // If the state was rebuilt, the peers may no longer have checksums for the suspect slots. Pass
+    // `Infinity` to accept matching checksums that begin at a later slot.
     if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
   }
 

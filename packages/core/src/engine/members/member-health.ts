@@ -22,7 +22,7 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // Only a vote sets `follower.payload`. Until the member votes, use its status reply instead.
+  // Every vote carries an application-defined payload. Before the first vote, use `reported`.
   const hasVoted = follower?.payload !== undefined;
   // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');

@@ -1,11 +1,11 @@
 /**
- * Requests the status of every connected peer at an interval, and acts on the replies: it bounds
- * timestamps by the clocks of a quorum, detects divergence, and checks versions and limits. The
- * leader's batcher reads its timestamps and limits from here. See docs/decisions/0042.
+ * Requests the status of every connected peer at an interval. Uses the replies to check the local
+ * clock against a quorum of clocks, to detect divergence, and to compare versions, limits and
+ * layers (plug-ins, such as snapshots). The leader's batcher reads its timestamps and limits from
+ * here. See docs/decisions/0042.
  *
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
- * *undecided* until a quorum agrees with one side. The *verdict* then says which side diverged. A
- * *layer* is an optional protocol feature, such as snapshots.
+ * *undecided* until a quorum agrees with one side. The *verdict* then says which side diverged.
  */
 import type { Alarm, PeerReport } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
@@ -74,11 +74,11 @@ interface Poll {
   hasPeerAsked: boolean;
 }
 
-/** A clock reading is used for this many status intervals. */
+/** A reading of a peer's clock is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
 /** Reads and commands are refused once a difference is undecided for this many status intervals. */
 const verdictWaitIntervals = 2;
-/** The `time-ahead` alarm's threshold, as a multiple of `clockSkewMsMax`. */
+/** An alarm is raised if replicated time leads the clocks by this many times `clockSkewMsMax`. */
 const timeAheadFactor = 10;
 
 export class MemberMonitor implements GroupView {
@@ -105,7 +105,7 @@ export class MemberMonitor implements GroupView {
   #refusesCalls = false;
   /** True once a quorum disagrees with this replica, which records the verdict and stops. */
   #isStopping = false;
-  #skewed: readonly ReplicaId[] = [];
+  #skewedMembers: readonly ReplicaId[] = [];
   /**
    * The reason why this replica, which is not yet a member, cannot join. The replica waits one
    * status interval before it stops, so that the leader can still read its status.
@@ -118,7 +118,7 @@ export class MemberMonitor implements GroupView {
   /** The connected members whose last status reported a full log. */
   readonly #membersWithFullLog = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
-  /** The last batch timestamp minus the local wall clock, and minus the local monotonic clock. */
+  /** How far the last batch timestamp was ahead of each local clock. */
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
 
@@ -331,7 +331,7 @@ export class MemberMonitor implements GroupView {
           : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
-    const hadSkewed = this.#skewed.length > 0;
+    const hadSkewed = this.#skewedMembers.length > 0;
     // Wait for missing clock readings, as after an idle period, before updating the clock alarms.
     const isClockCheckDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
     if (isClockCheckDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
@@ -341,7 +341,7 @@ export class MemberMonitor implements GroupView {
     }
     // Report skew on every tick, because a configuration change creates a new protocol instance
     // that does not know about the skew.
-    const skewed = this.#skewed;
+    const skewed = this.#skewedMembers;
     if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
     this.readGate.release();
     if (nowMs - this.#divergenceCheckedAtMs < statusIntervalMs) return;
@@ -368,9 +368,9 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // Repeat our request as soon as the peer sends its first one. A joining peer neither sends nor
-    // answers requests until it has a configuration. If its version is too old, it stops soon
-    // afterwards, and the leader needs its status to report why.
+    // A joining peer ignores requests until it has a configuration. Its first request shows that it
+    // now has one, so ask again at once. If the peer's version is too old, it will stop soon, and
+    // the leader needs its status to report why.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -403,8 +403,7 @@ export class MemberMonitor implements GroupView {
     poll.unansweredSinceMs = undefined;
     this.#statuses.set(from, { reply, isCurrent: true, receivedAtMs: this.#context.clock.nowMs() });
     if (this.#hasMemberId(from)) this.#compatibility.update(this.#membership);
-    // Ignore the rest of a non-member's reply. A peer that has a member's ID but not that member's
-    // log is also a non-member.
+    // Ignore the rest of a non-member's reply.
     if (!this.#context.isMember(from)) return this.readGate.release();
     if (reply.isLogFull) this.#membersWithFullLog.add(from);
     else this.#membersWithFullLog.delete(from);
@@ -459,7 +458,7 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
-  /** True if some member has this ID. Unlike `isMember`, ignores which log the peer has. */
+  /** True if some member has this ID. `isMember` also checks that its log was not replaced. */
   #hasMemberId(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }
@@ -527,7 +526,7 @@ export class MemberMonitor implements GroupView {
 
   /**
    * Records the verdict in the log, and then stops the replica by throwing. The record must be
-   * durable first, because a `stopped` listener may end the process.
+   * durable first, because the application may exit as soon as the replica stops.
    */
   #stop(finding: DivergenceFinding & { readonly after: Slot }): void {
     const error = new DivergedError(finding);
@@ -561,12 +560,12 @@ export class MemberMonitor implements GroupView {
     this.#alarms.replace(alarms);
   }
 
-  /** Updates `#skewed`, the members whose clocks are too far off to lead. Returns clock alarms. */
+  /** Updates `#skewedMembers`, whose clocks are too far off to lead. Returns clock alarms. */
   #checkClocks(): Alarm[] {
     const { application, timings } = this.#options;
     const ids = this.#membership.members.map(({ id }) => id);
     const { skewed, spreadMs } = this.#quorumClock.report(ids, this.#quorum);
-    this.#skewed = [...skewed.keys()];
+    this.#skewedMembers = [...skewed.keys()];
     const alarms = [...skewed].map(([member, aheadMs]): Alarm => {
       const distance = `${Math.abs(aheadMs)} ms ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
       const message = `the clock of member ${member} is ${distance} a quorum; correct that clock`;

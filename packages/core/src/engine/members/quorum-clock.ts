@@ -44,7 +44,7 @@ const wallMsMax = 8.64e15;
 
 /**
  * Reads the wall clock. If the value is outside the range that can be encoded, returns the
- * monotonic time instead, which makes the clock appear decades behind.
+ * monotonic time instead. That small number looks like a clock that is decades behind.
  */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();
@@ -59,7 +59,7 @@ export class QuorumClock {
     this.#options = options;
   }
 
-  /** Records that a peer's clock read `peerWallMs` between the sending of `request` and now. */
+  /** Stores a reading: the peer's time was `peerWallMs` at some point since `request` was sent. */
   record(peer: ReplicaId, request: StatusRequestId, peerWallMs: number): void {
     const { sentAtMs, sentAtWallMs } = request;
     const previous = this.#readings.get(peer)?.request;
@@ -140,10 +140,10 @@ export class QuorumClock {
   /**
    * Returns the offset of a member's clock, or undefined if there is no valid, recent reading.
    *
-   * A jump of the local wall clock invalidates a reading, because the machine may have been
-   * suspended, which stops its monotonic clock. The exception is a reading that itself followed a
-   * jump. Repeated jumps indicate a faulty wall clock, and a leader that discarded every reading
-   * could never propose.
+   * A jump of the local wall clock invalidates a reading, because the host may have been suspended,
+   * which stops its monotonic clock. But if the wall clock jumped both before and after the
+   * reading, it is assumed to be faulty, and the reading stays valid. Otherwise a leader with such
+   * a clock would discard every reading, and could never propose.
    */
   #offsetOf(id: ReplicaId, nowMs: number, wallMs: number): Offset | undefined {
     const { readingAgeMsMax, self } = this.#options;

@@ -25,7 +25,7 @@ export class AppendQueue {
   /** True from a rejection until the retry, so that no append overtakes the rejected one. */
   #isAwaitingRetry = false;
   #retriedAtMs = -Infinity;
-  /** Why the oldest append is waiting for space, if it is. */
+  /** The log's RSL_STORAGE_FULL error, while the oldest append is waiting for space. */
   rejection: RslError | undefined;
 
   constructor(log: Pick<LogStore, 'append'>, onRejected: () => void) {

@@ -20,8 +20,8 @@ export class LogGrowthMonitor {
   }
 
   /**
-   * Warns once `bytesUsed` reaches 256 MiB or `bytesFree`, whichever is lower. Warns again each
-   * time that `bytesUsed` doubles.
+   * Warns once the log reaches 256 MiB, or earlier if it fills half of its available space. Warns
+   * again each time the log doubles.
    */
   check({ bytesFree, bytesUsed, lastSlot }: LogSize): void {
     const warnedAt = this.#warnedAtBytes;

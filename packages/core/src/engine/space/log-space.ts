@@ -76,7 +76,7 @@ export class LogSpace {
       // Less than half of the reserve is left. If a quorum has space, refuse the values, because
       // the group does not need this replica. Otherwise use the remaining reserve to help elect a
       // leader and decide the slots already proposed. The group accepts no new commands meanwhile.
-      if (!this.#members.isQuorumOutOfSpace(true)) return false;
+      if (!this.#members.isQuorumOutOfSpace(/* isOwnLogFull */ true)) return false;
       if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
     // Do not count the values in a 1b. They are written only if this replica becomes the leader.

@@ -1,7 +1,7 @@
 /**
  * Collects the results of a *bundle*: one command that holds many calls. The encoded result marks
- * which calls failed, but omits their errors, because replicas compare results and error messages
- * could differ between replicas. The errors are passed in memory instead, which works because all
+ * which calls failed, but omits their errors: the result must be identical on all replicas, and
+ * error messages may not be. The errors are passed in memory instead, which works because all
  * callers are on the replica that proposed the bundle.
  */
 import type { RslError } from '../../errors/errors.ts';
@@ -20,7 +20,7 @@ export class BundleResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
-  /** Collects the first call's offset and then the results. Undefined if no results are needed. */
+  /** Encodes the constructor's `offset`, then each result. Undefined if no results are needed. */
   readonly #tokenWriter: TokenListWriter | undefined;
   #offset: number;
 
@@ -56,7 +56,7 @@ export class BundleResults implements BatchResults {
     }
   }
 
-  /** Adds the result of a call that failed. */
+  /** Adds the result of a call that failed. Successful calls use `pushValue`. */
   push(result: Uint8Array, error?: RslError): void {
     if (this.#tokenWriter !== undefined) {
       this.#tokenWriter.add(failedCallTokens);

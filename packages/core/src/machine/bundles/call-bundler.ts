@@ -17,10 +17,10 @@ import type { CallFailures } from './bundle-results.ts';
 import { TokenListWriter } from './token-lists.ts';
 
 /**
- * The first calls of each tick, up to this number, are proposed individually, so that bundles form
- * only under heavy load.
+ * The first calls of a burst, up to this number, are proposed individually, so that bundles form
+ * only under heavy load. A burst ends in a microtask that its first call schedules.
  */
-export const singleCallsPerTick = 16;
+export const singleCallsPerBurst = 16;
 /**
  * The maximum size of a bundle. Every replica can handle a command of this size, so a queued bundle
  * stays valid even if the group's size limit is lowered.
@@ -49,11 +49,11 @@ interface Bundle {
 
 export class CallBundler {
   readonly codec: MachineCodec;
-  /** The errors of the current slot's calls. They are delivered before the next slot executes. */
+  /** The errors of bundled calls in the slot being executed. Cleared before the next slot. */
   readonly failures: CallFailures = new Map();
   readonly #commands: HandlerTable;
   #openBundle: Bundle | undefined;
-  #callsInTick = 0;
+  #callsInBurst = 0;
   /** The number of bundled calls that await their results. */
   #pendingCalls = 0;
   /** The number of proposed bundles that await their results. */
@@ -72,10 +72,11 @@ export class CallBundler {
    * version that the group is known to have reached.
    */
   add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
-    if (this.#callsInTick === 0) queueMicrotask(this.#endTick);
-    this.#callsInTick += 1;
+    if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
+    this.#callsInBurst += 1;
     // Calls are not bundled while they are traced through the diagnostics channel.
-    if (this.#callsInTick <= singleCallsPerTick || commandChannel.hasSubscribers) return undefined;
+    if (this.#callsInBurst <= singleCallsPerBurst || commandChannel.hasSubscribers)
+      return undefined;
     // Do not bundle a call that needs a later version. The group may have to reject that call, and
     // it cannot reject only part of a bundle.
     if (this.#commands.get(call.name).version > version) return undefined;
@@ -123,8 +124,8 @@ export class CallBundler {
     });
   }
 
-  readonly #endTick = (): void => {
-    this.#callsInTick = 0;
+  readonly #endBurst = (): void => {
+    this.#callsInBurst = 0;
     this.#flush();
   };
 
@@ -158,20 +159,20 @@ export class CallBundler {
   };
 
   #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
-    const { firstOffset, values } = this.codec.decodeBundleResult(bytes);
+    const { firstIndex, values } = this.codec.decodeBundleResult(bytes);
     this.#pendingBundles -= 1;
     this.#pendingCalls -= resolves.length;
     for (let i = 0; i < resolves.length; i += 1) {
       const value = values[i];
       try {
-        resolves[i]?.(value === failedResult ? this.#throwFailureAt(firstOffset + i) : value);
+        resolves[i]?.(value === failedResult ? this.#throwFailureAt(firstIndex + i) : value);
       } catch (error) {
         rejects[i]?.(error);
       }
     }
   }
 
-  /** Throws the error of the call at `offset`. For an encoded error, `decodeResult` throws it. */
+  /** Throws the error of the call at `offset`, decoding the error first if necessary. */
   #throwFailureAt(offset: number): unknown {
     const failure = this.failures.get(offset);
     if (failure instanceof Uint8Array) return this.codec.decodeResult(failure);

@@ -3,8 +3,8 @@ import nodeCrypto from 'node:crypto';
 import { type Patch, withPatches } from './patch.ts';
 
 /**
- * The name of the machine function that is running. While it is undefined, the patched globals
- * behave normally, in case some code has kept a reference to one.
+ * The name of the state machine function that is running, if any. The patched globals throw only
+ * while it is set, so code that saved a reference to one of them still works afterwards.
  */
 let runningName: string | undefined;
 
@@ -22,9 +22,7 @@ export function runDeterministically<T>(name: string, run: () => T): T {
   }
 }
 
-/**
- * Thrown if a machine uses a global clock or random source. The simulator checks for this class.
- */
+/** Thrown if a state machine uses a global clock or random source. */
 export class NondeterminismError extends Error {}
 
 function throwIfInMachine(call: string, advice: string): void {
@@ -40,8 +38,8 @@ function throwIfInMachine(call: string, advice: string): void {
  */
 function currentPatches(): Patch[] {
   const date = replacementOf(Date, guardDate);
-  // Replace the global `Date`, but leave `now` on the original class alone. A test runner may have
-  // kept the original class to timestamp console output.
+  // Replace the global `Date` instead of patching `Date.now`. A test runner may call `now` on the
+  // original class to timestamp console output, and that call must not throw.
   const patches: Patch[] = [
     [globalThis, 'Date', date],
     [Date.prototype, 'constructor', date],

@@ -12,14 +12,15 @@ import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
 
 /**
- * To detect changes, the state's entries are copied before each call to the machine. Each call adds
- * `entriesPerCall` to the copying budget. A call may copy `entriesPerCallMax` entries while the
- * budget lasts or if it is a handler's first call, and `entriesPerCall` otherwise.
+ * To detect changes, the state's entries are copied before each call to the machine. Copying spends
+ * a budget, which grows by `entriesPerCall` with each call. A call copies up to `entriesPerCallMax`
+ * entries while the budget lasts, and then only `entriesPerCall`. A handler's first call always
+ * gets the higher limit.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
 const entryBudgetMax = 500_000;
-/** What each slot and each command adds to the budget for the scan, a trial save of the state. */
+/** The *scan* is a trial save of the state. Each slot and each command adds to its budget. */
 const scanBytesPerSlot = 2_048;
 const scanBytesPerCommand = 256;
 const scanBudgetBytesMax = 1024 * 1024;
@@ -163,7 +164,7 @@ export class MachineChecks {
   }
 }
 
-/** Thrown if a read-only function changes the state. The simulator checks for this class. */
+/** Thrown if a read-only function changes the state. */
 export class StateChangedError extends Error {}
 
 function throwIfChanged(name: string, watch: StateWatch): void {

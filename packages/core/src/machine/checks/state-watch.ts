@@ -34,7 +34,7 @@ interface UsedEntry {
 type Method = (this: object, key: unknown, value?: unknown) => unknown;
 
 const usedEntriesMax = 64;
-const entriesPerUsedValue = 256;
+const entriesPerUsedValue = 256; // The limit for copying the value of one `UsedEntry`.
 const bytesPerEntry = 64; // This many bytes of binary data count as one entry.
 
 /** The last known property count of each large object. Counting on every call would be too slow. */

@@ -106,6 +106,7 @@ export const stateInvariants = {
     when: isLeading,
     holds: ({ proposer }) =>
       proposer.barrier >= proposer.base - 1 &&
+      // If phase 1 reported decided slots without their values, the leader cannot propose them.
       (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
   'I10 nothing is dispatched after a stop': {

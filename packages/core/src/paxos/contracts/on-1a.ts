@@ -33,11 +33,13 @@ const reportsIn = (step: Step1a): readonly SlotReport[] =>
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
-  const singles = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
+  const individualSlots = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
   // The backlog holds decided slots whose values are only in the log. Each of its ranges gets one
   // report, at the range's first slot.
   const ranges = before.backlog?.ranges.filter(({ through }) => through >= first) ?? [];
-  return [...singles, ...ranges.map(({ from }) => Math.max(from, first))].sort((a, b) => a - b);
+  return [...individualSlots, ...ranges.map(({ from }) => Math.max(from, first))].sort(
+    (a, b) => a - b,
+  );
 }
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;

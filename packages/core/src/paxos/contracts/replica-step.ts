@@ -1,7 +1,8 @@
 /**
  * Postconditions of `MultiPaxos.step`. "Dispatched" means passed to the state machine, and a "stop"
  * ends a configuration. A leader's "base" is the first slot it proposes in; its "barrier" is the
- * last slot it adopted in phase 1. IDs such as (P7) name rules in docs/internals/protocol.md.
+ * last slot that earlier leaders may have decided. IDs such as (P7) name rules in
+ * docs/internals/protocol.md.
  */
 import { type Clauses, ensuresAll, invariantAll } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
@@ -140,6 +141,7 @@ export const stepClauses = {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
       const { executor, proposer } = step.after;
+      // A 2a to a lagging follower may carry a later base, which skips slots that are decided.
       const baseMax = Math.max(proposer.base, executor.dispatchedThrough + 1);
       return sent(step, '2a').every(
         ({ ballot, base, slot }) =>

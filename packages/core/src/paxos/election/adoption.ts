@@ -12,10 +12,10 @@ export interface Adoption {
   /** The values that some acceptor reported as already decided. */
   readonly decided: ReadonlyMap<Slot, Value>;
   /**
+   * The highest slot that any acceptor reported. Earlier leaders decided nothing after it.
+   *
    * Set only if the adoption is *partial*: `values` ends early, because an acceptor reported
    * decided slots without their values. The leader must then propose only `values` in this ballot.
-   *
-   * Holds the highest slot that any acceptor reported. Earlier leaders decided nothing after it.
    */
   readonly reportedThrough?: Slot;
 }

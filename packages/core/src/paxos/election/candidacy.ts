@@ -1,4 +1,4 @@
-/** Runs phase 1 for a ballot. A large promise arrives in parts, each a 1b requested by a 1a. */
+/** Runs phase 1 for a ballot. A large promise is fetched in parts, with one 1a and 1b per part. */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';

@@ -13,13 +13,13 @@ export interface ElectionOptions {
 }
 
 /** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
-const campaignsMax = 6;
+const backoffCampaignsMax = 6;
 
 export class Election {
   readonly #options: ElectionOptions;
   readonly #grants = new Set<ReplicaId>();
   #deadlineMs: number;
-  /** The number of campaigns since the last contact with a leader, up to `campaignsMax`. */
+  /** The number of campaigns since the last contact with a leader, up to `backoffCampaignsMax`. */
   #campaigns = 0;
   #leaderContactMs = -Infinity;
   #heldUntilMs = -Infinity;
@@ -58,8 +58,8 @@ export class Election {
   }
 
   /**
-   * Blocks campaigns and pre-vote grants for `forMs`. Used while a slow connection is delaying a
-   * heartbeat or a 1b.
+   * Blocks campaigns and pre-vote grants for `forMs`. Called when a heartbeat or a 1b appears to be
+   * delayed by a slow connection.
    */
   hold(forMs: number, nowMs: number): void {
     this.#heldUntilMs = nowMs + forMs;
@@ -88,9 +88,9 @@ export class Election {
    * disks are delaying the promises.
    */
   onCampaignStarted(nowMs: number): void {
-    this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);
+    this.#campaigns = Math.min(backoffCampaignsMax, this.#campaigns + 1);
     this.extendCampaignDeadline(nowMs);
-    const waitMsMax = 2 ** campaignsMax * this.#options.timings.electionTimeoutMsMin;
+    const waitMsMax = 2 ** backoffCampaignsMax * this.#options.timings.electionTimeoutMsMin;
     ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3 the backoff is bounded (L6)');
   }
 

@@ -2,7 +2,7 @@
  * Decides when a leader transfers its leadership, and runs one `TransferAttempt` at a time. A
  * transfer begins if:
  * - a member requests it;
- * - the leader has proposed a value that must be the last of its ballot;
+ * - the leader has proposed a command with the option `last`, which ends the ballot;
  * - the leader's log is stalled or full, or its clock is skewed;
  * - the leader cannot learn the decided slots below `base`, the first slot of its own proposals.
  */
@@ -45,7 +45,7 @@ export class LeadershipTransfer {
   readonly #stallMsMax: number;
   readonly #disconnected = new Set<ReplicaId>();
   readonly #reconnectedAtMs = new Map<ReplicaId, number>();
-  #skewed: readonly ReplicaId[] = [];
+  #skewedMembers: readonly ReplicaId[] = [];
   #isDiskFull = false;
   /** The minimum time between attempts that `onTick` starts. It doubles with each retry. */
   #backoffMs: number;
@@ -97,7 +97,7 @@ export class LeadershipTransfer {
   }
 
   /** True during and soon after a handover, when a higher ballot is probably the successor's. */
-  isInProgress(nowMs: number): boolean {
+  expectsSuccessor(nowMs: number): boolean {
     if (this.#running?.attempt.hasRelinquishedLease === true) return true;
     return nowMs - this.#resumedAtMs < this.#stallMsMax;
   }
@@ -130,7 +130,9 @@ export class LeadershipTransfer {
     out: Outbox,
   ): void {
     const { from, to, among = this.#otherVoters } = request;
-    const candidates = this.#otherVoters.filter((id) => (to ?? id) === id && among.includes(id));
+    const candidates = this.#otherVoters.filter(
+      (id) => (to === undefined || id === to) && among.includes(id),
+    );
     if (candidates.length === 0) return this.#reply(from, to, this.#outcomeWithoutAttempt(to), out);
     if (this.#isBallotEnded) return;
     const running = this.#running;
@@ -148,7 +150,7 @@ export class LeadershipTransfer {
     if (request.isOperatorChoice === true) this.#running.attempt.isOperatorChoice = true;
   }
 
-  /** Begins a transfer on the leader's own initiative, to `to` or else to the best voter. */
+  /** Begins a transfer on the leader's own initiative. The target defaults to the best voter. */
   offer(to: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     const candidates = to === undefined ? this.#otherVoters : [to];
     if (candidates.length > 0) this.#begin(to, candidates, nowMs, out);
@@ -166,7 +168,7 @@ export class LeadershipTransfer {
   /** The willing voters that are connected, vote promptly and have a correct clock, best first. */
   healthyVoters(nowMs: number): FollowerProgress[] {
     return this.willingVoters(nowMs)
-      .filter(({ id }) => !this.#disconnected.has(id) && !this.#skewed.includes(id))
+      .filter(({ id }) => !this.#disconnected.has(id) && !this.#skewedMembers.includes(id))
       .filter(
         (voter) =>
           !voter.eligibility.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2,
@@ -195,7 +197,7 @@ export class LeadershipTransfer {
    */
   onTick(isDiskFull: boolean, skewed: readonly ReplicaId[], nowMs: number, out: Outbox): void {
     this.#isDiskFull = isDiskFull;
-    this.#skewed = skewed;
+    this.#skewedMembers = skewed;
     if (this.#running !== undefined) return this.#running.attempt.onTick(nowMs, out);
     const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
     const missingSlots = this.#proposer.base - 1 - this.#attemptContext.learner.dispatchedThrough;
@@ -272,7 +274,7 @@ export class LeadershipTransfer {
     else out.send(requester, reply);
   }
 
-  /** Lists the willing voters that have executed `executedThroughMin`, best first. */
+  /** Lists the willing voters whose execution has reached the given slot, best first. */
   #rankCandidates(executedThroughMin: Slot, nowMs: number): ReplicaId[] {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
@@ -284,8 +286,8 @@ export class LeadershipTransfer {
 
   /**
    * Sorts followers, best successor first. The criteria, in order:
-   * 1. Its execution is not far behind. Criterion 6 does not show this, because a voter can
-   *    acknowledge new slots while it is still copying a snapshot.
+   * 1. Its execution is not far behind. (A voter can acknowledge new slots while it is still
+   *    copying a snapshot.)
    * 2. Its clock is not skewed.
    * 3. Its log is not stalled.
    * 4. It has the highest priority.
@@ -295,7 +297,7 @@ export class LeadershipTransfer {
   #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
     const { voteAheadSlotsMax } = this.#settings.limits;
     const recentSlot = Math.max(...followers.map((f) => f.executedThrough)) - voteAheadSlotsMax;
-    const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewed.includes(id));
+    const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewedMembers.includes(id));
     return followers.toSorted(
       (a, b) =>
         Number(a.executedThrough < recentSlot) - Number(b.executedThrough < recentSlot) ||

@@ -3,7 +3,8 @@
  * to keep failover fast.
  *
  * Before a handover, the voter must stay healthy and caught up for a probation period. The period
- * doubles with each *promotion*: each time the voter becomes leader or is offered the leadership.
+ * doubles each time the voter becomes leader or is offered the leadership (a *promotion*), so a
+ * voter that keeps crashing takes over less and less often.
  */
 import type { FollowerProgress } from '../follower-progress.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -133,14 +134,17 @@ export class PriorityTracker {
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
       if (silentMs >= this.#timeoutMs || progress?.eligibility.canLead === false)
         this.#excludedPeers.delete(id);
-      // A peer's priority is unknown until the peer has replied to a heartbeat (round 1 or later).
+      // A peer's priority is unknown until it has replied to a heartbeat. Heartbeat rounds start at
+      // 1.
       if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
       const { priority } = progress.eligibility;
       // Reset the probation period when the priority changes, so that the change takes effect soon.
-      if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;
+      if (history.priority !== undefined && history.priority !== priority)
+        history.probationTimeouts = 0;
       history.priority = priority;
       if (!this.#excludedPeers.has(id)) continue;
-      if (priority === (this.#excludedPeers.get(id) ?? priority))
+      const priorityWhenExcluded = this.#excludedPeers.get(id);
+      if (priorityWhenExcluded === undefined || priorityWhenExcluded === priority)
         this.#excludedPeers.set(id, priority);
       else this.#excludedPeers.delete(id);
     }

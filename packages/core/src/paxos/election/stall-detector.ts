@@ -1,8 +1,9 @@
 /**
- * Detects a leader that has contact with a quorum but gets no slot decided, for example because
- * heartbeats arrive while 2a or 2b messages are lost. Another leader may have working connections.
- * The stall timeout runs only while a quorum is able to vote, because a new leader would not help
- * with full disks, slow disks, or followers that are still catching up.
+ * Detects a *stall*: the leader has contact with a quorum but gets no slot decided, for example
+ * because heartbeats arrive while 2a or 2b messages are lost. The leader then steps down, in case
+ * another replica has working connections. The stall timeout runs only while a quorum is able to
+ * vote, because a new leader would not help with full disks, slow disks, or followers that are
+ * still catching up.
  */
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
@@ -15,7 +16,7 @@ const linkBytesPerMs = 64;
 const backoffFactorMax = 64;
 /** The backoff factor returns to 1 after this many timeout periods without a stall. */
 const resetAfterTimeouts = 100;
-/** After a stall, the replica prefers other leaders for this many timeout periods. */
+/** After a stall, the replica has the lowest election priority for this many timeout periods. */
 const demotionTimeouts = 8;
 
 export class StallDetector {
@@ -34,7 +35,7 @@ export class StallDetector {
 
   /**
    * True if the oldest undecided slot has timed out. Called on each tick of the leader. `canWrite`
-   * is false if the leader's log is full or stalled.
+   * is false if the leader's disk is full or unresponsive.
    */
   isStalled(canWrite: boolean, nowMs: number): boolean {
     if (nowMs >= this.#resetAtMs) this.#backoffFactor = 1;
@@ -53,7 +54,7 @@ export class StallDetector {
     return nowMs - this.#waiting.sinceMs > this.#timeoutMs + sendMs;
   }
 
-  /** Doubles the timeout. Returns the time until which this replica should prefer other leaders. */
+  /** Doubles the timeout. Returns the time until which this replica has the lowest priority. */
   onSteppedDown(nowMs: number): number {
     this.#backoffFactor = Math.min(backoffFactorMax, 2 * this.#backoffFactor);
     this.#resetAtMs = nowMs + resetAfterTimeouts * this.#timeoutMs;
@@ -61,8 +62,8 @@ export class StallDetector {
   }
 
   /**
-   * The stall timeout. It leaves time for several retransmissions, and for the regular leadership
-   * transfer that begins if the leader's own log is stalled.
+   * The stall timeout. It leaves time for several retransmissions. It also lets a leader with an
+   * unresponsive disk transfer leadership first, which it tries after `leaderStallMs`.
    */
   get #timeoutMs(): number {
     const { electionTimeoutMsMin, leaderStallMs } = this.#settings.timings;

@@ -1,6 +1,6 @@
 /**
- * Makes a leader hand over or step down in three cases: its election settings forbid it to lead (it
- * is *vetoed*), a voter has a higher priority, or its oldest proposal stays undecided.
+ * Makes a leader hand over or step down in three cases: it is no longer allowed to lead (it is
+ * *vetoed*), a voter has a higher priority, or its oldest proposal stays undecided.
  */
 import { type Membership, peerIdsOf } from '../membership.ts';
 import type { Outbox } from '../outbox.ts';

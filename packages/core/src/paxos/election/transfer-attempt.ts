@@ -26,7 +26,10 @@ export interface TransferAttemptContext {
   readonly learner: Learner;
   readonly timings: Timings;
   isDisconnected(id: ReplicaId): boolean;
-  /** False if the follower may not lead, its disk is full, or the leader would not vote for it. */
+  /**
+   * False if the follower's `canLead` is false, its disk is full, or the leader would not vote for
+   * it.
+   */
   isWilling(follower: FollowerProgress): boolean;
   /** False while the member may still be bound by a lease that it granted before a restart. */
   canCampaign(id: ReplicaId, nowMs: number): boolean;

@@ -13,7 +13,7 @@ export class CatchUpScheduler {
   /** The sources already asked. Cleared when a reply brings values, or when all have been asked. */
   readonly #asked = new Set<ReplicaId>();
   #missingSlot: Slot | undefined;
-  /** Times the wait for the 2a of the missing slot. */
+  /** Limits how long to wait for the missing slot's 2a before asking for the slot. */
   readonly #graceTimer: TransferTimer;
   readonly #replyTimer: TransferTimer;
   /** The last replica that returned values. It is asked again, because it probably has more. */

@@ -46,7 +46,7 @@ export class DecidedThroughWriter {
   /**
    * Returns the last slot that the record may include. A *stop* (the value that ends a
    * configuration) is excluded, because it is recorded atomically with the next configuration.
-   * Otherwise a restart could resume after the stop in the old configuration.
+   * Otherwise a restarted replica could be past the stop but still use the old configuration.
    */
   #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;

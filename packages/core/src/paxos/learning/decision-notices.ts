@@ -15,8 +15,8 @@ export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
 /**
- * After a tick without decisions, the next decisions, up to this many, are announced to all
- * followers immediately. Under light load, there may be no further 2a to carry them.
+ * After an idle tick, this many decisions are announced to all followers immediately. Under light
+ * load, there may be no further 2a to carry them.
  */
 const immediateNoticesMax = 8;
 

@@ -4,7 +4,7 @@
  * - The slots that it has *dispatched*, that is, passed to its state machine.
  * - Its *backlog*: the decided slots that wait in its log for an earlier, missing slot.
  *
- * A replica reads its own backlog by sending itself a reply.
+ * A replica reads its own backlog by serving it to itself, so the values arrive in `onReply`.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistEffectsIn } from '../contracts/acceptor-state.ts';
@@ -34,7 +34,7 @@ export class LogCatchUp {
   readonly #sources: Set<ReplicaId>;
   /** How many entries at the start of `#sources` are current or previous members. */
   readonly #memberCount: number;
-  /** The last attempt to read the backlog. If it failed, peers are asked for `fromSlot`. */
+  /** The last attempt to read the backlog. If it failed, the slots are requested from peers. */
   #backlogRead = { fromSlot: 0, atMs: -Infinity, hasFailed: false };
   /** Whether this replica is a voter. Only a voter can expect a missing slot to arrive in a 2a. */
   readonly #isVoter: boolean;
@@ -77,8 +77,8 @@ export class LogCatchUp {
   }
 
   /**
-   * Asks for a snapshot if the backlog is waiting for a missing slot. The log is too full to store
-   * that slot, but a snapshot needs no log space.
+   * Called while the disk is full. If the backlog is waiting for a missing slot, asks for a
+   * snapshot, which supplies that slot without using log space.
    */
   onDiskFull(out: Outbox): void {
     const { backlog, dispatchedThrough } = this.#context.learner;

@@ -34,7 +34,7 @@ test('retains the newest value even if it exceeds the limit', () => {
 test('starts empty after an installed snapshot', () => {
   const cache = new ValueCache(1, 100);
   cache.add(1, batch('a'));
-  cache.skipTo(9);
+  cache.skipThrough(9);
   expect([cache.firstSlot, cache.bytes, cache.at(1)]).toEqual([10, 0, undefined]);
   cache.add(10, batch('b'));
   expect(cache.at(10)).toEqual(batch('b'));

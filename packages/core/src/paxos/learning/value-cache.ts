@@ -4,11 +4,11 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
 /**
- * Each entry has a memory overhead, so the number of values is limited too. The limit is
- * `bytesMax / bytesPerValueMin`, or `valuesMaxFloor` if that is higher.
+ * Each entry has a memory overhead, so the number of values is limited too: to one value per
+ * `bytesPerValueAllowed` of the byte limit, but to no fewer than `valuesAlwaysAllowed`.
  */
-const bytesPerValueMin = 256;
-const valuesMaxFloor = 1_024;
+const bytesPerValueAllowed = 256;
+const valuesAlwaysAllowed = 1_024;
 
 export class ValueCache {
   readonly #values = new Map<Slot, Value>();
@@ -22,7 +22,7 @@ export class ValueCache {
     this.#firstSlot = nextSlot;
     this.#nextSlot = nextSlot;
     this.#bytesMax = bytesMax;
-    this.#valuesMax = Math.max(valuesMaxFloor, bytesMax / bytesPerValueMin);
+    this.#valuesMax = Math.max(valuesAlwaysAllowed, bytesMax / bytesPerValueAllowed);
   }
 
   get bytes(): number {
@@ -55,7 +55,7 @@ export class ValueCache {
   }
 
   /** Empties the cache. The next slot to be added is `slot + 1`. */
-  skipTo(slot: Slot): void {
+  skipThrough(slot: Slot): void {
     this.#values.clear();
     this.#bytes = 0;
     this.#firstSlot = slot + 1;

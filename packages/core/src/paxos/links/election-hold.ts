@@ -18,7 +18,7 @@ export class ElectionHold {
   readonly #election: Election;
   readonly #proposer: Proposer;
   readonly #quorum: Quorum;
-  /** The candidate that received this replica's promise. Cleared when a leader makes contact. */
+  /** The latest candidate, which may be this replica. Cleared when a leader makes contact. */
   #candidate: ReplicaId | undefined;
   /** When this replica last sent or received a 1a or 1b. */
   #phase1AtMs = 0;
@@ -36,7 +36,10 @@ export class ElectionHold {
     this.#quorum = quorum;
   }
 
-  /** Called when this replica answers a 1a from `candidate`, or sends a 1a as the candidate. */
+  /**
+   * Called when this replica answers a 1a from `candidate`. If this replica is the candidate,
+   * called when it sends a 1a or receives a 1b.
+   */
   onPhase1Message(candidate: ReplicaId, nowMs: number): void {
     this.#candidate = candidate;
     this.#phase1AtMs = nowMs;
@@ -66,8 +69,8 @@ export class ElectionHold {
   }
 
   /**
-   * True if this leader would be in contact with a quorum, were it not for congested links.
-   * Congestion excuses at most `congestionTimeoutsMax` election timeouts without a quorum.
+   * True if this leader would be in contact with a quorum, were it not for congested links. Always
+   * false after `congestionTimeoutsMax` election timeouts without a quorum.
    */
   isQuorumDelayed(nowMs: number): boolean {
     const { self, timings } = this.#settings;

@@ -9,7 +9,7 @@ export type LinkDirection = 'outbound' | 'inbound';
 
 /**
  * Reports on messages that carry values or snapshot chunks. These messages reach a peer in the
- * order in which they were sent. The results affect only timers, so safety does not depend on them.
+ * order in which they were sent. This interface affects only timers, never safety.
  */
 export interface LinkView {
   /**
@@ -25,7 +25,7 @@ export interface LinkView {
   isCongested(peer: ReplicaId): boolean;
 }
 
-/** A `LinkView` without information about connections: every late message counts as lost. */
+/** A `LinkView` that assumes instant delivery, so every late message counts as lost. */
 export const instantLinks: LinkView = {
   isInTransit: () => false,
   isSilent: () => false,

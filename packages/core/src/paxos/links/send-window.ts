@@ -75,7 +75,10 @@ export class SendWindow {
     this.#resentAtMs = nowMs;
   }
 
-  /** The wait before a resend: two round trips or `msMin`, doubled for each earlier resend. */
+  /**
+   * Returns the wait before a resend. It starts at two round trips, but at least `msMin`, and
+   * doubles with each resend, up to `resendMsMax`.
+   */
   resendTimeoutMs(msMin: number, resendCount: number): number {
     const firstMs = Math.max(msMin, Math.min(resendMsMax, 2 * this.#roundTripMs));
     if (resendCount === 0) return firstMs;
@@ -88,8 +91,8 @@ export class SendWindow {
     const sinceLastSendMs = Math.min(ms, nowMs - this.#resentAtMs);
     this.#roundTripMs = Math.min(sinceLastSendMs, this.#lastRoundTripMs);
     this.#lastRoundTripMs = sinceLastSendMs;
-    // The base round-trip time is normally the lowest seen. A message sent with little else in
-    // flight replaces it even if slower, so that a route change is not mistaken for queuing.
+    // The base round-trip time is normally the lowest sample. A sample taken under low load may
+    // also raise it, so that a change to a slower route is not mistaken for queuing.
     if (this.#wasTimedUnderLowLoad || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
     const targetMs = this.#baseRoundTripMs + queueDelayMs;
     const allowedBytes = (this.#timedBytes / ms) * targetMs;

@@ -21,7 +21,8 @@ export class TransferTimer {
   }
 
   /**
-   * Starts or restarts the timer. `sentAtMs` must be at or after the message's actual send time.
+   * Starts or restarts the timer. `sentAtMs` is when the message was sent. If the exact time is
+   * unknown, pass a later time, never an earlier one.
    */
   start(nowMs: number, sentAtMs = nowMs): void {
     this.#startMs = nowMs;

@@ -13,8 +13,8 @@ export interface LeaseTerms {
 }
 
 /**
- * The leader stops using its lease this long before the lease expires. The margin covers a system
- * suspend that is too short to be detected from the wall clock.
+ * The leader stops using its lease this long before the lease expires. The leader's timer stops
+ * while the system is suspended, and a suspend of up to this length may go undetected.
  */
 export const suspendMarginMs = 10;
 
@@ -44,7 +44,7 @@ export class Lease {
   readonly #quorum: Quorum;
   readonly #terms: LeaseTerms | undefined;
   /** For each member, the send time of the newest heartbeat that it answered with a grant. */
-  readonly #grantedAtMs = new Map<ReplicaId, number>();
+  readonly #grantStartMs = new Map<ReplicaId, number>();
   #isRelinquished = false;
 
   /** Without `terms` the lease is never held, and every read needs a heartbeat round. */
@@ -60,10 +60,10 @@ export class Lease {
   }
 
   onGrant(from: ReplicaId, sentAtMs: number): void {
-    const before = old(() => this.#grantedAtMs.get(from) ?? -Infinity);
-    this.#grantedAtMs.set(from, Math.max(this.#grantedAtMs.get(from) ?? -Infinity, sentAtMs));
+    const before = old(() => this.#grantStartMs.get(from) ?? -Infinity);
+    this.#grantStartMs.set(from, Math.max(this.#grantStartMs.get(from) ?? -Infinity, sentAtMs));
     ensures(
-      () => (this.#grantedAtMs.get(from) ?? -Infinity) >= before,
+      () => (this.#grantStartMs.get(from) ?? -Infinity) >= before,
       'lease-2 a late grant does not override a newer one (Q2)',
     );
   }
@@ -81,8 +81,8 @@ export class Lease {
   /** When the lease expires: a fixed time after the newest lease request that a quorum granted. */
   get #untilMs(): number {
     if (this.#terms === undefined || this.#isRelinquished) return -Infinity;
-    const grantedAt = (member: ReplicaId): number =>
-      member === this.#self ? Infinity : (this.#grantedAtMs.get(member) ?? -Infinity);
-    return this.#quorum.highestReached(grantedAt) + leaseUsableMs(this.#terms);
+    const grantStartOf = (member: ReplicaId): number =>
+      member === this.#self ? Infinity : (this.#grantStartMs.get(member) ?? -Infinity);
+    return this.#quorum.highestReached(grantStartOf) + leaseUsableMs(this.#terms);
   }
 }

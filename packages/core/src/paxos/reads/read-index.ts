@@ -1,6 +1,7 @@
 /**
- * Linearizable reads. A replica asks the leader for a target slot, and runs its reads once it has
- * executed that slot. This class sends those requests and, on the leader, answers them.
+ * Linearizable reads. A replica asks the leader for a target slot (the read index), and runs its
+ * reads once it has executed that slot. This class sends those requests and, on the leader, answers
+ * them.
  */
 import { ensures } from '@rsl/contracts';
 import type { LeaderView } from '../ballot.ts';

@@ -9,7 +9,7 @@ export class BacktrackingList<T> {
   readonly #previous: Int32Array;
   /** One bit per item, set while the item is taken (removed from the list). */
   readonly #takenBits: Uint32Array;
-  /** A stack with one entry per taken item: the highest taken index just after its `take`. */
+  /** A stack. Each `take` pushes the highest index among the items that are now taken. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {

@@ -27,7 +27,7 @@ export class CheckerSet {
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
   readonly #durability = new DurabilityChecker(this.decisions);
-  /** The checksums of the decided values that the `divergence` fault has changed. */
+  /** The new checksums of decided values that the simulator altered to make replicas diverge. */
   readonly changedChecksums = new Set<number>();
   /** Called once per configuration, with the first process that persists it. */
   onNewConfiguration: (process: SimProcess) => void = () => {};

@@ -189,8 +189,8 @@ export class DecisionChecker {
   }
 
   /**
-   * Records a decided stop, and forgets its configuration's decisions in later slots, which have no
-   * effect.
+   * Records a decided stop. The configuration ends at `slot`, so any decisions that it made in
+   * later slots are discarded.
    */
   #onStop(slot: Slot, configuration: number): void {
     this.#stopSlots.set(configuration, slot);

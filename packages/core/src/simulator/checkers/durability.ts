@@ -79,8 +79,8 @@ export class DurabilityChecker {
   }
 
   /**
-   * Records `base`, the first slot in which the leader needs a follower's vote. Checks that a
-   * leader raises it only past decided slots.
+   * Records `base`, the first slot in which the leader needs a follower's vote. When a leader
+   * raises `base`, the slot just before it must be decided.
    */
   #onBase(ballot: Ballot, base: Slot): void {
     const key = this.#ballotKey(ballot);
@@ -120,7 +120,8 @@ export class DurabilityChecker {
     for (const report of reports) {
       if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
       const stored = disk.values.get(report.slot);
-      // `stored` is missing if a decided value replaced the vote and that value was then corrupted.
+      // Search the log's records if the slot has no readable value. That happens if a decided value
+      // replaced the vote and was then corrupted.
       const durable =
         stored === undefined
           ? hasVoteRecord(disk, report.slot, report.ballot)
@@ -146,7 +147,8 @@ export class DurabilityChecker {
     const { disk, snapshotDisk } = disks;
     const bases = this.#bases.get(this.#ballotKey(ballot));
     if (bases === undefined) return;
-    // A 2b does not say where its range starts, so assume the highest base that it could have.
+    // A 2b does not say where its range starts. Assume the shortest range that starts at a known
+    // base.
     let base = 0;
     for (const sentBase of bases) if (sentBase <= through + 1) base = Math.max(base, sentBase);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };

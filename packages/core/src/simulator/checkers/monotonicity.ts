@@ -31,7 +31,6 @@ export class MonotonicityChecker {
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {
       return `replica ${self} truncated slots that it has not executed`;
     });
-    // A slot is dispatched once it is decided and handed to the state machine.
     check(status.executedThrough <= status.dispatchedThrough, () => {
       return `replica ${self} executed slots that were not dispatched`;
     });

@@ -32,7 +32,7 @@ export class OutcomeChecker {
     return this.#executed.size;
   }
 
-  /** Called once per slot that holds the command, when the first replica executes that slot. */
+  /** Records an execution. Called only for the first replica that reaches `position`. */
   onExecuted(commandId: number, position: CommandPosition): void {
     if (commandId === noCommandId) return this.countWithoutId('executed');
     const previous = this.#executed.get(commandId);
@@ -67,8 +67,8 @@ export class OutcomeChecker {
 
   onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
     const { code, outcome } = error;
-    // This error's outcome is `not-executed`, yet the command may be in `#executed`: the simulator
-    // records a command before the state machine tries to decode it. That is not a violation.
+    // An unreadable command is reported as `not-executed`, but may still be in `#executed`, because
+    // the simulator records a command before the state machine decodes it.
     if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
     if (code === 'RSL_COMMAND_EXCEPTION') {
       const isExecuted = this.#executed.has(commandId);

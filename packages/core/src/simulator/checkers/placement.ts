@@ -1,6 +1,6 @@
 /**
  * Checks the `exclusive` and `last` options of `propose`. A command with either option must be
- * alone in its slot. After a `last` command, the leader must propose nothing more in its ballot.
+ * alone in its slot. With `last`, it must also be the leader's final proposal in that ballot.
  */
 import { batchHeaderBytes } from '../../codec/batch.ts';
 import { ByteReader } from '../../codec/bytes.ts';

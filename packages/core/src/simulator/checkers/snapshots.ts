@@ -72,8 +72,8 @@ export class SnapshotChecker {
     return (event, summary) =>
       runGuarded(() => {
         if (deviationOf(process.stateMachine) !== undefined) {
-          // An injected fault has made this replica diverge, possibly after the state was captured.
-          // Exempt the state from the checks, both now and when a replica loads it.
+          // An injected fault has made this replica diverge, so the state may be wrong. Exempt it
+          // from the checks, both now and when a replica loads it.
           return void this.#divergedChecksums.add(summary.stateChecksum);
         }
         if (event === 'saved') return this.#onSaved(process.id, summary);

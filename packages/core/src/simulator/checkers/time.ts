@@ -31,7 +31,7 @@ export class TimeChecker {
     this.timeMs = timeMs;
   }
 
-  /** True if time was reset in a slot after `after`, up to and including `through`. */
+  /** True if time was reset in a slot in the range (`after`, `through`]. */
   wasResetBetween(after: Slot, through: Slot): boolean {
     return this.#resetSlots.some((slot) => after < slot && slot <= through);
   }

@@ -8,14 +8,14 @@ import type { ExecutedBatch } from './agreement.ts';
 import { check } from './check.ts';
 
 export class VersionChecker {
-  /** The version that each replica was last started with, and the highest that it has ever run. */
-  readonly #supported = new Map<ReplicaId, { latest: number; highest: number }>();
+  /** The version that each replica supports now, and the highest that it has ever supported. */
+  readonly #supported = new Map<ReplicaId, { current: number; highest: number }>();
   /** The group's version in the last slot that any replica has executed. */
   version = 1;
 
-  onStart(id: ReplicaId, latest: number): void {
-    const highest = Math.max(latest, this.#supported.get(id)?.highest ?? 1);
-    this.#supported.set(id, { latest, highest });
+  onStart(id: ReplicaId, current: number): void {
+    const highest = Math.max(current, this.#supported.get(id)?.highest ?? 1);
+    this.#supported.set(id, { current, highest });
   }
 
   /**
@@ -27,9 +27,9 @@ export class VersionChecker {
   }
 
   checkSupport(id: ReplicaId, { slot, version }: ExecutedBatch): void {
-    const latest = this.#supported.get(id)?.latest ?? 1;
-    check(version <= latest, () => {
-      return `replica ${id} supports version ${latest}, but executed slot ${slot} at ${version}`;
+    const current = this.#supported.get(id)?.current ?? 1;
+    check(version <= current, () => {
+      return `replica ${id} supports version ${current}, but executed slot ${slot} at ${version}`;
     });
   }
 

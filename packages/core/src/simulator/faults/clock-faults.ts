@@ -58,8 +58,8 @@ export class ClockFaults {
   }
 
   /**
-   * Waits for replicated time to catch up with the corrected clocks. If replicated time is more
-   * than a day ahead instead, resets it.
+   * Waits for replicated time to catch up with the corrected clocks. Resets replicated time if it
+   * is more than a day ahead of them.
    */
   async recover(runUntil: RunUntil): Promise<void> {
     const checker = this.#checker;
@@ -105,9 +105,10 @@ export class ClockFaults {
   }
 
   /**
-   * Makes the machine's wall clock wrong by `errorMs`. If this sets the clock back in a run with
-   * leases and machine suspensions, also crashes the process. A replica with leases detects a
-   * suspension from its wall clock, and setting that clock back could hide the suspension.
+   * Makes the machine's wall clock wrong by `errorMs`.
+   *
+   * A replica with leases uses its wall clock to detect that its machine was suspended, and setting
+   * the clock back could hide a suspension. Where that is possible, the process is crashed as well.
    */
   #setClockError(process: SimProcess, errorMs: number): void {
     const { clocks, faultProfile } = this.#context;

@@ -55,7 +55,7 @@ export class DiskFaults {
     if (context.shouldInject('readError')) this.#failReads(context.pickVictim());
     if (context.shouldInject('logCorruption')) this.#corruptLog(context.pickVictim());
     if (context.shouldInject('wipe')) this.#wipe(context.pickVictim());
-    if (context.shouldInject('storeRollback')) this.#backUp(context.pickVictim());
+    if (context.shouldInject('storeRollback')) this.#backUpForRollback(context.pickVictim());
     if (context.shouldInject('lostTail')) this.#loseTail(context.pickVictim());
     this.#snapshotFaults.tick();
   }
@@ -79,7 +79,7 @@ export class DiskFaults {
     });
   }
 
-  /** Suddenly rejects all appends for a while. The replica must wait, not stop. */
+  /** Rejects all appends for a while, as a full disk does. The replica must wait, not stop. */
   #fillDisk(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
@@ -107,8 +107,8 @@ export class DiskFaults {
 
   /**
    * Shrinks the disks of one replica or all replicas, so that each log disk has little or no free
-   * space beyond the reserve for elections. To keep going, the replicas must save snapshots,
-   * truncate their logs and delete old snapshots.
+   * space beyond `logReserveBytes`. To keep going, the replicas must save snapshots, truncate their
+   * logs and delete old snapshots.
    */
   #limitCapacity(victim: SimProcess, durationMs: number): void {
     const { processes, world } = this.#context;
@@ -180,7 +180,7 @@ export class DiskFaults {
   }
 
   /** Backs up the log and snapshot disks, so that `rollBackStore` can restore them later. */
-  #backUp({ disk, id, snapshotDisk }: SimProcess): void {
+  #backUpForRollback({ disk, id, snapshotDisk }: SimProcess): void {
     const { lossBudget } = this.#context;
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id)) return;
     this.#backups.set(id, { disk: disk.copy(), snapshotDisk: snapshotDisk.copy() });

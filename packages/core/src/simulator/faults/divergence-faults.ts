@@ -34,8 +34,8 @@ export interface DivergenceFaultsOptions {
 /** What happened in the round in which replicas were made to diverge. */
 export interface DivergenceCounts {
   /**
-   * The number of replicas that first deviated in a result. The next two fields count the replicas
-   * that first deviated in an error or in a decided value.
+   * The number of replicas whose first deviation was a wrong result. The next two fields count the
+   * same for a wrong error and a wrong decided value.
    */
   readonly results: number;
   readonly errors: number;
@@ -49,7 +49,7 @@ export interface DivergenceCounts {
 /** The number of status intervals within which replicas must detect divergence after faults end. */
 const detectionIntervalsMax = 16;
 
-const keyOf = (deviation: Deviation | undefined): string =>
+const deviationKeyOf = (deviation: Deviation | undefined): string =>
   deviation === undefined ? '' : `${deviation.source} ${deviation.slot}`;
 
 const refusesReads = ({ id, replica }: SimProcess): boolean =>
@@ -97,7 +97,7 @@ export class DivergenceFaults {
 
   /** Records a replica's current deviation, which may have come from a peer's snapshot. */
   observe({ id, stateMachine }: SimProcess): void {
-    const key = keyOf(deviationOf(stateMachine));
+    const key = deviationKeyOf(deviationOf(stateMachine));
     if (key !== '')
       this.#replicasByDeviation.set(key, (this.#replicasByDeviation.get(key) ?? new Set()).add(id));
   }
@@ -182,7 +182,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, 20);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Give each victim a different command. A one-digit `copy` keeps the length unchanged.
+      // Give each victim a different command, by replacing the 0 in `copy` with another digit.
       const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));
@@ -203,7 +203,7 @@ export class DivergenceFaults {
       const b = serving.find(
         ({ recorder, stateMachine }) =>
           (recorder?.slot ?? 0) >= (deviation?.slot ?? Infinity) &&
-          keyOf(deviationOf(stateMachine)) !== keyOf(deviation),
+          deviationKeyOf(deviationOf(stateMachine)) !== deviationKeyOf(deviation),
       );
       if (b !== undefined) return `${a.id} and ${b.id}`;
     }

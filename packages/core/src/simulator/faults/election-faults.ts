@@ -21,11 +21,11 @@ import type { FaultContext } from './fault-context.ts';
 
 /** A veto or an eviction on one process. It lasts at most until the process restarts. */
 interface Refusal {
-  /** The process's start count when the setting was made, to detect a restart. */
+  /** The process's start count when the refusal was requested, to detect a restart. */
   readonly startCount: number;
   /** The member from which votes are withheld. For a veto, the replica's own ID. */
   readonly target: ReplicaId;
-  /** False until the replica has confirmed the setting. */
+  /** False until the replica has confirmed the request. */
   isInEffect: boolean;
 }
 
@@ -40,7 +40,7 @@ export class ElectionFaults {
   readonly #onFailure: (error: unknown) => void;
   readonly #vetoes = new Map<SimProcess, Refusal>();
   readonly #evictions = new Map<SimProcess, Refusal>();
-  /** Maps each process vetoed by its `canLead` hook to its `startCount` when the veto began. */
+  /** The processes whose `canLead` hook returns false, with their `startCount` when that began. */
   readonly #hookVetoes = new Map<SimProcess, number>();
   readonly #changedTimeouts = new Set<SimProcess>();
   #messageLoss: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
@@ -67,7 +67,7 @@ export class ElectionFaults {
     if (context.shouldInject('eviction', random)) this.#evict();
     if (context.shouldInject('priorityChange', random)) this.#changePriority();
     if (context.shouldInject('electionTimeoutChange', random)) this.#changeTimeout();
-    if (context.shouldInject('stuckSlot', random)) this.#loseVotes();
+    if (context.shouldInject('stuckSlot', random)) this.#losePhase2Messages();
   }
 
   /**
@@ -103,7 +103,8 @@ export class ElectionFaults {
       const isSupport = hasKind(frame, 'heartbeat-reply') || hasKind(frame, 'pre-vote-granted');
       check(!isSupport, () => `replica ${id} supported ${to} while it withheld its votes`);
     }
-    // Enforce a veto by the `canLead` hook only if it began before the process last started.
+    // The `canLead` hook is polled, so a replica may not have noticed the hook's veto yet. Check
+    // that veto only if the process has restarted since the veto began.
     const isVetoedSinceStart = (this.#hookVetoes.get(sender) ?? Infinity) < startCount;
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;
@@ -185,7 +186,7 @@ export class ElectionFaults {
     this.#callReplica(process, (r) => r.setElectionTimeout(timeoutMs));
   }
 
-  #loseVotes(): void {
+  #losePhase2Messages(): void {
     const { nowMs } = this.#context.world;
     const [leader] = this.#context.leaders();
     if (leader === undefined || nowMs < (this.#messageLoss?.untilMs ?? 0)) return;

@@ -14,8 +14,8 @@ export const faultIntervalMs = 50;
 const faultChancePerMille = [0, 3, 10, 30] as const;
 
 /**
- * Advances time until `isDone()` is true, and fails the run on a timeout. If `giveUpMs` is given,
- * returns normally after that time instead.
+ * Advances time until `isDone()` is true. By default, a timeout fails the simulation. If `giveUpMs`
+ * is given, waits at most that long and returns without failing.
  */
 export type RunUntil = (goal: string, isDone: () => boolean, giveUpMs?: number) => Promise<void>;
 

@@ -47,15 +47,15 @@ export const faultKinds = {
   replicaLoss: 'a replica and its disks are lost permanently',
   lostTail: 'a replica restarts without the newest records of its log',
   wrongClock: 'one wall clock, or most of them, is years ahead or behind for a while',
-  limitsChange: 'replicas restart with another commandBytesMax',
+  limitsChange: 'replicas restart with a different commandBytesMax',
   versionChange: 'replicas restart with a newer or an older application version',
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
-  divergence: 'some replicas get another result, error or decided value than the others',
-  forgery: 'a stranger or a removed member sends forged and replayed messages of every kind',
+  divergence: 'some replicas get a different result, error or decided value than the others',
+  forgery: 'an outsider or a removed member sends forged and replayed messages of every kind',
   leadershipTransfer: 'a replica calls transferLeadership or campaign',
   gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
-  exclusiveCommand: 'a command must be alone in its slot, or the last one of its leader',
-  veto: 'one replica, or every replica, may not lead for a while',
+  exclusiveCommand: 'a command must be alone in its slot, or the last of a leadership term',
+  veto: 'one replica, or every replica, is barred from leading for a while',
   eviction: 'some replicas withhold their votes from a member for a while',
   priorityChange: "a replica's priority changes",
   electionTimeoutChange: "a replica's election timeout changes",
@@ -119,8 +119,8 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every run needs frequent fault events. The following kinds do not guarantee such events, so
-  // also enable crashes if only these kinds are enabled.
+  // Every run needs frequent fault events, which the following kinds do not guarantee. If no other
+  // kind is enabled, add crashes.
   const insufficientKinds = [
     frameFaultKinds,
     dataLossKinds,
@@ -139,11 +139,11 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
 export function chooseFaultProfile(
   random: SeededRandom,
   faults: Partial<FaultProfile> | 'none',
-  canInject: { readonly builtInMachine: boolean; readonly limitsChange: boolean },
+  supports: { readonly builtInMachine: boolean; readonly limitsChange: boolean },
 ): FaultProfile {
   if (faults === 'none') return faultFreeProfile;
-  const unavailable = canInject.builtInMachine ? [] : [...builtInMachineKinds];
-  if (!canInject.limitsChange) unavailable.push('limitsChange');
+  const unavailable = supports.builtInMachine ? [] : [...builtInMachineKinds];
+  if (!supports.limitsChange) unavailable.push('limitsChange');
   for (const [kind, level] of Object.entries(faults)) {
     if (!Object.hasOwn(faultKinds, kind))
       throw new InvalidOptionError(`faults.${kind}`, `is unknown; ${suggestName(kind, kinds)}`);

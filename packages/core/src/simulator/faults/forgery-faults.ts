@@ -55,7 +55,7 @@ export class ForgeryFaults {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
     if (attack?.attacker.id !== to || attack.victim.local.id !== from)
-      return void this.#recordedFrames.set(wireCodeOf(frame), frame);
+      return void this.#recordedFrames.set(codeOfFrame(frame), frame);
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
     // Skip the check if the removed member may have been added again since the attack began.
     if (!isDialedBy(attack.victim, to) && this.#configurations().at(-1) === attack.membership)
@@ -106,9 +106,9 @@ export class ForgeryFaults {
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // Do not replay `store-version` when posing as a removed member. Replicas trust what a member
-    // reports about its own storage. A false report can harm only that member, and only if the
-    // member is later added again.
+    // Do not replay `store-version`, a replica's report about its own storage, as a removed member.
+    // Replicas trust that report by design: a false one can harm only the member that it describes,
+    // and only if that member is added again.
     const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
@@ -156,7 +156,7 @@ export class ForgeryFaults {
 
 const codeOf = ([channel, kind]: readonly [number, number]): number => channel * 256 + kind;
 /** Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel. */
-const wireCodeOf = (frame: Uint8Array): number => codeOf([frame[2] ?? 0, frame[3] ?? 0]);
+const codeOfFrame = (frame: Uint8Array): number => codeOf([frame[2] ?? 0, frame[3] ?? 0]);
 
 const isDialedBy = ({ knownPeers }: MemoryEndpoint, id: ReplicaId): boolean =>
   knownPeers.some((peer) => peer.id === id && peer.addresses.memory !== undefined);
@@ -185,7 +185,7 @@ function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
   const kind = readEngineMessage(frame)?.kind;
   check(
     (kind === 'discover' || kind === 'not-admitted') && frame.group === noGroup,
-    () => `replica ${from} sent a stranger frame ${frame.channel}/${frame.kind} of ${frame.group}`,
+    () => `replica ${from} sent ${frame.channel}/${frame.kind} of ${frame.group} to a stranger`,
   );
 }
 
@@ -195,10 +195,10 @@ function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
  */
 function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: Membership): void {
   const frame = readFrame(bytes);
-  const problem = `replica ${from} sent a removed member frame ${frame.channel}/${frame.kind}`;
+  const problem = `replica ${from} sent frame ${frame.channel}/${frame.kind} to a removed member`;
   if (frame.channel === channels.bootstrap) return;
-  // Allow replies to connection probes, which a removed member sends while it fetches old slots. A
-  // reply only echoes the probe's timestamp.
+  // Allow `link-echo`, which only repeats the timestamp of a connection probe. A removed member
+  // sends such probes while it fetches old slots.
   if (readEngineMessage(frame)?.kind === 'link-echo') return;
   const message = readMessage(frame);
   if (message?.kind === 'learn-reply') {

@@ -59,9 +59,10 @@ export class LeaderChurnFaults {
     if (nowMs - atMs > blockInboundAfterMs && remainingMs > 0)
       this.#network.isolate(id, remainingMs, 'in');
     const successor = this.#context.leaders().find((process) => process.id !== id);
-    // Wait for a successor until the isolation ends. Crash it with a 30% chance on each tick.
+    // Wait until there is a successor or the isolation ends. Once there is a successor, postpone
+    // its crash with a 70% chance on each tick.
     if (successor === undefined ? remainingMs > 0 : random.chance(70)) return;
-    if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000), random.nextInt(3));
+    if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000));
     this.#network.healPartitions();
     this.#isolated = undefined;
     this.#nextIsolationAtMs = nowMs + 300 + random.nextInt(1_500);

@@ -83,7 +83,7 @@ export class LossBudget {
     return nowMs() < untilMs && [...configurations()].length === configurationCount;
   }
 
-  /** Records that all members of configuration `number` have every slot that precedes it. */
+  /** Records that configuration `number` has caught up, so earlier ones are no longer needed. */
   markCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }

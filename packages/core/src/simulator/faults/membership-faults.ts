@@ -37,7 +37,10 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** The percent chance, per level of `replicaLoss`, that `onNewConfiguration` destroys a replica. */
+/**
+ * The percent chance that `onNewConfiguration` destroys a replica is this value times the level (0
+ * to 3) of the `replicaLoss` fault.
+ */
 const immediateLossPercent = 20;
 /** The delay before a replica is destroyed: just long enough to announce a new configuration. */
 const announceMs = 0.15;
@@ -97,8 +100,8 @@ export class MembershipFaults {
 
   /**
    * Deactivates a replica that has retired. If it has since been added again, it stays active and
-   * is restarted. Returns false if the retirement is a bug, because the configuration in the error
-   * did not remove the replica.
+   * is restarted. Returns false if `configuration` did not remove the replica, which indicates a
+   * bug.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
@@ -122,7 +125,7 @@ export class MembershipFaults {
    * `slot`. In that case, also kills any non-members that are still behind, as an operator would.
    * They cannot catch up, because the group does not serve them.
    */
-  haveAllExecuted(slot: Slot): boolean {
+  tryFinishCatchUp(slot: Slot): boolean {
     const { activeProcesses, configurations } = this.#options;
     const { members = [] } = configurations().at(-1) ?? {};
     const behind = activeProcesses.filter(({ recorder }) => (recorder?.slot ?? 0) < slot);

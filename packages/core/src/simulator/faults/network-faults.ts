@@ -9,7 +9,7 @@ const frameFaultPercent = {
   delay: [0, 1, 4, 20],
 } as const;
 
-/** The wire codes of 1a, 1b, 2b and lease-grant, which may be sent only after a durable write. */
+/** The wire codes of messages that wait for the log to be durable: 1a, 1b, 2b and lease-grant. */
 const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 /** Returns a key for one direction between two replicas. */

@@ -63,9 +63,10 @@ export class ProcessFaults {
   }
 
   /**
-   * Makes the victim's monotonic clock or wall clock jump. Runs with leases have two exceptions:
+   * Makes the victim's monotonic clock or wall clock jump. If leases are enabled:
    *
-   * - Leases assume that the monotonic clock never jumps, so the machine is suspended instead.
+   * - The machine is suspended in place of a monotonic clock jump, which leases assume cannot
+   *   happen.
    * - A paused or suspended victim is skipped. A replica detects a suspension from its wall clock,
    *   and setting that clock back could hide the suspension.
    */

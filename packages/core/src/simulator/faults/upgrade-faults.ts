@@ -45,8 +45,8 @@ export class UpgradeFaults {
     const context = this.#context;
     const random = this.#random;
     if (context.shouldInject('versionChange', random)) {
-      // Offset the group's version: -1 is an incompatible downgrade, 0 undoes an upgrade that the
-      // group has not adopted yet, and 1 is an upgrade.
+      // Pick a version relative to the group's: -1 is an incompatible downgrade, 0 undoes an
+      // upgrade that the group has not adopted yet, and 1 is an upgrade.
       const version = Math.max(1, this.#checkers.versions.version + random.pick([-1, 0, 1, 1]));
       this.#restartSome('versionChange', (process) => (process.nextVersion = version));
     }

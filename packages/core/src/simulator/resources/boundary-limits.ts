@@ -1,7 +1,7 @@
 /**
- * Picks extreme values for a replica's configurable (primary) limits. Commands of 16 MiB would make
- * a simulation too slow, so sizes may be scaled down: one simulated byte then represents `scale`
- * real bytes. Scaling applies to all limits in bytes, including those of the log.
+ * Picks extreme values for a replica's configurable limits. Commands of 16 MiB would make a
+ * simulation too slow, so sizes may be scaled down: one simulated byte then represents `scale` real
+ * bytes. Scaling applies to all limits in bytes, including those of the log.
  */
 import {
   defaultPrimaryLimits,
@@ -29,7 +29,7 @@ const scaledDown = (commandBytesMax: number, realBytes: number): GroupSizes => (
 });
 
 const groupSizes: readonly GroupSizes[] = [
-  // Just enough for the simulator's own commands, which carry an ID and an instruction.
+  // Just enough for the commands that the simulator itself proposes.
   { commandBytesMax: 128, scale: 1 },
   { commandBytesMax: 1_000, scale: 1 },
   // Larger than the space that a frame reserves for headers, so that this spare space cannot hide a

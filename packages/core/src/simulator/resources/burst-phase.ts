@@ -77,7 +77,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = false;
 }
 
-/** True if the other replicas still form a quorum, not counting those that have lost data. */
+/** True if the group would still have a quorum of undamaged replicas without replica `id`. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
 

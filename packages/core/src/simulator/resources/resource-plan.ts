@@ -20,12 +20,12 @@ export interface ResourceOptions {
   /**
    * Sets the configurable limits to extreme values, and proposes bursts of commands with sizes
    * around `commandBytesMax`. Needs the default state machine and workload. By default, enabled for
-   * a fifth of the eligible runs.
+   * a fifth of such runs, unless they set or change limits themselves.
    */
   readonly boundaryLimits?: boolean;
   /**
    * Limits the bandwidth between replicas, and checks for needless resends. Needs the default state
-   * machine and workload. By default, enabled for a fifth of the eligible runs.
+   * machine and workload. By default, enabled for a fifth of such runs.
    */
   readonly finiteBandwidth?: boolean;
   /** Overrides limits on every replica, including limits that are normally computed from others. */

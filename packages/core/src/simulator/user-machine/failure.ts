@@ -10,7 +10,7 @@ import type { Slot } from '../../paxos/slot.ts';
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
  * - `query`: a query, or `wakeAtMs`, changed the state.
- * - `test`: a generator or the invariant is itself wrong.
+ * - `test`: the `command`, `query` or `invariant` option is itself wrong.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.
  */

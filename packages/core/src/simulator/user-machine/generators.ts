@@ -16,8 +16,8 @@ type Kind = 'command' | 'query';
 const attemptsMax = 1_000;
 
 /**
- * Returns the names of the machine's commands or queries. An empty object stands in for the
- * replica, because the listed functions are never called.
+ * Returns the names of the machine's commands or queries. `commands()` and `queries()` expect a
+ * replica, but `{}` is enough, because only the keys of their result are used.
  */
 export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
   Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
@@ -35,7 +35,7 @@ function generate(
     throw new Finding('test', `The ${kind} generator threw ${showError(cause)}`, { cause });
   }
   const names = namesOf(instance, kind);
-  // A promise is reported as invalid below. Keep it from also causing an unhandled rejection.
+  // Returning a promise is an error, which is thrown below. Avoid an unhandled rejection too.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
   if (typeof call?.name !== 'string' || hasOtherKey)

@@ -173,8 +173,8 @@ export class MachineChecker {
 
   /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Call `invariant` under another name. The production build is searched for `invariant` calls,
-    // to find development assertions that were not stripped.
+    // Avoid a call named `invariant`, which the check of the production build would mistake for a
+    // leftover development assertion.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const failed = `The invariant failed on replica ${replica} ${when}`;
@@ -279,7 +279,7 @@ export class MachineChecker {
     try {
       return replay(true) === replay(false);
     } catch {
-      return false; // The original steps did not throw.
+      return false; // The first run did not throw, so this replay behaved differently.
     }
   }
 

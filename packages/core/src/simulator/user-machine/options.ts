@@ -27,11 +27,11 @@ export interface SimulateMachineOptions<M> {
    * not sent.
    */
   readonly command: (random: SeededRandom, state: State<M>) => GeneratedCall<Commands<M>>;
-  /** Returns a random query, which every replica then runs after the same slot. */
+  /** Returns a random query. Every replica runs it at the same point in the log. */
   readonly query?: (random: SeededRandom, state: State<M>) => GeneratedCall<Queries<M>>;
   /**
    * Throws, or returns false, if the state is wrong. Runs on every replica after each slot (a batch
-   * of commands and its hooks), and after each restore from a snapshot.
+   * of commands), and after each restore from a snapshot.
    */
   readonly invariant?: (state: State<M>) => unknown;
   /**

@@ -110,10 +110,7 @@ async function runSeed(
   }
 }
 
-/**
- * Converts the error of a failed run to a `Finding`. A run in which no command executes always
- * fails, because it times out waiting for acknowledgements.
- */
+/** Converts the error of a failed run to a `Finding`. */
 function toFinding(cause: unknown, executedCount: number): Finding {
   if (cause instanceof Finding) return cause;
   if (executedCount === 0) {
@@ -126,7 +123,7 @@ function toFinding(cause: unknown, executedCount: number): Finding {
   return new Finding('replication', message, { cause });
 }
 
-/** A run repeats its round of faults until `hasEnoughCoverage`, but at most this many times. */
+/** A run injects rounds of faults until `hasEnoughCoverage` is true or it reaches this limit. */
 const roundsMax = 10;
 
 const hasEnoughCoverage = ({ executed, snapshots }: SimulationReport): boolean =>
@@ -151,7 +148,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       frameBytesMax,
       sendQueueBytesMax,
     },
-    // Use slow ticks and heartbeats, since they cost real time and do not exercise the machine.
+    // Make ticks and heartbeats infrequent. They cost real time and do not exercise the machine.
     timings: {
       tickMs: 50,
       heartbeatMs: 100,

@@ -1,7 +1,6 @@
 /**
- * A *step* is one call that may change a machine's state: the execution of a slot's commands, the
- * end of a slot, or the hook for an ended session or a time reset. Every replica takes the same
- * steps in order.
+ * A *step* is one call that may change a machine's state: it either executes a slot's commands or
+ * calls a hook. Every replica takes the same steps in the same order.
  */
 import { ApplicationError, CommandExceptionError, RslError } from '../../errors/errors.ts';
 import { NondeterminismError } from '../../machine/checks/determinism.ts';
@@ -16,7 +15,10 @@ export interface Step {
   readonly commands: readonly Uint8Array[];
   /** The hook that the step calls, if it executes no commands. */
   readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
-  /** Runs the step. May be called again later, on any instance of the machine. */
+  /**
+   * Runs the step. May be called again later, on any instance of the machine. `live` is false while
+   * a replica replays its log at startup.
+   */
   readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
 }
 
@@ -122,7 +124,7 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
   }
 }
 
-/** Throws a `Finding` if the caller would get an error in place of the handler's result. */
+/** Throws a `Finding` if `result` decodes to a library error. An ApplicationError is allowed. */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
