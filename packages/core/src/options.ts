@@ -199,8 +199,10 @@ export function encodeText(option: string, text: unknown, bytesMax: number): Buf
 }
 
 export function checkGroup(group: unknown): void {
-  const bytes = Buffer.byteLength(String(group));
-  if (typeof group === 'string' && bytes >= 1 && bytes <= 128) return;
+  if (typeof group !== 'string')
+    throw new InvalidOptionError('group', `expected a string, got ${typeof group}`);
+  const bytes = Buffer.byteLength(group);
+  if (bytes >= 1 && bytes <= 128) return;
   throw new InvalidOptionError('group', `expected 1 to 128 bytes of UTF-8, got ${bytes}`);
 }
 

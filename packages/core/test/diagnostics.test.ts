@@ -83,3 +83,21 @@ test.each([false, true])(
     expect(messages[1]).toMatchObject({ replica: 2, isActive: false });
   },
 );
+
+test('two groups with the same name and member IDs raise an alarm on both sides', async () => {
+  // Each replica takes the other for a member with a new disk, so neither sends a refusal.
+  clusterMode.useWorker = false;
+  const other = await new Cluster({ replicas: 2 }).bootstrap();
+  await other.close();
+  const cluster = await new Cluster({ replicas: 2 }).bootstrap();
+  onTestFinished(() => cluster.close());
+  await cluster.stop(2);
+  cluster.disks.set(2, other.disks.get(2) ?? expect.unreachable());
+  await cluster.start(2);
+  const alarmsOf = (id: number) => cluster.replica(id).status().alarms;
+  await until('both alarms', () => cluster.ids.every((id) => alarmsOf(id).length > 0));
+  expect(alarmsOf(1)).toMatchObject([{ kind: 'other-group', member: 2 }]);
+  expect(alarmsOf(2)).toMatchObject([{ kind: 'other-group', member: 1 }]);
+  await cluster.stop(2);
+  await until('the end of the alarm', () => alarmsOf(1).length === 0);
+});

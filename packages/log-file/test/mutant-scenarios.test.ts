@@ -3,6 +3,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { LogRecord, Membership } from '@rsl/core/protocol';
+import { endMarkerFiles } from '../src/format/end-marker.ts';
 import {
   runTask,
   zeroFillStepBytes,
@@ -212,6 +213,9 @@ test('treats a store without its identity file as corrupt, not as new (S6)', asy
   await append(log, [vote(1)]);
   await log.close();
   fs.rmSync(path.join(directory, 'identity'));
+  await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+  // Without the end markers, only the segment shows that the store holds data.
+  for (const file of endMarkerFiles(directory)) fs.rmSync(file);
   await expect(openFileLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   expect(fs.readdirSync(directory)).toContain('0000000001.log');
 });

@@ -10,7 +10,7 @@ import {
   WireViolation,
   writeEnvelope,
 } from '../src/connection/framing.ts';
-import { WriteScheduler } from '../src/connection/write-scheduler.ts';
+import { channelQuantumBytes, WriteScheduler } from '../src/connection/write-scheduler.ts';
 import {
   smallSlabBytes,
   zeroCopyBytesMin,
@@ -295,4 +295,22 @@ test('reuses a slab only after it has been written', () => {
   const second = scheduler.startWrite(undefined, undefined);
   expect(second?.chunks[0]?.slab).not.toBe(slab);
   expect(slabs.acquire(slabBytes)).toBe(slab);
+});
+
+test('a frame waits for one turn of another channel, not for its whole backlog', () => {
+  const scheduler = new WriteScheduler(
+    { frameBytesMax: channelQuantumBytes, sendQueueBytesMax: 10 * channelQuantumBytes },
+    { slabs: new SlabPool(), counters: new Counters() },
+    () => {},
+  );
+  const startWrite = () => scheduler.startWrite(undefined, undefined) ?? expect.unreachable();
+  const busy = scheduler.createQueue(1, () => {});
+  const filler = new Uint8Array(channelQuantumBytes);
+  busy.send([filler]);
+  const first = startWrite();
+  for (let i = 0; i < 4; i += 1) expect(busy.send([filler])).toBe(true);
+  scheduler.createQueue(2, () => {}).send([Buffer.from('quick')]);
+  scheduler.completeWrite(first);
+  const written = Buffer.concat(startWrite().chunks.map(({ bytes }) => bytes));
+  expect(written.indexOf('quick')).toBe(filler.length + 2 * envelopeBytes);
 });

@@ -2,6 +2,10 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const clockTests = ['packages/core/test/members/clocks.test.ts'];
+const transferTests = [
+  'packages/core/src/paxos/election/leadership-transfer.test.ts',
+  ...clockTests,
+];
 
 export const clockMutants: readonly Mutant[] = [
   ...inFile('packages/core/src/engine/members/quorum-clock.ts', clockTests, [
@@ -104,7 +108,7 @@ export const clockMutants: readonly Mutant[] = [
       replace: 'this.timeMs > previousMs && !isApplied',
     },
   ]),
-  ...inFile('packages/core/src/paxos/election/leadership-transfer.ts', clockTests, [
+  ...inFile('packages/core/src/paxos/election/leadership-transfer.ts', transferTests, [
     {
       name: 'keeps leading with a skewed clock',
       rule: 'L3',

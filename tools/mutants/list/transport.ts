@@ -149,6 +149,7 @@ export const transportMutants: readonly Mutant[] = [
         rule: 'bounds',
         find: 'this.#chunks.takeFrames(channelQuantumBytes)',
         replace: 'this.#chunks.takeAll()',
+        killers: ['packages/peering/test/framing.test.ts'],
       },
       {
         name: 'does not limit a group’s send queue',

@@ -43,7 +43,7 @@ export class ConnectionProbe {
     // Keep a copy of the frame. This requires the transport to deliver a plain Uint8Array, because
     // `slice` does not copy a Buffer.
     frame: (frame: Uint8Array) => {
-      this.frames.push(frame.slice());
+      this.frames.push(new Uint8Array(frame));
       this.#record('frame');
     },
     drain: () => {

@@ -96,7 +96,7 @@ async function saveState(machine: StateMachine): Promise<Buffer> {
 }
 
 async function* splitIntoChunks(bytes: Uint8Array, size: number): AsyncIterable<Uint8Array> {
-  for (let i = 0; i < bytes.length; i += size) yield bytes.slice(i, i + size);
+  for (let i = 0; i < bytes.length; i += size) yield new Uint8Array(bytes.subarray(i, i + size));
 }
 
 const commandsPerSlot = 5;

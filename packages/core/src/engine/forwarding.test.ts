@@ -197,12 +197,14 @@ test('accepts an oversized frame if each of its segments fits in a batch', () =>
   // Segments are queued separately. With many sessions, a frame can hold more than one batch.
   const segmentOf = (bytes: number): Uint8Array =>
     encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [new Uint8Array(bytes)]);
-  const queue = createQueue();
-  const large = segmentOf(2 ** 21);
+  const frameBytesMax = 4_096;
+  const queue = new ForwardQueue({ ...defaultLimits, frameBytesMax });
+  queue.setBallot(ballot(1));
+  const large = segmentOf(frameBytesMax / 4);
   const many = Uint8Array.from(Buffer.concat([large, large, large]));
   queue.onForward(2, { ...forward(1), segments: many });
   expect(queue.bytes).toBe(many.length);
-  queue.onForward(2, { ...forward(2), segments: segmentOf(defaultLimits.frameBytesMax / 2) });
+  queue.onForward(2, { ...forward(2), segments: segmentOf(frameBytesMax / 2) });
   expect(queue.bytes).toBe(many.length);
   // The dropped segment does not block the frames after it.
   queue.onForward(2, forward(3));

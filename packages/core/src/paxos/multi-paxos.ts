@@ -279,7 +279,7 @@ export class MultiPaxos implements Protocol {
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     const hasContact = this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs);
-    if (!hasContact && !this.#electionHold.isQuorumDelayed(nowMs)) {
+    if (!hasContact && !this.#electionHold.hasQuorumContact(nowMs)) {
       // Another replica may already be the leader. Step down, which also notifies local callers.
       this.election.onSteppedDown(nowMs);
       return this.#follow(undefined);
@@ -421,9 +421,7 @@ export class MultiPaxos implements Protocol {
 
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
-    const { electionTimeoutMsMin } = this.#settings.timings;
-    if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
-    if (this.#electionHold.isQuorumDelayed(nowMs)) return;
+    if (this.#electionHold.hasQuorumContact(nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }

@@ -94,3 +94,24 @@ test('corruption of an open snapshot fails only the reads that cover it', async 
   disk.repair(1);
   await reader.verify();
 });
+
+test('a writer copies a Buffer', async () => {
+  const store = await openOn(new MemorySnapshotDisk());
+  const writer = await store.create(descriptorOf(1));
+  const bytes = Buffer.from([1, 2]);
+  await writer.write(bytes);
+  bytes.fill(0);
+  const reader = await store.open(await writer.commit());
+  expect([...(await reader.read(0, 2))]).toEqual([1, 2]);
+});
+
+test('neither a reader nor corruption modifies a Buffer that was put on the disk', async () => {
+  const disk = new MemorySnapshotDisk();
+  const bytes = Buffer.from([1, 2]);
+  const meta = { ...descriptorOf(1), bytes: 2, digest: 'unverified' };
+  disk.put({ meta, bytes });
+  const reader = await (await openOn(disk)).open(meta);
+  (await reader.read(0, 2)).fill(0);
+  disk.damage(1, 0);
+  expect([...bytes]).toEqual([1, 2]);
+});

@@ -129,7 +129,7 @@ export class MemorySnapshotDisk {
   damage(slot: Slot, bit: number): boolean {
     const snapshot = this.snapshots.get(slot);
     if (snapshot === undefined || snapshot.bytes.length === 0) return false;
-    const bytes = snapshot.bytes.slice();
+    const bytes = new Uint8Array(snapshot.bytes);
     const offset = Math.floor(bit / 8) % bytes.length;
     bytes[offset] = (bytes[offset] as number) ^ (1 << (bit % 8));
     if (snapshot.corruptOffsets === undefined) this.#originals.set(slot, snapshot);

@@ -185,7 +185,7 @@ class MemoryWriter implements SnapshotWriter {
   async write(bytes: Uint8Array): Promise<void> {
     await this.#ioDelay();
     this.#consumeSpace(bytes.length);
-    this.#append(bytes.slice());
+    this.#append(new Uint8Array(bytes));
     if (this.#source === undefined || !this.#isAlive()) return;
     this.#disk.partialCopy = { meta: this.#source, bytes: Buffer.concat(this.#chunks) };
   }
@@ -317,7 +317,7 @@ function openReader(
       const from = offset - (offset % checksumBlockBytes);
       const corruptOffset = corruptOffsets.find((i) => i >= from && i < offset + bytesMax);
       if (corruptOffset !== undefined) throw reportCorruption(corruptOffset);
-      return bytes.slice(offset, offset + bytesMax);
+      return new Uint8Array(bytes.subarray(offset, offset + bytesMax));
     },
     async verify() {
       const { bytes } = await readSnapshot();

@@ -329,7 +329,7 @@ export class MemoryEndpoint implements Endpoint {
 
   receive(from: ReplicaId, frame: Uint8Array): void {
     const sender = this.links.get(from);
-    if (sender !== undefined) this.#receive(sender, frame.slice());
+    if (sender !== undefined) this.#receive(sender, new Uint8Array(frame));
   }
 
   /** Starts or cancels a peer's guest timeout after the connection or `knownPeers` has changed. */

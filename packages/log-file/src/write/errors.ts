@@ -37,7 +37,9 @@ export function appendLimitError(
     ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
     : `${waitingBytes} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
   const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
-  const advice = 'use smaller or fewer appends, or raise the limit, then restart';
+  const advice = isTooLarge
+    ? 'use smaller appends, then restart'
+    : 'use smaller or fewer appends, or raise waitingBytesMax, then restart';
   return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 

@@ -10,12 +10,15 @@ export async function openSnapshotFile(
   file: string,
 ): Promise<{ readonly group: string; readonly reader: FileSnapshotReader }> {
   const handle = await withStorageErrors(file, () => nodeFileSystem.open(file, 'read'));
-  const info = await withStorageErrors(file, () => readMetadata(handle));
-  if (isReadable(info)) {
+  try {
+    const info = await withStorageErrors(file, () => readMetadata(handle));
+    if (!isReadable(info))
+      throw new InvalidOptionError('file', `${file}, byte ${info.offset}: ${info.problem}`);
     const { header, meta, offsets } = info;
     const reader = new FileSnapshotReader(file, meta, handle, offsets, () => {});
     return { group: header.group, reader };
+  } catch (error) {
+    await handle.close();
+    throw error;
   }
-  await handle.close();
-  throw new InvalidOptionError('file', `${file}, byte ${info.offset}: ${info.problem}`);
 }

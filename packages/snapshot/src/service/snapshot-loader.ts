@@ -136,9 +136,13 @@ function checkSameGroup(
   });
   if (foreign === undefined) return metas;
   const log = group === undefined ? 'the log has no group yet' : `the log belongs to ${group}`;
-  const owner = `the snapshot of slot ${foreign.slot} belongs to group ${foreign.membership.group}`;
+  const snapshot = `the snapshot of slot ${foreign.slot}`;
+  const problem =
+    foreign.membership.number === emptyMembership.number
+      ? `${snapshot} is a restored backup, but ${log}, which did not start from that backup`
+      : `${snapshot} belongs to group ${foreign.membership.group}, but ${log}`;
   const remedy = 'move the snapshots away, or restore the matching log';
-  throw new StorageError('RSL_WRONG_STORE', `${owner}, but ${log}; ${remedy}`);
+  throw new StorageError('RSL_WRONG_STORE', `${problem}; ${remedy}`);
 }
 
 function stateLostError(firstSlot: Slot, newestSlot: Slot, cause: Error | undefined): Error {

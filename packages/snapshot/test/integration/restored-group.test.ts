@@ -154,7 +154,12 @@ test('rejects a backup for a replica whose group did not start from it', async (
   await restoreBackup({ backup, to: elsewhere, group: 'tested' });
   const other = new Group({ snapshots: snapshotOptions, store: () => fileSnapshots(elsewhere) });
   other.disks.set(3, group.disks.get(3) as never);
-  await expect(other.start(3)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  await expect(other.start(3)).rejects.toMatchObject({
+    code: 'RSL_WRONG_STORE',
+    message: expect.stringMatching(
+      /is a restored backup, but the log belongs to \w+, which did not/,
+    ),
+  });
 });
 
 test('a replica with a corrupt backup fails every start instead of starting empty', async () => {

@@ -59,6 +59,7 @@ function currentPatches(): Patch[] {
   add(Math, 'Math', 'random', randomAdvice);
   add(performance, 'performance', 'now', clockAdvice);
   add(process.hrtime, 'process.hrtime', 'bigint', clockAdvice);
+  for (const key of ['hrtime', 'uptime']) add(process, 'process', key, clockAdvice);
   for (const key of ['randomUUID', 'getRandomValues'])
     add(globalThis.crypto, 'crypto', key, randomAdvice);
   for (const key of ['randomUUID', 'randomBytes', 'randomInt'])

@@ -43,10 +43,14 @@ function createFixture(
     willingness: { withholdsVotesFrom: () => false } as unknown as Willingness,
   });
   /** Ticks, and returns the candidates of the attempt that this starts. The attempt then fails. */
-  const targetsAt = (nowMs: number, isDiskFull = false): readonly ReplicaId[] => {
+  const targetsAt = (
+    nowMs: number,
+    isDiskFull = false,
+    skewed: readonly ReplicaId[] = [],
+  ): readonly ReplicaId[] => {
     const out = new Outbox();
     targets = [];
-    transfer.onTick(isDiskFull, [], nowMs, out);
+    transfer.onTick(isDiskFull, skewed, nowMs, out);
     transfer.advance(nowMs, out);
     return targets;
   };
@@ -88,6 +92,13 @@ test('does not transfer to a follower that is also stalled or has a full disk', 
   const full = createFollower(3);
   full.isDiskFull = true;
   expect(createFixture([createFollower(2, 100), full]).targetsAt(1_100)).toEqual([]);
+});
+
+test('transfers to a follower with a skewed clock only if the leader cannot make progress', () => {
+  const createLeader = () => createFixture([createFollower(2)], Infinity);
+  expect(createLeader().targetsAt(10, false, [1])).toEqual([2]);
+  expect(createLeader().targetsAt(10, false, [1, 2])).toEqual([]);
+  expect(createLeader().targetsAt(10, true, [1, 2])).toEqual([2]);
 });
 
 test('backs off between attempts, up to one minute (L6)', () => {

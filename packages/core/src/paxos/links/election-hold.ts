@@ -68,7 +68,7 @@ export class ElectionHold {
   }
 
   /** True if the leader is in contact with a quorum, counting voters whose links are congested. */
-  isQuorumDelayed(nowMs: number): boolean {
+  hasQuorumContact(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
     const { reads } = this.#proposer;
