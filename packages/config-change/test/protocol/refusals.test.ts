@@ -43,7 +43,8 @@ test('a retry that arrives after the refusal does not start the change', () => {
   const cluster = createCluster();
   cluster.crash(3);
   cluster.wait(3_000);
-  const call = cluster.change(2, { cookie: 'x', remove: [1] });
+  // Do not remove the leader, which would transfer leadership and drop the change in any case.
+  const call = cluster.change(2, { cookie: 'x', remove: [2] });
   cluster.tick();
   const [request] = cluster.findPackets('change');
   if (request === undefined) throw new Error('no change request is in flight');
