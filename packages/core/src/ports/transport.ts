@@ -86,8 +86,8 @@ export interface Endpoint {
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Drops the frame and returns false if the queue is full, the peer is down or the frame exceeds
-   * `frameBytesMax` or the limit for guests. In that case, wait for `drain`. A lane may lose frames
-   * but keeps their order.
+   * `frameBytesMax` or the limit for guests. Unless the frame exceeds `frameBytesMax`, wait for
+   * `drain` and send it again. A lane may lose frames but keeps their order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */

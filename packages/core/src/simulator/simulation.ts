@@ -6,14 +6,13 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { Lane, PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailedError } from './checkers/check.ts';
-import type { SnapshotCounts } from './checkers/snapshots.ts';
 import { checkStates } from './checkers/states.ts';
 import type { Workload } from './client-turn.ts';
 import { createDigestWorkload } from './digest-workload.ts';
 import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
 import { BandwidthFaults } from './faults/bandwidth-faults.ts';
 import { ClockFaults } from './faults/clock-faults.ts';
-import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-faults.ts';
+import { DivergenceFaults } from './faults/divergence-faults.ts';
 import { ElectionFaults } from './faults/election-faults.ts';
 import { largeCommandBytesMax, UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
@@ -47,6 +46,7 @@ import {
 import { SimBootstrap } from './bootstrap.ts';
 import { LocalClients } from './local-clients.ts';
 import { memoryAddress, type SimLayerFactory, SimProcess } from './process.ts';
+import type { SimulationReport } from './simulation-report.ts';
 import { SimWorld } from './world.ts';
 import { Trace } from './trace.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
@@ -100,56 +100,6 @@ export interface SimulationOptions extends ResourceOptions {
   readonly onTrace?: (line: string) => void;
   /** When to let promises settle between events. Defaults to `as-needed`, which is faster. */
   readonly settle?: 'always' | 'as-needed';
-}
-
-/** Statistics of a simulation that passed. */
-export interface SimulationReport {
-  readonly seed: number;
-  readonly simulatedMs: number;
-  /** The number of simulation events. */
-  readonly steps: number;
-  /** The number of cycles of faults and recovery. */
-  readonly rounds: number;
-  /** True if a majority was allowed to lose data, so that liveness was not checked. */
-  readonly safetyOnly: boolean;
-  readonly slots: number;
-  /** The number of commands executed. The next three fields count the outcomes that callers saw. */
-  readonly executed: number;
-  readonly acknowledged: number;
-  readonly unknown: number;
-  readonly notExecuted: number;
-  readonly reads: number;
-  /** Session commands that succeeded after more than one attempt. */
-  readonly retried: number;
-  /** How many times a replica was found quiescent (idle, with its heartbeats suspended). */
-  readonly quiescentSamples: number;
-  /** Membership changes that completed. */
-  readonly membershipChanges: number;
-  /** Calls of `transferLeadership` and `campaign` that succeeded. */
-  readonly transfers: number;
-  /** The number of executed commands that were proposed with `exclusive` or `last`. */
-  readonly exclusiveCommands: number;
-  /** The number of voters in each configuration, oldest first. */
-  readonly voterCounts: readonly number[];
-  /** The group's application version at the end. */
-  readonly version: number;
-  /** How many times a replica stopped because its application version was too low. */
-  readonly incompatibleStops: number;
-  /** How often `resetTime` corrected the group's time after a quorum of clocks ran ahead. */
-  readonly timeResets: number;
-  /** Counts of the replicas that diverged. All zero without the `divergence` fault. */
-  readonly divergence: DivergenceCounts;
-  readonly frames: number;
-  /**
-   * The payload bytes that replicas sent during fault-free bursts of commands. `sentBytes` includes
-   * resends, and `distinctBytes` does not.
-   */
-  readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
-  readonly faults: Readonly<Record<string, number>>;
-  /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
-  readonly snapshots: SnapshotCounts;
-  /** A hash of every frame, execution and fault. Identical on every machine and build. */
-  readonly traceHash: string;
 }
 
 /** The time limit for each step of recovery, not counting the time to send outstanding data. */

@@ -69,10 +69,10 @@ export class ElectionHold {
   }
 
   /**
-   * True if this leader would be in contact with a quorum, were it not for congested links. Always
-   * false after `congestionTimeoutsMax` election timeouts without a quorum.
+   * True if this leader is in contact with a quorum, counting voters whose links are congested.
+   * Always false after `congestionTimeoutsMax` election timeouts without replies from a quorum.
    */
-  isQuorumDelayed(nowMs: number): boolean {
+  hasQuorumContact(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
     const { reads } = this.#proposer; // Also tracks the last contact with each voter.

@@ -1,0 +1,53 @@
+/** The report that a simulation returns. */
+import type { SnapshotCounts } from './checkers/snapshots.ts';
+import type { DivergenceCounts } from './faults/divergence-faults.ts';
+
+/** Statistics of a simulation that passed. */
+export interface SimulationReport {
+  readonly seed: number;
+  readonly simulatedMs: number;
+  /** The number of simulation events. */
+  readonly steps: number;
+  /** The number of cycles of faults and recovery. */
+  readonly rounds: number;
+  /** True if a majority was allowed to lose data, so that liveness was not checked. */
+  readonly safetyOnly: boolean;
+  readonly slots: number;
+  /** The number of commands executed. The next three fields count the outcomes that callers saw. */
+  readonly executed: number;
+  readonly acknowledged: number;
+  readonly unknown: number;
+  readonly notExecuted: number;
+  readonly reads: number;
+  /** Session commands that succeeded after more than one attempt. */
+  readonly retried: number;
+  /** How many times a replica was found quiescent (idle, with its heartbeats suspended). */
+  readonly quiescentSamples: number;
+  /** Membership changes that completed. */
+  readonly membershipChanges: number;
+  /** Calls of `transferLeadership` and `campaign` that succeeded. */
+  readonly transfers: number;
+  /** The number of executed commands that were proposed with `exclusive` or `last`. */
+  readonly exclusiveCommands: number;
+  /** The number of voters in each configuration, oldest first. */
+  readonly voterCounts: readonly number[];
+  /** The group's application version at the end. */
+  readonly version: number;
+  /** How many times a replica stopped because its application version was too low. */
+  readonly incompatibleStops: number;
+  /** How often `resetTime` corrected the group's time after a quorum of clocks ran ahead. */
+  readonly timeResets: number;
+  /** Counts of the replicas that diverged. All zero without the `divergence` fault. */
+  readonly divergence: DivergenceCounts;
+  readonly frames: number;
+  /**
+   * The payload bytes that replicas sent during fault-free bursts of commands. `sentBytes` includes
+   * resends, and `distinctBytes` does not.
+   */
+  readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
+  readonly faults: Readonly<Record<string, number>>;
+  /** Counts of snapshot activity. All zero unless the replicas save snapshots. */
+  readonly snapshots: SnapshotCounts;
+  /** A hash of every frame, execution and fault. Identical on every machine and build. */
+  readonly traceHash: string;
+}
