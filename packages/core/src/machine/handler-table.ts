@@ -49,6 +49,8 @@ export class HandlerTable {
   readonly #kind: 'command' | 'query';
   readonly #byName = new Map<string, Handler>();
   readonly #byNameLength: Handler[][] = Array.from({ length: nameBytesMax + 1 }, () => []);
+  #lastName: string | undefined;
+  #lastHandler: Handler | undefined;
 
   constructor(definition: AnyDefinition, kind: 'command' | 'query') {
     this.#kind = kind;
@@ -76,7 +78,10 @@ export class HandlerTable {
   }
 
   find(name: string): Handler | undefined {
-    return this.#byName.get(name);
+    // Consecutive calls often have the same name, and comparing it is faster than a map lookup.
+    if (name !== this.#lastName) this.#lastHandler = this.#byName.get(name);
+    this.#lastName = name;
+    return this.#lastHandler;
   }
 
   /**
@@ -84,7 +89,7 @@ export class HandlerTable {
    * it causes RSL_VERSION_NOT_ACTIVE.
    */
   get(name: string): Handler {
-    const handler = this.#byName.get(name);
+    const handler = this.find(name);
     if (handler !== undefined) return handler;
     throw new VersionNotActiveError(
       `this replica has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +

@@ -18,7 +18,7 @@ import type { CommandCodec } from '../ports/state-machine.ts';
 import { ClassTable, type Classes, UnknownClassError } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
 import { firstTokenAt, packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
-import { readValue, writeValue } from '../values/value-codec.ts';
+import { readValue, tokensOf } from '../values/value-codec.ts';
 import { readTokenLists } from './bundles/token-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
@@ -124,12 +124,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   #callTokens(name: string, args: unknown): unknown[] {
-    return writeValue([name], args, 'args', this.#classes, argumentDepthMax);
+    return tokensOf(name, args, 'args', this.#classes, argumentDepthMax);
   }
 
   /** Returns the tokens of a successful result. Throws RSL_UNSUPPORTED_VALUE. */
   resultTokens(value: unknown): unknown[] {
-    return writeValue([resultKinds.value], value, 'result', this.#classes);
+    return tokensOf(resultKinds.value, value, 'result', this.#classes);
   }
 
   /** Decodes each call's result. `firstIndex` is the first call's index within its slot. */
@@ -148,7 +148,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokensTemporarily(writeValue([kind], value, name, this.#classes));
+      return packTokensTemporarily(tokensOf(kind, value, name, this.#classes));
     } catch (error) {
       const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
       if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)

@@ -6,6 +6,7 @@ import { types } from 'node:util';
  * replica runs the same code, so an unhandled rejection would crash them all.
  */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
+  if (typeof value !== 'object' && typeof value !== 'function') return false;
   if (typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')
     return false;
   // Handle only native promises. Calling `then` on a query builder, for example, may run the query.

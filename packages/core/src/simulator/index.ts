@@ -34,7 +34,8 @@ export {
 export type { SimLayerFactory, SimLayersContext } from './process.ts';
 export type { ClockConfig } from './random-config.ts';
 export type { ResourceOptions } from './resources/resource-plan.ts';
-export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';
+export { Simulation, type SimulationOptions } from './simulation.ts';
+export type { SimulationReport } from './simulation-report.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
 export type {
   CommandCounts,

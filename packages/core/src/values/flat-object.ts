@@ -4,33 +4,50 @@
  * tokens.ts). The results match those of `ValueWriter` and `ValueReader`, which handle all other
  * values and report all errors.
  */
-import { tags } from './tokens.ts';
+import { isSingleToken, tags } from './tokens.ts';
 import { writePrimitive } from './value-writer.ts';
 
-/** Appends the tokens of a flat object. For any other value, appends nothing and returns false. */
-export function writeFlatObject(tokens: unknown[], value: unknown): boolean {
-  const { length } = tokens;
+/** Returns `header` followed by the tokens of `value`, or undefined if `value` is not flat. */
+export function flatObjectTokens(header: unknown, value: unknown): unknown[] | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
   try {
-    if (typeof value === 'object' && value !== null && writeProperties(tokens, value)) return true;
+    return encodeProperties(header, value);
   } catch {
     // A Proxy threw. The caller falls back to `ValueWriter`, which reports the error and its path.
+    return undefined;
   }
-  tokens.length = length;
-  return false;
 }
 
-function writeProperties(tokens: unknown[], object: object): boolean {
-  if (Object.getPrototypeOf(object) !== Object.prototype) return false;
+function encodeProperties(header: unknown, object: object): unknown[] | undefined {
+  if (Object.getPrototypeOf(object) !== Object.prototype) return undefined;
   const keys = Object.getOwnPropertyNames(object);
-  tokens.push(null, tags.object, 2 * keys.length);
-  for (const key of keys) {
+  // Allocate the usual size up front. Growing the array with `push` takes about twice the memory.
+  // oxlint-disable-next-line unicorn/no-new-array
+  const tokens = new Array<unknown>(4 + 2 * keys.length);
+  tokens[0] = header;
+  tokens[1] = null;
+  tokens[2] = tags.object;
+  tokens[3] = 2 * keys.length;
+  let position = 4;
+  for (let i = 0; i < keys.length; i += 1) {
+    const key = keys[i] as string;
     const descriptor = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
     const isAccessor = descriptor.writable === undefined;
-    if (isAccessor || descriptor.enumerable !== true) return false;
-    writePrimitive(tokens, key);
-    if (!writePrimitive(tokens, descriptor.value)) return false;
+    if (isAccessor || descriptor.enumerable !== true) return undefined;
+    const value: unknown = descriptor.value;
+    if (isSingleToken(key) && isSingleToken(value)) {
+      tokens[position] = key;
+      tokens[position + 1] = value;
+      position += 2;
+    } else {
+      // This property needs more than two tokens. Drop the unused space, and append instead.
+      tokens.length = position;
+      writePrimitive(tokens, key);
+      if (!writePrimitive(tokens, value)) return undefined;
+      position = tokens.length;
+    }
   }
-  return Object.getOwnPropertySymbols(object).length === 0;
+  return Object.getOwnPropertySymbols(object).length === 0 ? tokens : undefined;
 }
 
 /**

@@ -50,6 +50,14 @@ export const survivesMsgpack = (text: string): boolean =>
   (text as unknown as { isWellFormed(): boolean }).isWellFormed() &&
   (text === '' || text.charCodeAt(0) !== byteOrderMark);
 
+/** True if `value` is encoded as itself, without a tag. */
+export function isSingleToken(value: unknown): boolean {
+  if (typeof value === 'string') return survivesMsgpack(value);
+  if (typeof value === 'number') return !Number.isNaN(value) && !Object.is(value, -0);
+  if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value;
+  return typeof value === 'boolean';
+}
+
 const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 

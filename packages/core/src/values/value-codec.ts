@@ -3,8 +3,9 @@
  */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
-import { readFlatObject, writeFlatObject } from './flat-object.ts';
+import { flatObjectTokens, readFlatObject } from './flat-object.ts';
 import { ObjectMarks } from './object-marks.ts';
+import { isSingleToken } from './tokens.ts';
 import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
@@ -51,7 +52,7 @@ export function writeValue(
   classes: ClassTable,
   depthMax?: number,
 ): unknown[] {
-  if (writePrimitive(tokens, value) || writeFlatObject(tokens, value)) return tokens;
+  if (writePrimitive(tokens, value)) return tokens;
   const source = new LiveSource(classes);
   const writer = new ValueWriter(tokens, source, name, depthMax);
   try {
@@ -62,6 +63,18 @@ export function writeValue(
     source.release();
   }
   return tokens;
+}
+
+/** Like `writeValue([header], …)`, but faster for primitives and for objects of primitives. */
+export function tokensOf(
+  header: unknown,
+  value: unknown,
+  name: string,
+  classes: ClassTable,
+  depthMax?: number,
+): unknown[] {
+  if (isSingleToken(value)) return [header, value];
+  return flatObjectTokens(header, value) ?? writeValue([header], value, name, classes, depthMax);
 }
 
 /** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */
@@ -84,4 +97,4 @@ export function readValue(
 
 /** Copies `value` by encoding and decoding it. Throws the same errors as `writeValue`. */
 export const copyValue = (value: unknown, name: string, classes: ClassTable): unknown =>
-  readValue(writeValue([], value, name, classes), 0, classes);
+  readValue(tokensOf('unused header', value, name, classes), 1, classes);

@@ -5,7 +5,7 @@
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
 import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
-import { survivesMsgpack, tags } from './tokens.ts';
+import { isSingleToken, tags } from './tokens.ts';
 
 /**
  * Supplies the contents of objects, and remembers which objects have been written. Objects are
@@ -166,17 +166,12 @@ export class ValueWriter {
 
 /** Appends the tokens of a primitive value. Returns false for any other value. */
 export function writePrimitive(tokens: unknown[], value: unknown): boolean {
-  if (typeof value === 'string') {
-    if (survivesMsgpack(value)) tokens.push(value);
-    else tokens.push(null, tags.utf16, new Uint8Array(Buffer.from(value, 'utf16le')));
-  } else if (typeof value === 'number') {
-    if (Number.isNaN(value)) tokens.push(null, tags.nan);
-    else if (Object.is(value, -0)) tokens.push(null, tags.negativeZero);
-    else tokens.push(value);
-  } else if (typeof value === 'bigint') {
-    if (BigInt.asIntN(64, value) === value) tokens.push(value);
-    else tokens.push(null, tags.bigint, value.toString(16));
-  } else if (typeof value === 'boolean') tokens.push(value);
+  if (isSingleToken(value)) tokens.push(value);
+  else if (typeof value === 'string')
+    tokens.push(null, tags.utf16, new Uint8Array(Buffer.from(value, 'utf16le')));
+  else if (typeof value === 'number')
+    tokens.push(null, Number.isNaN(value) ? tags.nan : tags.negativeZero);
+  else if (typeof value === 'bigint') tokens.push(null, tags.bigint, value.toString(16));
   else if (value === undefined) tokens.push(null, tags.undefined);
   else if (value === null) tokens.push(null, tags.null);
   else return false;

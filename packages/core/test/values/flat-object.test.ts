@@ -1,23 +1,33 @@
 /** The fast paths for small values must not differ from the general writer and reader. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readFlatObject, writeFlatObject } from '../../src/values/flat-object.ts';
+import { flatObjectTokens, readFlatObject } from '../../src/values/flat-object.ts';
 import { tags } from '../../src/values/tokens.ts';
-import { writeValue } from '../../src/values/value-codec.ts';
+import { tokensOf, writeValue } from '../../src/values/value-codec.ts';
 import { ValueReader } from '../../src/values/value-reader.ts';
 import { classes, decode, describeValue, encode } from './fixture.ts';
 
 const key = fc.constantFrom('a', 'b', '0', '', '__proto__', 'toString', '\ud800');
 const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n ** 70n, true, null);
 
-test('a flat object has the same tokens alone as inside an array', () => {
+test('a flat object gets the same tokens as from the general writer', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(key, primitive)), (entries) => {
       const object = Object.fromEntries(entries);
-      const tokens: unknown[] = [null, tags.array, 1];
-      expect(writeFlatObject(tokens, object)).toBe(true);
-      expect(tokens).toEqual(writeValue([], [object], 'args', classes));
+      expect(flatObjectTokens('name', object)).toStrictEqual(
+        writeValue(['name'], object, 'args', classes),
+      );
       expect(describeValue(decode(encode(object)))).toBe(describeValue(object));
+    }),
+  );
+});
+
+test('a primitive gets the same tokens as from the general writer', () => {
+  fc.assert(
+    fc.property(primitive, (value) => {
+      expect(tokensOf(0, value, 'result', classes)).toEqual(
+        writeValue([0], value, 'result', classes),
+      );
     }),
   );
 });
@@ -30,9 +40,7 @@ test.each([
   ['a nested object', { a: 1, b: {} }],
   ['no prototype', Object.create(null) as object],
 ])('an object with %s is left to the general writer', (_, object) => {
-  const tokens = ['name'];
-  expect(writeFlatObject(tokens, object)).toBe(false);
-  expect(tokens).toEqual(['name']);
+  expect(flatObjectTokens('name', object)).toBeUndefined();
 });
 
 test('tokens are read as a flat object only if the general reader gives the same object', () => {

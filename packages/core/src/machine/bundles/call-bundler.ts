@@ -182,7 +182,8 @@ export class CallBundler {
 
 function bytesMaxOf(tokens: readonly unknown[]): number {
   let bytes = tokenBytesMax * (tokens.length + 1);
-  for (const token of tokens) {
+  for (let i = 0; i < tokens.length; i += 1) {
+    const token = tokens[i];
     // A UTF-16 code unit takes at most 3 bytes in UTF-8.
     if (typeof token === 'string') bytes += 3 * token.length;
     else if (typeof token === 'object' && token !== null) bytes += (token as Uint8Array).length;
