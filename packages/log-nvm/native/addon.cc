@@ -128,9 +128,8 @@ class NativeLog : public Napi::ObjectWrap<NativeLog> {
   }
 
   /**
-   * `commit(records, recordsBytes, head, firstSlot, retained, retainedLength,
-   * done)` commits a change. `retained` may be undefined. Runs on the thread pool if the callback
-   * `done` is given.
+   * `commit(records, recordsBytes, head, firstSlot, retained, retainedLength, done)` commits a
+   * change. `retained` may be undefined. Runs on the thread pool if the callback `done` is given.
    */
   Napi::Value commit(const Napi::CallbackInfo& info) {
     rsl::Change change;

@@ -28,7 +28,7 @@ export const transactionCommands: readonly TransactionCommand[] = [
     keys: [1, -1, 1],
     summary: 'Makes the next EXEC fail if any of the keys changes.',
     differenceFromRedis:
-      'For a key that stays missing, EXEC can also fail if more than 16,384 other keys are ' +
-      'removed between WATCH and EXEC.',
+      'If you watch a key that does not exist, EXEC can fail even though the key was never ' +
+      'created. This can happen if more than 16,384 other keys are removed between WATCH and EXEC.',
   },
 ];

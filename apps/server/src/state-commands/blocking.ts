@@ -97,7 +97,8 @@ const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): v
 
 // How these commands differ from Redis.
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
-const differenceFromRedis = `${orderDifference} A woken client checks all of its keys again, in order.`;
+const wakeDifference = 'A woken client checks all of its keys again, in order.';
+const differenceFromRedis = `${orderDifference} ${wakeDifference}`;
 const flags = ['write', 'noscript', 'blocking'];
 const popSpec = { arity: -3, keys: [1, -2, 1], flags, differenceFromRedis } as const;
 const multiPopSpec = {

@@ -196,8 +196,9 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -2,
     keys: [0, 0, 0],
     differenceFromRedis:
-      'A scan can miss a key that a transaction or script deletes and creates again. After ' +
-      'READONLY, it can miss keys if it continues on a replica that is further behind.',
+      'If a transaction or script deletes and recreates a key during a scan, the scan can miss ' +
+      'that key. In READONLY mode, a scan can also miss keys if you pass its cursor to a replica ' +
+      'that lags behind the one that returned the cursor.',
     summary: 'Returns some keys, and a cursor from which any replica can continue.',
     estimate: estimateScan,
     execute: scan,

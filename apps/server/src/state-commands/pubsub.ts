@@ -27,8 +27,9 @@ export const pubsubCommands: readonly StateCommand[] = [
     flags,
     summary: 'Sends a message to the subscribers on all replicas, and returns their number.',
     differenceFromRedis:
-      'The subscribers of a server that has failed are counted for up to 15 s. ' +
-      'If matching is too costly, all pattern subscriptions are counted.',
+      'The returned number of subscribers can be too high. After a server fails, its subscribers ' +
+      'are still counted for up to 15 s. If matching the channel against the subscribed patterns ' +
+      'is too costly, every pattern subscription is counted, whether or not it matches.',
     estimate: 'arguments',
     execute: publish(topicKinds.channel),
   },

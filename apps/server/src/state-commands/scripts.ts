@@ -40,7 +40,8 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
     ...scriptSpec,
     id: 229,
     differenceFromRedis:
-      'The cache is bounded and survives restarts. `KILL` finds no script. No `DEBUG`.',
+      'The script cache has a size limit, and survives restarts. `SCRIPT KILL` always replies ' +
+      'that no script is running. `SCRIPT DEBUG` is not supported.',
     estimate({ scripts }, args, work) {
       work.replyBytes += 4 * args.count;
       if (args.count === 2 && args.is(0, 'LOAD'))

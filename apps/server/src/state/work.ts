@@ -36,7 +36,7 @@ export const workLimits = {
   cheapStepsPerMs: 20_000,
   /**
    * Replicas compare a bundle's replies to detect divergence. Once a bundle exceeds this many
-   * steps, they compare its step count instead.
+   * steps, they compare only a summary: the step count, and counters of the keyspace.
    */
   comparedStepsMax: 4_096,
 } as const;
