@@ -296,8 +296,8 @@ const values = inFile(
       rule: 'P7',
       file: 'packages/core/src/values/value-writer.ts',
       killers: ['packages/core/test/divergence/detection.test.ts'],
-      find: 'tokens.push(null, tags.nan);',
-      replace: 'tokens.push(value);',
+      find: 'if (isSingleToken(value))',
+      replace: 'if (isSingleToken(value) || Number.isNaN(value))',
     },
     {
       name: 'decodes a command without checking it',

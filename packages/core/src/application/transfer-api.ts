@@ -64,7 +64,9 @@ export class TransferApi {
         return `${targetsAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
       }
       case 'behind':
-        return `${targetsAnyVoter ? 'no voter caught' : 'it did not catch'} up in time; retry later`;
+        return targetsAnyVoter
+          ? 'no voter caught up in time; retry later'
+          : 'it did not catch up in time; retry later';
       case 'timeout': {
         const advice = 'the transfer timed out but may still happen; check the leader and retry';
         return `${advice}. ${this.#engine.describeConnections()}`;

@@ -109,7 +109,7 @@ test.each([
   ['a NaN', '91cb7ff8000000000001', /NaN/],
   ['two values', '920101', /after its end/],
   ['a hole outside an array', '92c006', /hole/],
-  ['a reference to a later object', '93c00700', /no object/],
+  ['a reference to a later object', '93c00700', /unknown object/],
 ])('%s is rejected', (_, bytes, message) => {
   expect(() => decode(Buffer.from(bytes, 'hex'))).toThrow(message);
 });

@@ -269,17 +269,8 @@ function createComponents<S extends SegmentCatalog>(
   pool.adjust();
   endMarker.schedule();
   const volume = String(fs.statSync(directory, { bigint: true }).dev);
-  return {
-    ...setup,
-    volume,
-    state,
-    pool,
-    diskMonitor,
-    writer,
-    descriptorWaiter,
-    appender,
-    endMarker,
-  };
+  const components = { pool, diskMonitor, writer, descriptorWaiter, appender, endMarker };
+  return { ...setup, ...components, volume, state };
 }
 
 function usesDirectIo<S extends SegmentCatalog>(setup: LogSetup<S>, file: string): boolean {
