@@ -50,7 +50,7 @@ export interface LocalApplicationOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   /**
-   * Set if, before the restart, this replica's state or results differed from another member's.
+   * Set if a mismatch with another member's state or results was unresolved before the restart.
    * Reads and commands are rejected until the engine clears the mismatch with `setDivergence`.
    */
   readonly difference?: RecordedDifference | undefined;

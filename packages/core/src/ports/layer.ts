@@ -68,7 +68,7 @@ export interface LayerContext {
    * while a large message is in transit.
    */
   readonly links: () => LinkView;
-  /** Returns the group's versions and command size limit, as of the last executed slot. */
+  /** Returns the group's versions and payload size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
   /** Returns the size and the free space of the log, as of the last tick. */
   readonly logUsage: () => LogUsage;

@@ -1,7 +1,7 @@
 /** The pluggable interface for logging. */
 
 /**
- * A structured logger; a pino logger can be passed directly. The library does not log individual
+ * A structured logger; a pino logger can be passed directly. The library does not log successful
  * commands, and warns about slow operations at most three times per second. A method should not
  * block. If it throws or returns a promise that rejects, the line is counted as dropped, and
  * nothing else fails.

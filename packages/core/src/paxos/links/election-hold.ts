@@ -38,7 +38,7 @@ export class ElectionHold {
 
   /**
    * Called when this replica answers a 1a from `candidate`. If this replica is the candidate,
-   * called when it sends a 1a or receives a 1b.
+   * called when it resends a 1a or receives a 1b.
    */
   onPhase1Message(candidate: ReplicaId, nowMs: number): void {
     this.#candidate = candidate;
