@@ -25,7 +25,7 @@ export interface ChildOptions {
   readonly program?: string;
 }
 
-/** A child process that serves the functions `F` over RPC. child-roles.ts defines each `role`. */
+/** A child process that serves the functions `F` over RPC. See child-roles.ts for the roles. */
 export class ChildRpc<F extends object> {
   /** The child's functions. Calls have no timeout, and reject if the child exits or has exited. */
   readonly rpc: BirpcReturn<F, object>;

@@ -18,7 +18,7 @@ if (command === childCommand) await runChild(role, setupJson);
 else {
   const { createProgram } = await import('./program.ts');
   const program = createProgram({
-    run: measure,
+    run: runBenchmark,
     runTyped,
     runTls,
     explain,
@@ -36,7 +36,7 @@ function reportError(error: unknown): void {
   process.exitCode = setupErrors.has(code) ? 2 : 1;
 }
 
-async function measure(options: RunOptions, output: OutputOptions): Promise<void> {
+async function runBenchmark(options: RunOptions, output: OutputOptions): Promise<void> {
   const { measureCurve, runWorkload } = await import('./run.ts');
   const summary = await runWorkload(options);
   printSummary(summary);

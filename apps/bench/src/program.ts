@@ -192,6 +192,7 @@ const localOnlyOptions = [
 function toRunOptions(flags: Flags, command: Command): RunOptions {
   const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = flags;
   const { clients, runs = 1 } = flags;
+  // `server` describes the running rsl-server group to measure, if `--group` was given.
   const server = externalGroupOf(flags, runs);
   const replicas = server?.addresses.length ?? Number(flags.replicas);
   // For reads that any replica can serve, open at least one session per replica.
@@ -244,7 +245,7 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
     if (isGiven(name) && !typedApiOptions.has(name)) reject(`--${option.name()}`);
   }
   if (flags.store === 'memory') reject('--store memory');
-  // This benchmark's remote client has only one session, so the per-session limit applies.
+  // With `--api typed`, the client opens only one session, so the per-session limit applies.
   const { sessionWindowMax } = sessionLimits;
   if (flags.inFlight > sessionWindowMax) reject(`--in-flight above ${sessionWindowMax}`);
   const inFlight = isGiven('inFlight') ? flags.inFlight : 1_000;

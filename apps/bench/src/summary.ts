@@ -122,10 +122,10 @@ function computePercentiles(
   baselines: readonly Measurement[],
 ): Percentile[] {
   const groupHistogram = LatencyHistogram.merge(results.map(({ latencies }) => latencies));
-  const baseline = LatencyHistogram.merge(baselines.map(({ latencies }) => latencies));
+  const baselineHistogram = LatencyHistogram.merge(baselines.map(({ latencies }) => latencies));
   return percents.map((percent) => ({
     percent,
     us: groupHistogram.percentileUs(percent),
-    ...(baselines.length === 0 ? {} : { baselineUs: baseline.percentileUs(percent) }),
+    ...(baselines.length === 0 ? {} : { baselineUs: baselineHistogram.percentileUs(percent) }),
   }));
 }

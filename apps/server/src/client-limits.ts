@@ -40,9 +40,10 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. If n >
-   * 8 connections are busy, each gets 8/n of these limits. A connection executes one bundle at a
-   * time, so parsing further ahead gains nothing, and is wasted if the client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. If
+   * more than 8 connections are busy, they share 8 times these limits equally. A connection
+   * executes one bundle at a time, so parsing further ahead gains nothing, and is wasted if the
+   * client gives up.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,

@@ -40,8 +40,8 @@ export function globSteps(glob: string, textCount: number, textBytes: number): n
 function matchCharacter(glob: string, index: number, character: string): number {
   if (glob[index] === '?') return index + 1;
   if (glob[index] === '[') return matchClass(glob, index + 1, character);
-  const literal = glob[index] === '\\' && index + 1 < glob.length ? index + 1 : index;
-  return glob[literal] === character ? literal + 1 : -1;
+  const literalIndex = glob[index] === '\\' && index + 1 < glob.length ? index + 1 : index;
+  return glob[literalIndex] === character ? literalIndex + 1 : -1;
 }
 
 /**

@@ -36,9 +36,9 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
 const resultBytesMax = 64 * 1024 * 1024;
 
 /**
- * How many *steps* (units of work) drain from the query meter per millisecond between queries.
- * These steps take about a millisecond to run, so costly queries get about half of the CPU time at
- * most.
+ * Queries have a budget of *steps* (units of work), which regains this many steps per millisecond
+ * while no query runs. That is about a millisecond of work, so costly queries use at most about
+ * half of the CPU time.
  */
 const queryStepsPerIdleMs = 10_000;
 
@@ -68,7 +68,7 @@ export class KeyValueMachine implements StateMachine {
   readonly #writer: ReplyWriter;
   readonly #queryWriter: ReplyWriter;
 
-  /** The replica stops with an explanation if the keys outgrow `capacityBytes`. */
+  /** If the keys outgrow `capacityBytes`, the replica stops with an error. */
   constructor(queryReplyBytesMax: number, capacityBytes = Infinity) {
     const slab = new Slab();
     this.#capacityBytes = capacityBytes;
@@ -133,8 +133,8 @@ export class KeyValueMachine implements StateMachine {
   }
 
   /**
-   * Estimates the steps that the next `read` will spend on collection items, without moving the
-   * cursor. Returns 0 if the read exceeds the work limit, because it will be refused.
+   * Estimates the steps that the next `read` will spend on the items of lists, hashes and sets.
+   * Does not move the cursor. A read over the work limit will be refused, so its estimate is 0.
    */
   estimateRead(cursor: Cursor): number {
     const { end, offset } = cursor;

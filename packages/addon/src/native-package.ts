@@ -54,7 +54,7 @@ export function readNativePackage(folder: string): NativePackage {
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // Fall back to `npm run build` in a source checkout, where the script may not exist yet.
+    // If the build script does not exist, as in an unbuilt checkout, fall back to `npm run build`.
     buildCommandLine: existsSync(buildScript) ? `node ${buildScript}` : 'npm run build',
   };
 }

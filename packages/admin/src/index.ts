@@ -6,4 +6,5 @@
 export type * from './overview.ts';
 export { adminHandler } from './admin-handler.ts';
 export type * from './api.ts';
+// Detects cross-site request forgery and DNS rebinding.
 export { findForgery } from './http/forgery.ts';

@@ -16,9 +16,7 @@ export type ReplicaState =
 /** The body of `GET /status`. */
 export interface GroupOverview {
   readonly group: string;
-  /**
-   * The ID of the member that produced this document. `state` and `atMs` are also that member's.
-   */
+  /** The member that produced this document. `state` is its state, and `atMs` is its clock. */
   readonly self: number;
   readonly state: ReplicaState;
   readonly atMs: number;

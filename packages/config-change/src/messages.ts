@@ -54,8 +54,8 @@ export type ConfigMessage =
    */
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /**
-   * The sender can serve slots up to `through`. `ballot` is the leader's ballot. Its `proposer` is
-   * 0 if no leader is known.
+   * The sender can serve slots up to `through`. `ballot` is the leader's ballot. If no leader is
+   * known, `ballot.proposer` is 0.
    */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
   /**

@@ -53,9 +53,9 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * replica. Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
    *
    * The replica records the slots in its log, so it still skips them after a restart without this
-   * option. The exception is a slot more than `slotsInFlightMax` past the end of the log, which may
-   * be a typo. If the replica's snapshot shows that a listed slot was executed, startup fails with
-   * RSL_INVALID_OPTION.
+   * option. However, such a restart forgets any slot more than `slotsInFlightMax` past the end of
+   * the log, in case the number was mistyped. If the replica's snapshot shows that a listed slot
+   * was executed, startup fails with RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
@@ -171,7 +171,7 @@ export interface PeerStatus {
 export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
   readonly role: 'voter' | 'observer';
-  /** The member's `groupVersionMax`. Undefined until it has replied. */
+  /** The highest version that the member allows (`groupVersionMax`). Undefined until it replies. */
   readonly applicationVersion: number | undefined;
   /** The member's election settings, up to `statusIntervalMs` old. Undefined until it replies. */
   readonly election: ElectionStatus | undefined;
@@ -295,7 +295,7 @@ export interface ReplicaStatus {
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
-  /** The last slot that this leader has proposed. On other replicas, `dispatchedThrough`. */
+  /** On a leader, the last slot proposed. On other replicas, equal to `dispatchedThrough`. */
   readonly proposedThrough: Slot;
   /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
   readonly dispatchedThrough: Slot;
@@ -345,7 +345,7 @@ export interface ReplicaMetrics {
   readonly appendUs: Distribution;
   /**
    * The duration and size of each read from the log: for the replay at startup, for a peer that is
-   * catching up, or for a state machine that has fallen behind. The total is `count * mean`.
+   * catching up, or for a state machine that has fallen behind.
    */
   readonly logReadUs: Distribution;
   readonly logReadBytes: Distribution;
@@ -399,7 +399,7 @@ export interface Leadership {
 
 /**
  * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. If a
- * listener throws or rejects, its error is logged. An error from an `error` or `stopped` listener
+ * listener throws or rejects, its error is logged. For the events `error` and `stopped`, it
  * becomes an uncaught exception instead. Each `leading` is followed by at most one `recovered` with
  * the same ballot and then, unless the replica stops, by `following`.
  */
@@ -679,7 +679,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   readonly ended: AbortSignal;
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
-   * takes a few round trips. It gives up after two election timeouts or one second, whichever is
+   * takes a few round trips. It waits at most two election timeouts or one second, whichever is
    * shorter. The replica then fails pending calls, flushes the log, and closes the log and
    * transport. Idempotent, but a second call with `transfer: false` stops waiting for the transfer.
    */

@@ -74,7 +74,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
-  /** True if any caller or client may be waiting for another slot to execute. */
+  /** True if a local call, a stream or a remote client may be waiting for a slot to execute. */
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
@@ -85,7 +85,10 @@ export interface Application {
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
-  /** Makes reads and new commands fail with `error`. Pass undefined to accept them again. */
+  /**
+   * Fails reads and new commands with `error`, because this replica's state may differ from its
+   * peers' states. Pass undefined to accept them again.
+   */
   setDivergence(error: RslError | undefined): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
@@ -95,7 +98,10 @@ export interface Application {
   close(failure: RslError | undefined): void;
 }
 
-/** A call of `transferLeadership` or `campaign`. `to` is undefined if the leader may choose. */
+/**
+ * A call of `transferLeadership`, or of `campaign`, which seeks leadership for this replica. `to`
+ * is the intended leader, or undefined if the current leader may choose.
+ */
 export interface TransferCall {
   /** A positive number that no other pending call has. */
   readonly id: number;
@@ -122,7 +128,7 @@ export interface EngineCalls {
     members: readonly PeerAddress[],
     timeoutMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** Sets the leader cookie or the vote payload to include in future protocol messages. */
+  /** Sets the user-defined values that future 1a, heartbeat and 2b messages carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
   setMetadata(metadata: Uint8Array | undefined): Promise<void>;
   peerReports(): Promise<readonly PeerReport[]>;

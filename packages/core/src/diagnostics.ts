@@ -50,12 +50,13 @@ export interface SlotMessage extends DiagnosticSource {
 
 /** A message on `rsl:leadership`: the replica has emitted `leading`, `recovered` or `following`. */
 export interface LeadershipMessage extends DiagnosticSource {
+  /** `recovered`: the leader has executed every slot that earlier leaders may have decided. */
   readonly state: 'leading' | 'recovered' | 'following';
   /** Undefined if no leader is known. */
   readonly leader: ReplicaId | undefined;
   /** Undefined while following. */
   readonly ballot: Ballot | undefined;
-  /** The leader's `leaderCookie`, if any. Set only while following. */
+  /** The text that the leader published with `leaderCookie`, if any. Set only while following. */
   readonly cookie?: string | undefined;
 }
 

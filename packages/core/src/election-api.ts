@@ -49,7 +49,7 @@ export interface ElectionControls {
   /**
    * Withholds this replica's votes from the given members, or from all other members. The list
    * replaces the previous one, so `[]` restores the votes. Members that `acceptLeader` refuses get
-   * no votes either way. If the list includes this replica, the replica is vetoed.
+   * no votes even if they are not listed. A replica that lists itself is vetoed.
    *
    * A leader that is left without a quorum steps down, and cannot be elected while the votes are
    * withheld. A leader that still has a quorum keeps leading.

@@ -151,6 +151,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     const closing = this.close();
     this.#ended.abort(error ?? new ClosedError('the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
+      // A `stopped` listener also counts as handling the error. `errorMonitor` still sees it.
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
       else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
       else runListeners(() => this.#untyped.emit(errorMonitor, error));

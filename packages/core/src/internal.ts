@@ -1,7 +1,7 @@
 /**
  * Helpers that the other `@rsl` packages share. Applications and third-party adapters must not
- * import them. The packages are released independently, so removing or changing a helper is still a
- * breaking change for the packages that use it.
+ * import them. Removing or changing a helper is nevertheless a breaking change, because the `@rsl`
+ * packages are released independently.
  */
 export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';

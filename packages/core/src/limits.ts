@@ -116,7 +116,8 @@ export const highestLimits: PrimaryLimits = {
   // worst case, each command is a separate segment.
   batchCommandsMax: 65_535,
   slotsInFlightMax: 4_096,
-  // Pending calls, cached values and retained slots must fit in a `Map` (at most 2^24 entries).
+  // These limits keep the number of pending calls, cached values and retained slots within the
+  // capacity of a `Map` (2^24 entries).
   pendingCommandsMax: 2 ** 23,
   pendingBytesMax: 2 ** 31,
   pendingReadsMax: 2 ** 23,
@@ -145,9 +146,9 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, pipelineBytesMax);
   // Assume that the leader has at least the default pipeline depth, even if this replica has less.
   const leaderPipelineSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
-  // A frame can hold the largest value that the highest limits allow. A replica can therefore
-  // exchange values with members that have higher limits. It can also send values that it logged
-  // before its own limits were lowered.
+  // A frame can hold the largest value that the highest limits allow: a full batch plus one
+  // command. A replica can therefore exchange values with members that have higher limits. It can
+  // also send values that it logged before its own limits were lowered.
   const frameBytesMax = 2 * payloadBytesMaxOf(highestLimits) + frameOverheadBytes;
   return {
     ...primary,

@@ -31,6 +31,7 @@ import type { PeerAddress } from './ports/transport.ts';
 import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 
 export const optionValueMax = 2 ** 31;
+/** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
 /** The maximum length of the `skip` option, which lists slots that must not be executed. */
@@ -224,6 +225,7 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
   throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', reason);
 }
 
+/** Checks the order of the layers, and that each has its own channel number for its messages. */
 function checkLayers(layers: readonly Layer[]): void {
   for (const [index, { channel, isLast = false, name }] of layers.entries()) {
     checkInteger('layers.channel', channel, 16, 255);

@@ -83,6 +83,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly policy: ElectionPolicy;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Identifies this replica in messages on diagnostics channels. */
   readonly source: DiagnosticSource;
 }
 
@@ -173,7 +174,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkCallOptions(options);
     const { application } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    // Even a local read must fail if the replica has stopped, since divergence may have stopped it.
+    // Even a local read fails on a stopped replica, because its state may have diverged.
     application.throwIfClosed();
     application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
@@ -233,6 +234,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async resetTime(options: CallOptions = {}): Promise<void> {
     const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
+    // The tag marks a command that the library executes itself, instead of the state machine.
     const tag = (): SessionTag => ({ session: controlMarker });
     return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
   }

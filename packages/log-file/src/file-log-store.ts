@@ -41,6 +41,7 @@ export class FileLogStore implements LogStore {
   readonly #state: LogState;
   readonly #reader: LogReader;
   readonly #positionAtOpen: number;
+  /** Whether the log's files are copies of the original files. */
   #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
 
@@ -80,6 +81,7 @@ export class FileLogStore implements LogStore {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
     requires(isRange, 'file-8 a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
+    // The read is retried if no file descriptor is free.
     return this.#components.descriptorWaiter.run(() => this.#reader.read(from, to, bytesMax));
   }
 
@@ -103,6 +105,7 @@ export class FileLogStore implements LogStore {
       appender.changeStoreId(plan, (error) => {
         if (error !== undefined) return reject(error);
         this.#copyStatus = 'no';
+        // Rewrite the marker of how far the log is durable, because it includes the store ID.
         this.#components.endMarker.schedule();
         resolve(this.#state.store);
       });
@@ -128,6 +131,7 @@ export class FileLogStore implements LogStore {
     };
   }
 
+  /** Leaves `bytes` of disk space free for snapshots, if the log is on `volume`. */
   leaveFree(volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume || this.#closing !== undefined) return;

@@ -35,9 +35,10 @@ export interface FileLogOptions {
   /** The size limit of a batched write: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
   readonly writeBytesMax?: number;
   /**
-   * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `sharedFileLog`, exceeding the limit pauses all groups. With `fileLog`, it would stop the log,
-   * so `open` rejects a limit that the replica could exceed. 97 MiB is always enough.
+   * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default.
+   * Exceeding the limit pauses all groups of a `sharedFileLog`, but stops a `fileLog`. A `fileLog`
+   * therefore refuses to open unless the limit fits the replica's log queue plus its largest value.
+   * That sum never exceeds 97 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */

@@ -83,6 +83,7 @@ struct Header {
   }
 };
 
+/** The header of a record in the ring. The record's value follows it. */
 struct Record {
   std::uint64_t position;
   std::uint32_t length;

@@ -31,7 +31,7 @@ interface PendingAppend {
   readonly done: AppendCallback;
   /**
    * If set, this entry is not an append: it replaces the identity record, which holds the store ID
-   * and the end marker (see below). Called once all earlier commits have finished.
+   * and the end marker (see below). The function is called once all earlier commits have finished.
    */
   readonly buildIdentity?: () => NvmIdentity;
 }

@@ -19,9 +19,11 @@ export async function createLog(
   try {
     return await createViaTempFile(file, ringBytes, openNative, (log, tempPath) => {
       const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(tempPath));
+      // The log ID is a separate random 64-bit number, unrelated to the store ID above.
       const logId = BigInt(`0x${generateStoreId(random)}`);
       initializeLog(log, tempPath, ringBytes, logId, 0);
       writeMetadataArea(log, tempPath, { identity, records: [] }, { head: 0, firstSlot: 1 });
+      // Unlike a rename, a link fails if `file` exists, so only one process can succeed.
       fs.linkSync(tempPath, file);
     });
   } catch (error) {

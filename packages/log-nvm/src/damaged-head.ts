@@ -36,7 +36,7 @@ export async function discardDamagedHead(
   const firstSlot = Math.max(committed.firstSlot, snapshotSlot + 1);
   const range = { ...committed, head: damageEnd, firstSlot };
   const state = readRing(path, native, { identity, records }, range);
-  // Every slot from `firstSlot` on must still have a record with an intact header.
+  // Every slot from `firstSlot` on must still have a record, even if its value is damaged.
   const neededThrough = Math.max(end.votes.through, highestSlot);
   for (let slot = firstSlot; slot <= neededThrough; slot += 1)
     if (state.find(slot) === undefined && !state.lostValues.isDamaged(slot)) return false;
@@ -65,6 +65,7 @@ function scanForDamage(
   let damageEnd = committed.head;
   let highestSlot = 0;
   for (const { from, to, gap } of splitAtGaps(committed, gaps)) {
+    // A gap is a range whose records are already known to be lost.
     if (gap !== undefined) continue;
     for (const chunk of readChunks(native, from, to)) {
       if (chunk.memory === undefined) {

@@ -32,7 +32,7 @@ export interface NvmIdentity {
    * former ID remain valid only up to this slot.
    */
   readonly formerThrough: Slot;
-  /** The file that the log was created in. If the actual file differs, the log was copied. */
+  /** Identifies the file that the log was created in, so that a copy can be detected. */
   readonly origin: FileId;
   /** Written when the log is idle or closes. It becomes outdated with the next append. */
   readonly end?: EndMarker | undefined;

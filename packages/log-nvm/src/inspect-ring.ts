@@ -44,6 +44,7 @@ class RingInspector {
     this.#area = readMetadataArea(log, path);
     const { identity } = this.#area;
     const { firstSlot, tail: position } = log.readState();
+    // The result `files` means that the inode or birth time has changed, so this file is a copy.
     const copied = compareFileIds(identity.origin, fileIdOfPath(path)) === 'files';
     this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
     this.#summary.lostTail = identity.lostTail;
@@ -56,7 +57,7 @@ class RingInspector {
     await this.#flush(head);
     for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#area.identity.gaps)) {
       if (gap !== undefined) {
-        // A gap is a range whose records were lost. Visit the metadata that was restored for it.
+        // The records in this range were lost. Visit the metadata that was restored in their place.
         forEachRestoredRecord(gap, onRecord);
         await this.#flush(from);
         continue;

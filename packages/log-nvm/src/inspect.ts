@@ -10,7 +10,7 @@ import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { openExistingLog } from './offline.ts';
 import { checkIdentity } from './open-log.ts';
 
-/** A locked log. The `…Log` methods work like the functions of the same name in @rsl/log-file. */
+/** A locked log. The methods that read it mirror the functions of @rsl/log-file/inspect. */
 export interface LockedNvmLog {
   /** Reports the stored state and any damage. Offsets are positions in the ring buffer. */
   inspectLog(options?: InspectLogOptions): Promise<LogReport>;
@@ -38,20 +38,22 @@ export async function lockNvmLog(path: string): Promise<LockedNvmLog> {
     throw new InvalidOptionError('path', `no log at ${path}; pass the log's file`);
   const native = openExistingLog(path);
   let isReleased = false;
-  const log = () => {
+  const lockedLog = () => {
     if (isReleased) throw new ClosedError(`the lock of ${path} was released; lock the log again`);
     return native;
   };
-  const inspect = async (options: InspectLogOptions = {}) => inspectRing(path, log(), options);
+  const inspect = async (options: InspectLogOptions = {}) =>
+    inspectRing(path, lockedLog(), options);
   return {
     inspectLog: inspect,
     openDecidedLog: (options = {}) => readDecidedLog({ location: path, inspect }, options),
     openSurvivorLog: (options = {}) => readSurvivorLog({ location: path, inspect }, options),
-    checkLogOwner: (owner) => checkIdentity(path, readMetadataArea(log(), path).identity, owner),
+    checkLogOwner: (owner) =>
+      checkIdentity(path, readMetadataArea(lockedLog(), path).identity, owner),
     abandon(successor) {
-      const { identity, records } = readMetadataArea(log(), path);
+      const { identity, records } = readMetadataArea(lockedLog(), path);
       const area = { identity: { ...identity, successor }, records };
-      writeMetadataArea(log(), path, area, log().readState());
+      writeMetadataArea(lockedLog(), path, area, lockedLog().readState());
     },
     release: async () => {
       if (!isReleased) native.close();

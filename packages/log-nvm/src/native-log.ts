@@ -18,8 +18,9 @@ export interface NativeLog {
   /** Returns the metadata area, which is retained across truncations, or undefined if corrupt. */
   readRetainedArea(): Uint8Array | undefined;
   /**
-   * Atomically appends `records` and sets `head`, `firstSlot` and, if given, `metadata`. If `done`
-   * is passed, runs on the thread pool, and the arrays must not be modified until `done` is called.
+   * Atomically appends `records` and sets `head`, `firstSlot` and, if given, `metadata`. With
+   * `done`, the commit runs on the thread pool and the call returns undefined. Do not modify the
+   * arrays until `done` is called.
    */
   commit(
     records: Uint8Array,

@@ -63,9 +63,10 @@ export class NvmLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const tracker = trackBallots(visit);
-    // First replay the metadata, such as the promise, whose records are no longer in the ring.
+    // First replay the metadata records, such as the promise, that are no longer in the ring.
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
+    // Emit a promise record if no replayed record has the promised ballot or a higher one.
     tracker.finish(this.#state.promise);
     return this.info();
   }

@@ -87,10 +87,9 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
         const chunks = gap === undefined ? readChunks(log, from, to) : paddingChunks(from, to);
         copyRecords(path, chunks, newLog, state);
       }
-      // `origin` is the ID of the log's original file, so a log in any other file is a copy. Update
-      // `origin` only if this log is the original. A copy must stay detectable, because another
-      // replica may be voting with the original.
-      // The result 'files' means that the two IDs belong to different files.
+      // `origin` identifies the file in which the log was created. If the log is now in another
+      // file (the result 'files'), it is a copy. A copy keeps its old `origin` so that it stays
+      // detectable, because another replica may be voting with the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
@@ -127,6 +126,7 @@ function copyRecords(
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
+    // Commit with a `firstSlot` of 1 and no metadata. `growNvmLog` sets both after the copy.
     const status = target.commit(memory.bytes, bytes, head, 1, undefined, 0);
     if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
   }

@@ -115,8 +115,8 @@ async function readOrRepairRing(
 
 /**
  * Repairs a ring that is unreadable from position `from` to its tail, and returns whether it did.
- * The repair needs the *end marker*, a separate copy of the promise and other metadata records.
- * Those records durably replace the unreadable range, but only if nothing was appended after the
+ * The repair durably replaces the unreadable range with the records in the *end marker*, a separate
+ * copy of the promise and other metadata. It is possible only if nothing was appended after the
  * marker was written.
  */
 function repairLostTail(

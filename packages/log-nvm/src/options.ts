@@ -22,9 +22,9 @@ export interface NvmLogOptions {
    */
   readonly assumePmem?: boolean;
   /**
-   * Declares that the file was moved here rather than copied. A replica stops voting if its log
-   * appears to be a copy, and this option prevents that. Unsafe if, after this file was made, a
-   * replica voted using the original file or another copy. Defaults to false.
+   * Declares that the file was moved here rather than copied. Without this option, a replica stops
+   * voting if its log appears to be a copy. Unsafe if the original file, or another copy, was used
+   * to vote after this file was made. Defaults to false.
    */
   readonly moved?: boolean;
 }

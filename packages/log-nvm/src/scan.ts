@@ -81,8 +81,8 @@ export function scanRing(
 /**
  * Visits the metadata records, such as the promise, that replace a gap's lost records.
  *
- * They are reported at the end of the gap, in case the log's ID changed within the gap. At an
- * earlier position, recovery would discard the promise as belonging to the old ID.
+ * They are reported at the end of the gap. Recovery discards any promise that precedes a change of
+ * the log's ID, and such a change may lie within the gap.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,

@@ -83,9 +83,10 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /**
    * The members by ID, as in `{ 1: 'db1:7001', 2: 'db2:7001', 3: 'db3:7001' }`. Pass the same list
    * to every node at every start. The first start creates a group of these members, once all are
-   * up. After that, the list only tells a node where to listen and where to find the group. If
-   * addresses change, restart the nodes with a corrected list: they find each other without a
-   * quorum, and each node then stores its own new address in the group's configuration.
+   * up. After that, the list only tells a node where to listen and where to find the group.
+   *
+   * If addresses change, restart the nodes with a corrected list. They need no quorum to find each
+   * other. Each node then stores its own new address in the group's configuration.
    */
   readonly members: MemberAddresses;
   /**
@@ -99,9 +100,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly listen?: string;
   /**
    * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`.
-   * This option is rejected if `transport` or `clients` is a custom factory. If `transport` is
-   * custom, secure the clients with `clients: { tls }`. If `clients` is custom, secure the peers
-   * with `transport: { tls }`.
+   * This option is rejected if `transport` or `clients` is a custom factory. In that case, set TLS
+   * on whichever of the two is not custom: `transport: { tls }` or `clients: { tls }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */

@@ -97,7 +97,7 @@ const optionNames: OptionNames<ConnectOptions> = {
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);
-  checkSameCore({ ...options });
+  checkSameCore({ ...options }); // Refuses objects from another installed copy of `@rsl/core`.
   const { classes, group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');

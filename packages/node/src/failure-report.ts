@@ -82,8 +82,8 @@ export class FailureReporter {
   }
 
   /**
-   * Writes a report if `replica` fails. Uses the `ended` signal because it aborts before the
-   * `error` and `stopped` listeners run, and those listeners may end the process.
+   * Writes a report if `replica` fails. Listens to the `ended` signal, which fires before the
+   * `error` and `stopped` events, because a listener for those events may end the process.
    */
   watch(replica: ReportedReplica): void {
     replica.ended.addEventListener('abort', () => {
@@ -130,7 +130,7 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
       `expected an object or false, got ${describe(reports)}`,
     );
   checkOptionNames(reports, { directory: true, keep: true }, 'reports.');
-  const { directory, keep = 1 } = reports;
+  const { directory, keep = 1 } = reports; // The 1 only lets an omitted `keep` pass the check.
   if (directory !== undefined && (typeof directory !== 'string' || directory === ''))
     throw new InvalidOptionError(
       'reports.directory',

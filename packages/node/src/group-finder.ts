@@ -40,9 +40,9 @@ export class GroupFinder {
 
   start(): void {
     const { bootstrap, members } = this.#options;
-    // Only one node proposes the group, because each node accepts only one proposal in its
-    // lifetime. Competing proposals with different member lists, such as one from a fourth node
-    // that starts early, could prevent the group from ever forming.
+    // By default, only the first member creates the group, because each node agrees to only one
+    // initial member list in its lifetime. Competing lists, such as one from a fourth node that
+    // starts early, could prevent the group from ever forming.
     if (bootstrap ?? members[0]?.id === this.#replica.id)
       this.#runInBackground(this.#createGroup());
     this.#runInBackground(this.#reportWhileWaiting());
@@ -62,6 +62,7 @@ export class GroupFinder {
 
   get #needsGroup(): boolean {
     const { configuration, state } = this.#replica.status();
+    // The configuration number is 0 until the node has found or created its group.
     return configuration === 0 && state !== 'stopped';
   }
 

@@ -17,8 +17,10 @@ export function warnOfIgnoredOptions(
     if (Object.keys(options.clients ?? {}).length > 0)
       warn('clients', `${reason}, because it has no client address`);
   }
+  // A machine with `execute` is a plain state machine, not a definition from `defineMachine`.
   if (options.checks !== undefined && hasMethod(options.machine, 'execute'))
     warn('checks', 'it applies only to a definition from defineMachine');
+  // An option with an `open` method is a custom listener or transport.
   const hasDefaultListener = network.clients !== undefined && !hasMethod(options.clients, 'open');
   if (
     options.allowPlaintext === true &&

@@ -25,6 +25,7 @@ function locationOf(dataDir: string, { location = unknownLocation }: Factory<Log
 function readLocation(dataDir: string): string | undefined {
   if (existsSync(locationFileOf(dataDir)))
     return readFileSync(locationFileOf(dataDir), 'utf8').trimEnd();
+  // Nothing is recorded, so check for a log in the default location by its `identity` file.
   return existsSync(join(dataDir, defaultLocation, 'identity')) ? defaultLocation : undefined;
 }
 

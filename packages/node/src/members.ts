@@ -47,8 +47,8 @@ export interface MembersChangeResult {
   readonly configuration: number;
   /**
    * The members that have not caught up, usually because they are down. Keep any removed nodes
-   * running until every member in this list has caught up. A change that removes a member waits, up
-   * to its timeout, for all members to catch up.
+   * running until these members have caught up. A change that removes a member first waits, up to
+   * its timeout, for this list to become empty.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -159,8 +159,8 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
  * True if another change probably caused `error`, so that a retry may succeed. The other change may
  * be one that has just timed out, which the leader drops shortly afterwards.
  *
- * The `from-member` rule fails if this node is not a member. Yet the group has just allowed the
- * node's read barrier, which usually means that another change is adding or renewing the node.
+ * `from-member` means that this node is not a member. It is included because a non-member whose
+ * `barrier` call succeeds is usually being added or renewed by another change.
  */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&
@@ -197,11 +197,11 @@ async function applyEdit(
   edit: MembersEdit,
   options: ChangeCallOptions,
 ): Promise<MembersChangeResult> {
-  const { add: requested = [], ...others } = edit;
-  const isOnlyAdding = requested.length > 0 && Object.values(others).flat().length === 0;
-  const findNotYetAdded = (): typeof requested => {
+  const { add: additions = [], ...others } = edit;
+  const isOnlyAdding = additions.length > 0 && Object.values(others).flat().length === 0;
+  const findNotYetAdded = (): typeof additions => {
     const kept = replica.status().members.filter(({ id }) => !edit.remove?.includes(id));
-    return requested.filter(({ addresses, id, role }) => {
+    return additions.filter(({ addresses, id, role }) => {
       const member = kept.find((other) => other.id === id);
       return !member || member.role !== role || !haveSameAddresses(member.addresses, addresses);
     });

@@ -36,10 +36,10 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = ownMember?.addresses ?? {};
   const hasSeparateClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
-  const given = resolveTls(options);
+  const givenTls = resolveTls(options);
   // With `users`, a password can take the place of a client certificate.
-  const hasPasswords = options.users !== undefined && isRecord(given);
-  const tls = hasPasswords ? { requiresClientCertificate: false, ...given } : given;
+  const hasPasswords = options.users !== undefined && isRecord(givenTls);
+  const tls = hasPasswords ? { requiresClientCertificate: false, ...givenTls } : givenTls;
   const tlsControls: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;

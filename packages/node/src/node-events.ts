@@ -9,7 +9,7 @@ import { callListener } from '@rsl/core/internal';
 import type { NodeEvents } from './api.ts';
 
 type EventName = keyof NodeEvents;
-/** `once` registers a wrapper, whose `listener` is the function that the user passed. */
+/** `EventEmitter.once` wraps the user's function, and stores it in the wrapper's `listener`. */
 type Listener = Parameters<EventEmitter['on']>[1] & { readonly listener?: object };
 
 interface Condition {
@@ -53,8 +53,8 @@ export class NodeEventEmitter extends EventEmitter {
 
   /**
    * Subscribes to the replica's `error` and `stopped` events only while the node has a listener for
-   * them. A failed replica ends the process if neither event has a listener, and a permanent
-   * subscription would prevent that.
+   * them. A failure that nobody listens for must end the process, and the replica would mistake a
+   * permanent subscription for a user's listener.
    */
   #updateShutdownSubscriptions(): this {
     for (const event of ['error', 'stopped'] as const) {

@@ -117,7 +117,7 @@ export interface ResolvedMachine {
 }
 
 export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
-  // A state machine may be iterable, so `hasMethod`, which rules out iterables, cannot be used.
+  // Do not use `hasMethod` here: it returns false for iterables, and a state machine may be one.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
   if (!hasMethod(machine, 'create')) {

@@ -35,7 +35,7 @@ export interface AddressHistory extends OwnAddress {
   readonly former: readonly string[];
 }
 
-/** True if the listed address should replace the stored one. False if it is merely outdated. */
+/** True if the listed address is a deliberate change that should replace the stored address. */
 function isCorrection(
   { listed, listen }: OwnAddress,
   stored: Addresses,
@@ -145,6 +145,7 @@ export class OwnAddressUpdater {
       if (chosen !== undefined) await this.#move(stored, chosen);
     }
     this.#writeHistory();
+    // Before warning of a mismatch, catch up on changes that were made while this node was down.
     if (this.#listedDiffersFromStored) await learnConfiguration(this.#replica);
     const current = this.#member?.addresses;
     if (current === undefined || !this.#listedDiffersFromStored || this.#replica.ended.aborted)

@@ -26,8 +26,8 @@ import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
 /**
- * A node's replica. Its command type is exact only for a machine from `defineMachine`. The node
- * forwards commands without reading them, so byte-level state machines work too.
+ * A node's replica, typed as if its machine came from `defineMachine`. Byte-level state machines
+ * work too, because the node forwards commands without reading them.
  */
 export type NodeReplica = Replica<Invocation, unknown>;
 

@@ -44,7 +44,10 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const retired = new Promise<void>((resolve) => {
     onRetired = resolve;
   });
-  const changes = configChange({ renewsLostStores: options.renewsLostStores ?? true, onRetired });
+  const changeLayer = configChange({
+    renewsLostStores: options.renewsLostStores ?? true,
+    onRetired,
+  });
   if (dataDir !== undefined)
     await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   const replica = await startReplica<Invocation, unknown>({
@@ -55,7 +58,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     stateMachine,
     log,
     transport: network.transport,
-    layers: [snapshots, changes],
+    layers: [snapshots, changeLayer],
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
     reporter.write(error);
@@ -64,7 +67,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   reporter.watch(replica);
   const tls = controlTls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
-  const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
+  const parts = { replica, instance, snapshots, configChange: changeLayer, tls, users, logger };
   const node = new RunningNode(parts);
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && ownMember !== undefined && members.length === 1;
@@ -77,7 +80,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   finder.start();
-  new OwnAddressUpdater(replica, changes, { members, listen, dataDir, logger }).start();
+  new OwnAddressUpdater(replica, changeLayer, { members, listen, dataDir, logger }).start();
   return node;
 }
 

@@ -16,8 +16,8 @@ const silenceMsMax = 30_000;
  * The helper's source code. The helper exits with SIGKILL, because a normal exit would wait for
  * pending lookups.
  *
- * A limit on processes or memory can keep the helper's thread pool from starting. The helper
- * therefore runs one task on the pool (`randomBytes`), then reports success with an empty `Answer`.
+ * A limit on processes or memory can keep the helper's thread pool from starting. The last line
+ * tests the pool with `randomBytes`, then signals readiness with an `Answer` whose key is empty.
  */
 const helperScript = `
 const dns = require('node:dns');

@@ -31,8 +31,8 @@ export function validatePeeringSettings(settings: PeeringSettings): void {
 
 /**
  * Validates the options listed in `ranges` and applies their defaults. Throws RSL_INVALID_OPTION
- * for a value out of range, or for a name that is in neither `ranges` nor `otherNames`. `prefix` is
- * put before an option's name in the error, as in `clients.`.
+ * for a value out of range, or for a name that is in neither `ranges` nor `otherNames`. For nested
+ * options, `prefix` (such as `'clients.'`) precedes the option's name in the error.
  */
 export function parseNumericOptions<Name extends string>(
   ranges: Readonly<Record<Name, OptionRange>>,

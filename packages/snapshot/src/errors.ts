@@ -23,6 +23,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
 export const toError = (cause: unknown): Error =>
   cause instanceof Error ? cause : new Error(String(cause));
 
-/** Returns the error's code. Responses to another thread carry the code instead of the error. */
+/** Returns the code of an `RslError`, or RSL_INTERNAL for any other value. */
 export const errorCodeOf = (cause: unknown): string =>
   cause instanceof RslError ? cause.code : 'RSL_INTERNAL';

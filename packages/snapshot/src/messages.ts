@@ -53,8 +53,10 @@ export interface DigestsMessage {
 /** A message between replicas. */
 export type SnapshotMessage =
   /**
-   * Asks for a snapshot at or after `neededSlot`. The sender will load it ('state') or only keep it
-   * on disk ('store'). For 'state', a receiver that has no such snapshot saves one.
+   * Asks for a snapshot at or after `neededSlot`. `purpose` says what the sender will do with it:
+   *
+   * - 'state': load it. A receiver that has no such snapshot saves one.
+   * - 'store': only keep it on disk.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
   /** The sender's snapshots, newest first. `isLeader` lets the receiver prefer a follower. */
@@ -143,7 +145,7 @@ export type SnapshotRequest =
   | { readonly kind: 'verify-newest' }
   /** Reports that states differ between members. Sent again if the details change. No response. */
   | ({ readonly kind: 'diverged' } & StateDifference)
-  /** The verdict is still `unknown`, and no more digests are expected. No response. */
+  /** The `DivergenceVerdict` is still `unknown`, and no more digests are expected. No response. */
   | { readonly kind: 'verdict-overdue' }
   /** No member's state is known to differ from this replica's any more. No response. */
   | { readonly kind: 'divergence-ended' }
@@ -179,8 +181,8 @@ export type SnapshotResponse =
    */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
   /**
-   * A `saveNow` call has succeeded. Used to divide disk space between the log and the snapshots, so
-   * it is sent only if they may share a volume.
+   * A `saveNow` call has succeeded, so a full log may use a little more disk space. Sent only if
+   * the log and the snapshots may share a volume.
    */
   | { readonly kind: 'saved-on-request' }
   /** A save or a copy failed for lack of space. */

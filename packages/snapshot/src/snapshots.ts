@@ -93,7 +93,10 @@ export function snapshots(allOptions: SnapshotsOptions): Snapshots {
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
-/** With `followersOnly`, the leader downloads snapshots as often as it would have saved them. */
+/**
+ * With `followersOnly`, the leader downloads its followers' snapshots instead of saving its own.
+ * Returns options that make it download as often as it would have saved.
+ */
 const leaderDownloadOptions = ({
   everyBytes,
   everySlots,
@@ -112,7 +115,9 @@ class SnapshotsImpl implements Snapshots {
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
   readonly truncatesLog = true;
+  /** The part of the layer that runs on the protocol's thread. */
   readonly engine: Factory<EngineLayer>;
+  /** The part that runs on the state machine's thread. */
   readonly application: Factory<ApplicationLayer>;
   readonly #store: Factory<SnapshotStore>;
   readonly #options: SaveOptions;

@@ -84,6 +84,7 @@ function tryLink(from: string, to: string): boolean {
     return true;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
+    // ENOENT: the winner has already deleted our socket, in `removeStaleLocks`.
     if (code === 'EEXIST' || code === 'ENOENT') return false;
     throw error;
   }
@@ -163,6 +164,7 @@ function socketPath(directory: string, fd: number, name: string): string {
   return path.join(`/proc/self/fd/${fd}`, name);
 }
 
+/** Deletes every `lock.<n>` below `ownNumber`, and every temporary socket name. */
 function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
     const number = Number(lockPattern.exec(name)?.[1] ?? ownNumber);

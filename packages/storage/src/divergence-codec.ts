@@ -27,6 +27,7 @@ export function decodeDivergence(bytes: Uint8Array): DivergenceRecord | undefine
   if (bytes.length !== valueBytes) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const [after, slot, of] = [getUint53(view, 0), getUint53(view, 8), subjects[view.getUint8(16)]];
+  // `getUint53` returns -1 for a value that is not a safe integer.
   if (after < 0 || slot < 0 || of === undefined) return undefined;
   return { kind: 'divergence', difference: { after, slot, of } };
 }

@@ -49,7 +49,10 @@ function birthTimesDiffer(a: bigint, b: bigint): boolean {
   return isRounded ? differ(a / nsPerMs, b / nsPerMs) : differ(a, b);
 }
 
-/** Warns that the `moved` option is set although the log's files are the originals. */
+/**
+ * Warns that the `moved` option is set although the log's files are the originals. The option
+ * allows a replica to vote with files that look like a copy.
+ */
 export function warnNotMoved(logger: Logger, path: string): void {
   logger.warn(
     { event: 'ignored-option', option: 'moved', path },

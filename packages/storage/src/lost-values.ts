@@ -51,7 +51,7 @@ export class LostValues {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
-      // If the decided value is lost, the slot's highest vote may be an intact one.
+      // A slot that lost its decided value is damaged even if its highest vote is intact.
       const { lostBallot, intactBallot, isDecidedLost } = state;
       const ballot =
         isDecidedLost && intactBallot ? maxBallot(lostBallot, intactBallot) : lostBallot;

@@ -152,6 +152,7 @@ export class SlotIndex {
     const entriesBefore = i - this.#start;
     const entriesAfter = this.#end - i;
     const missingSlots = entriesAfter === 0 ? 1 : (this.#slots[i] as number) - slot;
+    // Reserve at most as many entries as are shifted, so that one resize makes enough room.
     const count = Math.max(1, Math.min(missingSlots, entriesAfter, this.size - this.#vacantCount));
     if (this.#end + count > this.#slots.length) this.#resize();
     const gap = this.#start + entriesBefore;

@@ -11,7 +11,7 @@ import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto'
 import { FrameError } from '@rsl/core';
 
 export interface RdmaHello {
-  /** The sender has `credits` receive buffers of `slotBytes` bytes each. */
+  /** The sender has `credits` receive buffers of `slotBytes` each (unrelated to Paxos slots). */
   readonly credits: number;
   readonly slotBytes: number;
   readonly security: SecurityMode;

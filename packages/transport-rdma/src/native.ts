@@ -8,8 +8,8 @@ export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
   /**
-   * The memory of all slots. A message's slot is reused after the event callback returns, unless
-   * the callback sets the event's kind to `retained`.
+   * The memory of all slots. A message's slot is reused after the event callback returns. To keep
+   * the slot, the callback overwrites the kind in `events` with `eventKinds.retained`.
    */
   readonly slab: ArrayBuffer;
   readonly port: number;
@@ -20,6 +20,7 @@ export interface NativeNetwork {
   start(lane: number, credits: number, slotBytes: number): void;
   /** Returns how many bytes were accepted. If not all were, a `writable` event follows later. */
   send(lane: number, bytes: Uint8Array, offset: number): number;
+  /** Ends our side of the stream, whereas `closeLane` closes the lane immediately. */
   end(lane: number): void;
   /** Frees the slot of a retained message, given its offset in `slab`. */
   release(lane: number, offset: number): void;
@@ -41,6 +42,7 @@ export interface NativeNetworkOptions {
   readonly slotBytes: number;
   readonly credits: number;
   readonly lanesMax: number;
+  /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. */
   readonly ackTimeout: number;
   readonly retries: number;
   readonly spinMicroseconds: number;

@@ -145,6 +145,7 @@ export class RdmaListener implements PeerListener {
    */
   #keepLanesFree(): void {
     if (this.#deps.settings.numericOptions.lanesMax - this.lanes.openCount >= lanesPerPeer) return;
+    // `evict(n)` closes one connection, but only if there are more than `n` to choose from.
     if (!this.#handshakes.evict(lanesPerPeer)) this.#handler.evict(lanesPerPeer);
   }
 

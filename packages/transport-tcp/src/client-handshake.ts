@@ -47,7 +47,7 @@ export function describeClientRefusal(reason: ClientRefusalReason): DialFailure 
 
 const magic = Buffer.from('RSLC');
 const version = 1;
-const lineBreak = 0x0a0d;
+const lineBreak = 0x0a0d; // CR LF, as a little-endian u16.
 const crcOffset = 12;
 
 export function encodeClientHello({ frameBytesMax, refusal }: ClientHello): Uint8Array {

@@ -112,7 +112,7 @@ export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSe
   );
 }
 
-function validateSettings<Numbers extends ConnectorSettings>(numbers: Numbers): Numbers {
+function validateSettings<Settings extends ConnectorSettings>(numbers: Settings): Settings {
   const settings: ConnectorSettings = numbers;
   validateNotGreater(settings, 'pingIntervalMs', 'deadAfterMs');
   const { frameBytesMax, sendQueueBytesMax } = settings;

@@ -97,6 +97,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     this.#isClosed = true;
   }
 
+  /** Connects to `target`, which is `address` or its replacement from the `resolve` hook. */
   #connect(target: HostPort, { address, group, security: { tls } }: DialTarget): void {
     if (this.#isClosed) return;
     this.dialPhase = 'connecting';

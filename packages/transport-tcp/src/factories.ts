@@ -1,4 +1,8 @@
-/** The factories for the transport, the client listener and the client connector. */
+/**
+ * The factories for the transport, the client listener and the client connector. A factory's
+ * `remote` field describes how to recreate it on a worker thread. Its `coreUrl` field lets
+ * @rsl/core detect a factory that uses another installed copy of @rsl/core.
+ */
 import type {
   ClientConnector,
   ClientListener,
@@ -53,8 +57,8 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 /** The client's end of its connections, returned by {@link tcpConnector}. */
 export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
   /**
-   * True if the connector uses TLS. Without TLS, true only if `address` is a loopback address and
-   * no `resolve` option can redirect it.
+   * True if the connector uses TLS, or if `address` is a loopback address and no `resolve` option
+   * can redirect it.
    */
   isConfidential(address: string): boolean;
 }

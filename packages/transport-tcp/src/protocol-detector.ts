@@ -60,12 +60,12 @@ function detectProtocol(bytes: Buffer): Protocol | undefined {
 }
 
 /**
- * Holds streams until their protocol is known: at most `streamsMax` streams, with up to 15 bytes
- * each, for at most `handshakeTimeoutMs`.
+ * Holds up to `streamsMax` streams until their protocol is known, each for at most
+ * `handshakeTimeoutMs`. A waiting stream buffers less than `clientHelloBytes`.
  *
- * At the limit, the host with the most streams loses its oldest stream. Closing the newest stream
- * instead would let idle connections lock peers out. A peer sends its first bytes immediately, so
- * its stream does not stay here long.
+ * At `streamsMax`, the host with the most streams loses its oldest stream. Closing the newest
+ * stream instead would let idle connections lock peers out. A peer sends its first bytes
+ * immediately, so its stream does not stay here long.
  */
 export class ProtocolDetector {
   readonly #context: HandshakeContext;

@@ -69,6 +69,7 @@ export class SecurityOptions implements SecuritySource {
     reloadTls: (changes) => this.#reload(changes),
     tlsStatus: () => this.#tls && statusOf(this.#tls.settings),
   };
+  /** Whether the options are for a member or a client. */
   readonly #user: TlsUser;
   readonly #resolver: AddressResolver | undefined;
   readonly #subscribers = new Set<WorkerMethods>();
@@ -218,7 +219,8 @@ export function remoteSecurity(spec: SecuritySpec | undefined): SecuritySource {
           tls: tls && new TlsContext(tls, authorize, environment),
           resolve: hasResolver ? (address) => owner.call('resolve', address) : undefined,
           close() {
-            owner.call('detach', undefined).catch(() => {}); // The owner does not answer.
+            // The owner closes the channel without replying, so ignore the failure of this call.
+            owner.call('detach', undefined).catch(() => {});
             owner.close();
           },
         }),

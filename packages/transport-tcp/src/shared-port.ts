@@ -36,7 +36,7 @@ const word = {
   addressBytes: 3,
   /** The length of the name of the listener's group, or 0 while there is no listener. */
   groupBytes: 4,
-  /** The number of client connections that have not logged in, and so may be evicted. */
+  /** The number of client connections that have not logged in, and may be closed to make room. */
   evictable: 5,
 } as const;
 const headerBytes = 24;
@@ -205,6 +205,7 @@ export class SharedPortRoute implements ClientRoute {
     }
     const { streams } = this.#relay;
     if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
+    // Protect the socket from being closed if file descriptors run short.
     descriptorBudget.admit(stream);
     streams.forward(port.nextId(), stream, remote, client);
     return undefined;

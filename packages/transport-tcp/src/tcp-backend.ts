@@ -98,14 +98,14 @@ function createPeerListener(
 export function startHandshake<Hello>(
   pending: PendingHandshakes<Hello>,
   { stream, remote, waitedMs }: Inbound,
-  reads?: { readonly bytesMax: number; onRead(): void },
+  readOptions?: { readonly bytesMax: number; onRead(): void },
 ): Connection<Hello> {
   const connection = pending.admit(stream, remote, waitedMs);
   const onBytes = (bytes: Uint8Array): void => {
     connection.receive(bytes);
-    reads?.onRead();
+    readOptions?.onRead();
   };
-  readBytes(stream, onBytes, reads?.bytesMax);
+  readBytes(stream, onBytes, readOptions?.bytesMax);
   return connection;
 }
 

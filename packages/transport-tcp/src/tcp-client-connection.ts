@@ -50,6 +50,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #frameBytesMax: number;
   #isAwaitingLogin = false;
 
+  /** `checked` is what a TLS listener has established about an inbound client. */
   constructor(remote: string, owner: ClientConnectionOwner, checked?: CheckedClient) {
     this.remote = remote;
     this.identity = checked?.identity;
@@ -77,6 +78,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
   }
 
+  /** Accepts a large frame, or throws if the client has yet to log in. */
   #checkLargeFrame(): true {
     if (this.#isAwaitingLogin) throw new FrameError('a client sent a large frame before its login');
     return true;

@@ -39,7 +39,10 @@ type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
-  /** Receives the number of connections that the listener could close to make room for new ones. */
+  /**
+   * Receives the number of connections that have not logged in, and so may be evicted. Includes
+   * those that were evicted but are still closing.
+   */
   onEvictable?(count: number): void;
   tick(): void;
   /** Closes the source. `connectionsClosed` resolves once the listener has no connections left. */
@@ -136,7 +139,7 @@ export class TcpClientListener
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
       },
     });
-    // If file descriptors run short, this socket may be evicted, but only while it awaits a login.
+    // Once the client has logged in, protect its socket from eviction when descriptors run short.
     descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;

@@ -91,10 +91,10 @@ class BaselineClient {
 
   /**
    * Records the latency of each entry that is now fully acknowledged, and returns the number of
-   * such entries. `acknowledgedEntries` is a running total, and may be fractional.
+   * such entries. `fractionalAckedCount` is a running total that includes any partial entry.
    */
-  #completeEntries(acknowledgedEntries: number): number {
-    const ackedCount = Math.floor(acknowledgedEntries);
+  #completeEntries(fractionalAckedCount: number): number {
+    const ackedCount = Math.floor(fractionalAckedCount);
     const previousCount = this.#completedCount;
     const nowMs = performance.now();
     for (let [first] = this.#pending; first !== undefined && this.#completedCount < ackedCount; ) {

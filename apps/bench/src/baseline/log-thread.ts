@@ -19,6 +19,7 @@ const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {
   readonly file: string;
+  /** Whether each write waits until it is durable (O_DSYNC). */
   readonly isSynced: boolean;
 }
 

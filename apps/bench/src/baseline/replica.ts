@@ -74,8 +74,8 @@ class BaselineReplica {
     });
   }
 
-  #onDurable(bytes: number): void {
-    this.#durableBytes[0] = (this.#durableBytes[0] ?? 0) + bytes;
+  #onDurable(addedBytes: number): void {
+    this.#durableBytes[0] = (this.#durableBytes[0] ?? 0) + addedBytes;
     this.#acknowledgeMajority();
   }
 

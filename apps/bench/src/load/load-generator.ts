@@ -145,6 +145,7 @@ export class LoadGenerator {
       this.#isRefillScheduled = true;
       queueMicrotask(() => this.#refill());
     };
+    // Handles the result of command `i`, which is the range [start, end) of `bytes`.
     const resultRange = (i: number, bytes: Uint8Array, start: number, end: number): void => {
       if (isTraced) this.#stats.recordSampledCommand(this.#commands.sampledIdAt(from + i), startMs);
       const isExpected = this.#commands.isExpectedResult(from + i, bytes, start, end);

@@ -26,7 +26,7 @@ const stats = new LoadStats();
 const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let generators: readonly LoadGenerator[] = [];
-/** The keys that each client uses. Empty unless the benchmark targets `rsl-server` (`--group`). */
+/** The keys that each client uses. Empty unless the load goes to a running `rsl-server` group. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
 let startSending = (): void => {};

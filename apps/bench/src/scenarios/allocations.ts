@@ -19,7 +19,7 @@ interface Options {
 }
 
 const warmUpMs = 3_000;
-/** The most that the client and the three replicas together may allocate per command. */
+/** The bytes that the client and the three replicas together may allocate per command. */
 const bytesMax = 60;
 
 /** Adds the first byte of each command to a sum. A command's result is its first four bytes. */

@@ -23,7 +23,7 @@ interface Options {
 const entriesPerFill = 1_000;
 const warmUpMs = 500;
 /** How long to measure without a save, as a baseline for the stalls during the save. */
-const quietMs = 1_000;
+const baselineMs = 1_000;
 const openingBalance = 1_000;
 const callOptions = { timeoutMs: 120_000 };
 
@@ -153,7 +153,7 @@ async function saveUnderLoad(folder: string, entries: number, inFlight: number) 
       };
     };
     await sleep(warmUpMs);
-    const quiet = await measurePhase(() => sleep(quietMs));
+    const quiet = await measurePhase(() => sleep(baselineMs));
     const { result, ...saving } = await measurePhase(() => layer.saveNow());
     await stop();
     return { quiet, saving, snapshotBytes: result.meta.bytes, ...counts };

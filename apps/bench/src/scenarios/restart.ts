@@ -77,7 +77,7 @@ async function start(group: Group, id: number): Promise<void> {
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
-    // Retain few slots that a snapshot already covers, because no replica lags for long here.
+    // Keep little of the log before each snapshot, because no replica lags for long here.
     layers: [snapshots({ store, everySlots: 0, everyBytes, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },

@@ -8,7 +8,10 @@ import { standardWorkloads } from './targets/targets.ts';
 export type RunScenario = (scenario: () => Promise<Verdict>) => Promise<void>;
 
 interface Scenario {
-  /** Receives the parsed options and the positional arguments, if the command takes any. */
+  /**
+   * Receives the parsed options and any positional arguments. `never` lets each scenario declare
+   * its own type of options.
+   */
   run(options: never, names: string[]): Promise<Verdict>;
 }
 

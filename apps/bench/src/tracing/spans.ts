@@ -76,8 +76,8 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // Command IDs are not unique, so use the slot that was processed while this command was
-    // pending.
+    // A command ID can occur in several slots. Keep the slot whose times are in ascending order,
+    // which means that it was processed while this command was pending.
     const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),

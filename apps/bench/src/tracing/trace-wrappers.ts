@@ -9,7 +9,7 @@ const paxosChannel = 0;
 const [phase2aKind, phase2bKind] = [3, 4];
 /** The offset of the last voted slot in a 2b: after the frame header (32) and the ballot (10). */
 const votedThroughOffset = 32 + 10;
-/** In a 2a, the ballot is followed by the 8-byte `base` field and then by the proposed slot. */
+/** A 2a also starts with the header and ballot. Its slot follows one more 8-byte field. */
 const proposedSlotOffset = votedThroughOffset + 8;
 
 /** Records when each vote is appended and when it becomes durable. */

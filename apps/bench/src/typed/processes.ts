@@ -20,7 +20,8 @@ function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<
   const { dataDir, id, members, workload } = setup;
   const { isolation, store } = workload;
   const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  // Disable the development checks of `defineMachine`, whose overhead would distort the results.
+  // A machine with `create` comes from `defineMachine`. Disable its development checks, whose
+  // overhead would distort the results.
   const checks = 'create' in machine && { checks: false };
   return startNode({ machine, id, members, dataDir, isolation, log, ...checks });
 }

@@ -64,10 +64,10 @@ class Groups {
   /** The number of commands that the raw-bytes group has acknowledged. */
   #rawCommandCount = 0;
 
-  constructor(bytes: readonly ProcessSetup[], typed: readonly ProcessSetup[]) {
-    this.#bytesNodes = bytes.map((setup) => new ChildRpc('bytes-node', { setup }));
-    this.#typedNodes = typed.map((setup) => new ChildRpc('typed-node', { setup }));
-    this.#client = new ChildRpc('typed-client', { setup: typed[0] as ProcessSetup });
+  constructor(bytesSetups: readonly ProcessSetup[], typedSetups: readonly ProcessSetup[]) {
+    this.#bytesNodes = bytesSetups.map((setup) => new ChildRpc('bytes-node', { setup }));
+    this.#typedNodes = typedSetups.map((setup) => new ChildRpc('typed-node', { setup }));
+    this.#client = new ChildRpc('typed-client', { setup: typedSetups[0] as ProcessSetup });
   }
 
   /** Runs each load for `ms`. */

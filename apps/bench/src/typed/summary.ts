@@ -10,7 +10,9 @@ import {
 import type { Verdict } from '../verdict.ts';
 import type { Measurement, Workload } from '../workload.ts';
 
-/** `bytes` (raw commands) and `typed` run on the leader. The other loads run on a client. */
+/**
+ * The leader generates the loads `bytes` (raw commands) and `typed`. A client generates the rest.
+ */
 export const loadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
 export type LoadName = (typeof loadNames)[number];
 export type ByLoad<T> = Readonly<Record<LoadName, T>>;

@@ -40,7 +40,7 @@ async function replayLog(
 ): Promise<void> {
   const log = await withProgress(() => reader.openDecidedLog({ onProgress: showLogProgress }));
   const snapshots = join(data, 'snapshots');
-  const stateMachine = new KeyValueMachine(0);
+  const stateMachine = new KeyValueMachine(/* queryReplyBytesMax */ 0);
   const { baseSnapshot, saved, slot, timeMs } = await withProgress(() =>
     replay({
       log,

@@ -7,7 +7,7 @@ import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { claimCommand } from '../state-commands/blocking.ts';
 
 /** How long a claim can delay other clients. Kept short, as its client may have disconnected. */
-const holdMs = 50;
+const delayMsMax = 50;
 /** The maximum number of claims. Beyond this limit, the claim that was added first is evicted. */
 const claimsMax = 4_096;
 const keyBytesMax = 1_024;
@@ -43,12 +43,12 @@ export class Claims {
 
   /**
    * Whether a client blocked since `sinceSlot` must yield to a client that has waited longer and
-   * claimed the key. If so, schedules that claim to expire within `holdMs`.
+   * claimed the key. If so, schedules that claim to expire within `delayMsMax`.
    */
   mustYield(key: string, sinceSlot: number): boolean {
     const claim = this.#byKey.get(key);
     if (claim === undefined || sinceSlot <= claim.sinceSlot) return false;
-    claim.timer ??= setTimeout(() => this.delete(key), holdMs).unref();
+    claim.timer ??= setTimeout(() => this.delete(key), delayMsMax).unref();
     return true;
   }
 }

@@ -21,7 +21,7 @@ export interface Waiter {
   readonly request: BlockingRequest;
   /** The last executed slot when the wait began. It orders the waiters of different servers. */
   readonly sinceSlot: number;
-  /** True while waiting for an item. False while the waiter has a call to the replica in flight. */
+  /** True while waiting for an item. False while an attempt, read barrier or reply is pending. */
   readonly isWaiting: boolean;
   /** How many times another client got an item while this waiter was first in the key's queue. */
   losses: number;
@@ -82,6 +82,7 @@ export class Waiters implements KeyObserver {
   isContended(request: BlockingRequest): boolean {
     for (const key of request.keys) {
       const waitersAhead = (this.#queues.get(key)?.size ?? 0) + Number(this.#claims.has(key));
+      // If this key has an item to spare, the attempt takes it and never reaches the later keys.
       if (this.#itemCount(request, key) > waitersAhead) return false;
       if (waitersAhead > 0) return true;
     }
@@ -115,6 +116,7 @@ export class Waiters implements KeyObserver {
     this.#claims.add(key, sinceSlot);
   }
 
+  /** Called when a snapshot has replaced all keys. */
   onLoaded(): void {
     for (const key of this.#queues.keys()) this.onChanged(key);
   }

@@ -53,9 +53,9 @@ export class BundleBudget {
    * charged for the cost of estimating it.
    */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Charge for the replies of scripts that have run since the last check. Charging late can
-    // overshoot `replyBytesMax`, but the step limit caps the excess at 13 MB, which still fits in
-    // the bundle's result.
+    // Charge for the replies of scripts that have run since the last check. Those replies may
+    // already exceed `replyBytesMax`, but a script's step limit bounds the excess to 13 MB, and the
+    // bundle's result has room for that.
     this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
     keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);

@@ -21,7 +21,7 @@ const unknownVersion = 65_536;
 /** Consumes the next command and returns its version. */
 function versionOfNextCommand(cursor: Cursor, isInTransaction: boolean): number {
   const outerEnd = cursor.end;
-  const id = enterCommand(cursor);
+  const id = enterCommand(cursor); // Moves `cursor.end` to the end of this command.
   const { end } = cursor;
   let version = 1;
   if (id === execCommandId && !isInTransaction) {

@@ -28,8 +28,8 @@ export const isFastById = hasFlagById('fast').map(
 const scratchArgs = new Args();
 
 /**
- * Returns false if the command's estimate is zero steps in every state, as for a SET without
- * options.
+ * Returns false if the command always takes zero steps. That holds for a SET without options, and
+ * for commands that cost nothing beyond their arguments (`estimate: 'arguments'`).
  */
 export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
@@ -63,8 +63,8 @@ export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, 
       const command = stateCommandById[enterCommand(cursor)];
       end = cursor.end;
       readArguments(cursor, scratchArgs);
-      const isActive = command !== undefined && command.version <= keyspace.groupVersion;
-      if (isActive && matchesArity(command, scratchArgs.count + 1)) {
+      const isInGroupVersion = command !== undefined && command.version <= keyspace.groupVersion;
+      if (isInGroupVersion && matchesArity(command, scratchArgs.count + 1)) {
         const stepsBefore = work.steps;
         estimateCommand(command, keyspace, scratchArgs, work);
         if (command.kind === 'write') work.writeSteps += work.steps - stepsBefore;

@@ -38,8 +38,8 @@ export class BundleExecutor {
   #index = 0; // The bundle's index in `#results`.
   #cheapStepsPerBundle = 0;
   /**
-   * True once the bundle is too costly for every replica to compute its replies. To detect
-   * divergence, replicas then compare a summary: the step count, and counters of the keyspace.
+   * Replicas compare replies to detect divergence. This flag is set once the bundle is too costly
+   * for that. They then compare a summary: the step count and the keyspace's counters.
    */
   #isSummarized = false;
   /**
@@ -47,7 +47,7 @@ export class BundleExecutor {
    * errors are not recorded for comparison.
    */
   #isSkippableRead = false;
-  #skipsCostCheckIfFast = false;
+  #fastCommandsSkipCostCheck = false;
   /** The steps left in the current transaction, counted separately for reads and writes. */
   readonly #stepsLeft = { reads: 0, writes: 0 };
 
@@ -79,7 +79,7 @@ export class BundleExecutor {
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
 
-  /** Executes a read-only bundle, starting at `cursor`. */
+  /** Executes all commands of a read-only bundle, starting at `cursor`. */
   executeQuery(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
     this.#begin(reply, undefined);
@@ -87,13 +87,13 @@ export class BundleExecutor {
   }
 
   /**
-   * Executes one read-only command. Commands with Redis's `fast` flag skip the cost check. The
-   * caller limits the size of `reply`.
+   * Executes only the next command of a read-only bundle. Commands with Redis's `fast` flag skip
+   * the cost check. The caller limits the size of `reply`.
    */
   executeRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, 0, 0);
     this.#begin(reply, undefined);
-    this.#skipsCostCheckIfFast = true;
+    this.#fastCommandsSkipCostCheck = true;
     this.#executeNext(cursor, false);
   }
 
@@ -102,7 +102,7 @@ export class BundleExecutor {
     this.#results = results;
     this.keyspace.scripts.unchargedReplyBytes = 0;
     this.#isSummarized = false;
-    this.#skipsCostCheckIfFast = false;
+    this.#fastCommandsSkipCostCheck = false;
   }
 
   /**
@@ -172,7 +172,7 @@ export class BundleExecutor {
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
     if (isInTransaction) this.#admitInTransaction(command);
-    else if (!this.#skipsCostCheckIfFast || isFastById[id] !== true) this.#admit(command);
+    else if (!this.#fastCommandsSkipCostCheck || isFastById[id] !== true) this.#admit(command);
     this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
     command.execute(keyspace, args, this.#reply);
@@ -197,6 +197,7 @@ export class BundleExecutor {
    * fail for lack of steps.
    */
   #admitInTransaction(command: StateCommand): void {
+    // 'arguments' means that the command's cost depends only on its arguments.
     if (command.estimate === 'arguments' && isFarFromLimit(this.keyspace, args)) return;
     const kind = command.kind === 'write' ? 'writes' : 'reads';
     const stepsLeft = Math.max(0, this.#stepsLeft[kind]);

@@ -7,7 +7,7 @@ export const execCommandId = 1; // The ID of Redis' EXEC command, which runs a t
 /** Narrows the cursor to the arguments of the next command, and returns the command's ID. */
 export function enterCommand(cursor: Cursor): number {
   const length = cursor.readVarint();
-  const start = cursor.skip(length);
+  const start = cursor.skip(length); // Throws if the command is truncated.
   cursor.offset = start;
   cursor.end = start + length;
   return cursor.readByte();

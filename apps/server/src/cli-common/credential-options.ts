@@ -20,9 +20,9 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
 
 /**
- * Adds the TLS and password options to `command` and its subcommands. Skips commands that do not
- * connect to a server, that is, whose `--client` is not a `ServerOption`. A command's action
- * receives `client` as a `ServerAddress`, which includes the credentials.
+ * Adds the TLS and password options to `command` and its subcommands, if they connect to a server.
+ * Such commands declare the server's address, `--client`, as a `ServerOption`. Before their action
+ * runs, the credentials are added to that address.
  */
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
@@ -59,8 +59,9 @@ export function toDialAddress({ host, port }: HostPort): HostPort {
 }
 
 /**
- * Returns the address to dial, with the TLS settings and password that `flags` specify. Throws
- * RSL_INVALID_OPTION if the flags are invalid or would expose the password.
+ * Returns the address to dial, with the TLS settings and password that `flags` specify. Ignores the
+ * TLS flags if `dialsTls` is false, as with `--tls-mode dial-plaintext`. Throws RSL_INVALID_OPTION
+ * if the flags are invalid or would expose the password.
  */
 export function withCredentials(
   listenAddress: HostPort,

@@ -22,7 +22,7 @@ export const printLine = (line: string): void => print(process.stdout, line);
 export const printJson = (value: unknown): void => printLine(JSON.stringify(value));
 export const printToStderr = (line: string): void => print(process.stderr, line);
 
-/** Prints warnings about files and discards all other messages. */
+/** Prints only warnings, each prefixed with its `file` field. */
 export const stderrLogger: Logger = {
   ...silentLogger,
   warn: ({ err, file }: { readonly err?: unknown; readonly file?: unknown }, message: string) => {

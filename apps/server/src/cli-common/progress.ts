@@ -38,7 +38,7 @@ export async function withProgress<T>(run: () => Promise<T>): Promise<T> {
     const percent = Math.floor(100 * progress);
     return `${label}  ${Format.BarFormat(progress, options)} ${percent}%  ${amount}${left}`;
   };
-  // With `linewrap`, cli-progress leaves the terminal's modes alone, so Ctrl-C needs no cleanup.
+  // `linewrap: true` leaves the terminal's line wrapping on, so Ctrl-C needs no cleanup.
   const options = { format, barsize: 16, clearOnComplete: true, linewrap: true, etaBuffer: 50 };
   bar = new SingleBar(options, Presets.shades_classic);
   try {

@@ -7,8 +7,8 @@ import { InvalidOptionError } from '@rsl/core';
 import { formatBytes } from './format.ts';
 
 /**
- * A user might pass these options the secret itself instead of a path. A password or key can look
- * like a path, so a failure to read the file is reported without the option's value.
+ * The options whose values are left out of read errors. A user might give the secret itself instead
+ * of a path, and a password or key cannot be told apart from a path.
  */
 const bareSecretOptions = new Set(['--password-file', '--shared-key-file']);
 

@@ -10,18 +10,18 @@ const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::
 /**
  * Returns the address that clients should use for the listen address `bound`. A wildcard host is
  * replaced by one of the following, in order of preference:
- * 1. This server's host in the `current` membership.
+ * 1. This server's host in `currentMembers`.
  * 2. This server's host in `--members`.
  * 3. The machine's host name.
  */
 export function toAdvertisedAddress(
   bound: string,
   { id, members }: StartSettings,
-  current: readonly PeerAddress[],
+  currentMembers: readonly PeerAddress[],
 ): string {
   const { host, port } = parseAddress(bound) as HostPort;
-  const own = [...current, ...members].filter((member) => member.id === id);
-  const usable = [host, ...own.map(peerHostOf)].find((name) => name && !isWildcard(name));
+  const entries = [...currentMembers, ...members].filter((member) => member.id === id);
+  const usable = [host, ...entries.map(peerHostOf)].find((name) => name && !isWildcard(name));
   return formatAddress({ host: usable ?? hostname(), port });
 }
 

@@ -38,8 +38,8 @@ async function fetchMembers(
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
     throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
-  // Omit this replica's own entry, which is outdated if `--listen` has changed. The node then uses
-  // `--listen` to update its address in the group's configuration.
+  // Omit this replica's own entry, which is outdated if `--listen` has changed. The replica then
+  // uses `--listen` to update its address in the group's configuration.
   return members.filter((peer) => peer.id !== id);
 }
 

@@ -6,7 +6,10 @@ import type { FileLogOptions } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import type { StartSettings } from './start-settings.ts';
 
-/** Returns the `log` option of `startNode`. */
+/**
+ * Returns the `log` option of `startNode`. `settings.log`, if set, is the path of a file on
+ * persistent memory.
+ */
 export function selectLog(settings: StartSettings): FileLogOptions | Factory<LogStore> {
   const { direct, log, logBytes: bytes, moved } = settings;
   return log === undefined ? { direct, moved } : nvmLog(log, { bytes, moved });

@@ -59,7 +59,7 @@ export const numberOptions = {
   logBytes: {
     flags: '--log-bytes <n>',
     min: 32 * MiB,
-    max: MiB * MiB,
+    max: MiB * MiB, // 1 TiB
     defaultValue: 256 * MiB,
     description: 'fixed size of a new persistent-memory log; must be a multiple of 4096',
   },

@@ -45,17 +45,17 @@ export interface CliActions
   resetTime(client: HostPort): Promise<void>;
 }
 
-type SlotLists = 'skipSlots' | 'unskipSlots';
+type SkipSettingNames = 'skipSlots' | 'unskipSlots';
 
 /** The options as commander parses them, before `resolveSettings`. */
-interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SlotLists> {
+interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SkipSettingNames> {
   readonly listen?: HostPort;
   readonly members?: readonly PeerAddress[];
   readonly skipSlot: readonly number[];
   readonly unskipSlot: readonly number[];
 }
 
-type JoinFlags = Omit<JoinSettings, SlotLists> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
+type JoinFlags = Omit<JoinSettings, SkipSettingNames> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {

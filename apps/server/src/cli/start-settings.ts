@@ -9,7 +9,7 @@ export type LogFormat = 'json' | 'pretty';
 export interface StartSettings extends SecuritySettings {
   readonly id: number;
   readonly group: string;
-  /** The initial members. Once the replica is in a group, only their addresses matter. */
+  /** The initial members. Once the replica is in a group, this list only supplies addresses. */
   readonly members: readonly PeerAddress[];
   /** The listen address for Redis clients. */
   readonly client: HostPort;

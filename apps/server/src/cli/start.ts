@@ -38,9 +38,9 @@ const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
 /**
- * How long to wait for a removed replica to stop by itself. A replica that is still running after
- * this time has been added back to the group. The server has already stopped serving clients, so it
- * exits with code 1 and must be restarted.
+ * How long to wait for a removed replica to stop by itself. If it keeps running, it has been added
+ * back to the group. By then the server has dropped its clients, so it exits with code 1 in order
+ * to be restarted.
  */
 const retireTimeoutMs = 15_000;
 

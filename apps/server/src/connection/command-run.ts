@@ -14,8 +14,8 @@ export class WatchedKeys {
   hasFailed = false;
 
   /**
-   * A conservative estimate of heap use. A key's string and map entry have about 80 bytes of
-   * overhead, but `bytes` counts only 16. The factor of 5 makes up for that, even for an empty key.
+   * A conservative estimate of heap use. `bytes` includes 16 bytes of overhead per key, but a
+   * string and its map entry have about five times that much.
    */
   get memoryBytes(): number {
     return 5 * this.bytes;

@@ -46,7 +46,7 @@ const serverFullMessage = 'ERR max number of clients reached';
  * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
  */
 const lingerPeriodsMax = 10;
-/** The bytes that each item counts towards a size limit, in addition to its length. */
+/** The bytes added to the length of each item when it is checked against a size limit. */
 const overheadBytes = { queuedCommand: 8, watchedKey: 16, topic: 64, argument: 16 } as const;
 
 /**
@@ -119,7 +119,7 @@ export class Connection implements ClientContext {
   #isClosed = false;
   readonly #account: BufferAccount;
   #lingerTimer: NodeJS.Timeout | undefined;
-  /** The value of `progress` in the previous call of `closeIfStalled`. */
+  /** The client's progress in reading or sending, as of the previous `closeIfStalled` call. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -469,7 +469,7 @@ export class Connection implements ClientContext {
         return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       case 'read':
         return this.#enqueueRead(command);
-      case 'pure':
+      case 'pure': // Needs no replicated state.
         if (command.name === 'unwatch') this.#watches = new WatchedKeys();
         return this.#reply((reply) => command.execute(this.server.machine.keyspace, args, reply));
       case 'connection':
@@ -617,6 +617,7 @@ export class Connection implements ClientContext {
   #enqueueAsync(command: AsyncCommand): void {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = new Args();
+    // `clear` also sets the buffer to which the ranges below refer.
     args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
     for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));

@@ -5,14 +5,14 @@ import { ReplyWriter } from '../resp/reply-writer.ts';
 import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** Encoded replies up to this size may be copied into `reply`, to avoid a separate chunk. */
+/** Replies up to this size may be copied into the current chunk instead of becoming a new one. */
 const copiedBytesMax = 2 * 1024;
 const chunkBytes = 64 * 1024;
 /** The estimated memory overhead of each chunk in the socket's write queue. */
 const chunkOverheadBytes = 256;
 
 export interface OutputCallbacks {
-  /** Called when a full or blocked buffer has become empty. */
+  /** Called when the buffer has become empty after `isFull` or `isBlocked` was true. */
   onDrained(this: void): void;
   onFlushed(this: void): void;
 }
@@ -131,6 +131,7 @@ export class OutputBuffer {
 
   flush(): void {
     this.#isFlushScheduled = false;
+    // Use the lower of the two limits of `isFull`, because either may have applied.
     const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();

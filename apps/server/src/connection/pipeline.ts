@@ -53,7 +53,7 @@ export class Pipeline implements ResultListener {
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #output: OutputBuffer;
-  readonly #share: WorkShare;
+  readonly #workShare: WorkShare;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
   #currentRun: CommandRun | undefined;
@@ -78,7 +78,7 @@ export class Pipeline implements ResultListener {
   /** True while waiting for the client to read its replies. Timeouts exclude this time. */
   #isWaitingForClient = false;
   #resumedAtMs = 0;
-  /** Whether this connection is included in `#share.busyCount`. */
+  /** Whether this connection is included in `#workShare.busyCount`. */
   #isBusy = false;
   /**
    * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
@@ -98,7 +98,7 @@ export class Pipeline implements ResultListener {
     this.#machine = machine;
     this.#limits = limits;
     this.#output = output;
-    this.#share = share;
+    this.#workShare = share;
     this.#callbacks = callbacks;
   }
 
@@ -117,13 +117,13 @@ export class Pipeline implements ResultListener {
 
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
-    // Even a small bundle keeps a whole buffer of Node's pool alive, so count one per run.
+    // A small bundle is a slice of a pooled Buffer, and keeps that whole Buffer alive.
     return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
   get hasCapacity(): boolean {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
-    const { fraction } = this.#share;
+    const { fraction } = this.#workShare;
     return (
       this.#blocking === undefined &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
@@ -210,7 +210,7 @@ export class Pipeline implements ResultListener {
    */
   #updateBusy(): void {
     const isBusy = !this.isIdle && !this.#isWaitingForClient && this.blocked === undefined;
-    this.#share.busyCount += Number(isBusy) - Number(this.#isBusy);
+    this.#workShare.busyCount += Number(isBusy) - Number(this.#isBusy);
     this.#isBusy = isBusy;
   }
 
@@ -252,6 +252,7 @@ export class Pipeline implements ResultListener {
     this.#finishRun();
   }
 
+  /** Called each time the blocking command starts to wait for an item. */
   onWaiting(): void {
     this.#updateBusy();
     this.#callbacks.onProgress();
@@ -305,7 +306,7 @@ export class Pipeline implements ResultListener {
 
   #fits(bundle: BundleWriter, version: RespVersion, length: number): boolean {
     const { bundleBytesMax, pendingBytesMax } = this.#limits;
-    const { fraction } = this.#share;
+    const { fraction } = this.#workShare;
     if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
     const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
     return bundle.version === version && bundle.length + length <= bytesMax;
@@ -396,6 +397,7 @@ export class Pipeline implements ResultListener {
     });
   }
 
+  /** `allowance` limits the work that reads may do in this turn of the event loop. */
   #executeReads(
     run: CommandRun & { kind: 'read' },
     allowance: ReadAllowance = readScheduler,

@@ -8,7 +8,7 @@ import { bytesPerStep } from '../state/work.ts';
 const stepsPerTurn = 100_000;
 /** The fixed cost of a read, in addition to the cost of visiting items and writing the reply. */
 const stepsPerRead = 2;
-/** A read that costs more steps than this may use only the first half of a turn's allowance. */
+/** A read that costs more than this may use only half of the allowance, leaving room for others. */
 const cheapStepsMax = 256;
 /** If queued reads block the event loop for longer than this, an equally long pause follows. */
 const longTurnMs = 20;

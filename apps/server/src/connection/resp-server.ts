@@ -41,7 +41,7 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
-/** The accept queue's length. Node's default is 511, and an overflow delays clients by seconds. */
+/** The accept queue's length. Raised from Node's 511, since overflows delay clients by seconds. */
 const backlog = 4_096;
 
 export class RespServer {
@@ -50,8 +50,8 @@ export class RespServer {
   /**
    * The connections that count towards `connectionsMax`. Every other connection is in a pool:
    * - `#guests`: clients that have not authenticated yet.
-   * - `#surplus`: clients beyond the limit, kept briefly in case they send an admin command.
-   * - `#operators`: clients beyond the limit that are administering the server.
+   * - `#surplus`: clients beyond the limit, kept briefly in case they turn out to be operators.
+   * - `#operators`: clients beyond the limit that logged in as an admin or sent an admin command.
    */
   readonly #admitted = new Set<Socket>();
   readonly #guests: GuestPool;

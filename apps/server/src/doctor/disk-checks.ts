@@ -90,7 +90,7 @@ export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly
     const freeBytes = bavail * bsize;
     const nextSnapshotBytes = directory === snapshotVolume ? snapshotBytes : 0;
     const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
-    // The log keeps its reserve free for elections, and needs as much again for commands.
+    // Count the reserve twice: once as the space kept free for elections, and once for commands.
     const neededBytes = 2 * logReserveBytes + nextSnapshotBytes;
     const advisedBytes = neededBytes + nextSnapshotBytes + logGrowthBytes;
     return gradeMeasurement(
@@ -115,8 +115,8 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
 }
 
 /**
- * Returns an existing directory on the same volume as `data/name`. Prefers `data`, or its nearest
- * existing ancestor, to the subdirectory.
+ * Returns an existing directory on the same volume as `data/name`. Names on the same volume as
+ * `data` all give the same directory, so that volume is checked only once.
  */
 function directoryOnVolumeOf(data: string, name: string): string {
   const [outer, inner] = [nearestDirectory(data), nearestDirectory(join(data, name))];

@@ -92,6 +92,7 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   if (!usesTls(settings)) return [skipped('TLS is off', 'to turn it on, run `rsl-server certs`')];
   const { group, id } = settings;
   const findings: Finding[] = [];
+  // `tlsAcceptor` logs an error for an unusable certificate. Turn each error into a finding.
   const error = (_: object, message: string): void =>
     void findings.push(fail(message, 'check --id, --group, --tls-cert and --tls-ca'));
   const logger = { ...silentLogger, error };
@@ -104,7 +105,7 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   return findings;
 }
 
-/** Warns if a certificate expires soon. `tlsAcceptor` reports unusable certificates as errors. */
+/** Warns if a certificate expires soon. */
 function gradeExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);

@@ -11,9 +11,7 @@ export const networkTimeoutMs = 3_000;
 interface ServerStatus extends ReplicaStatus {
   readonly server: {
     readonly clockMs: number;
-    /**
-     * The limit on open files (null if unlimited), and how many are reserved for non-client use.
-     */
+    /** `limit` is null if unlimited. `reserve` is the part of it that clients may not use. */
     readonly openFiles: { readonly limit: number | null; readonly reserve: number };
   };
 }
@@ -40,6 +38,7 @@ export interface RunningServers {
 
 export async function findRunningServers(settings: DoctorSettings): Promise<RunningServers> {
   const { client, id } = settings;
+  // `member` is the answer from the server at `--member`.
   const [local, member] = await Promise.all([
     queryServer(client, settings, id),
     queryServer(settings.member, settings),

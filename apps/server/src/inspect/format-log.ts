@@ -1,7 +1,8 @@
 /**
  * Formats the summary that `inspect log` prints after the records. A *store* is one replica's
  * durable state, and has a random ID. Its *position* is the number of its last write. Peers record
- * each store's position and start count, to detect if the store is replaced by an older copy.
+ * each store's position and how often it was started, so that they notice if an older copy replaces
+ * the store.
  */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';

@@ -55,6 +55,7 @@ export function encodeArguments(words: readonly string[]): Buffer {
 export function decodeCommand(bytes: Buffer, args: Args): string | undefined {
   let name: string | undefined;
   args.clear(bytes);
+  // Skip the 4-byte count.
   for (let end = 4; end < bytes.length; ) {
     const length = readLength(bytes, end);
     const start = checkRange(bytes, end + 4, length);

@@ -84,7 +84,7 @@ export function instrument(original: Uint8Array): Buffer {
   const parser = createRequire(import.meta.url)('wasmparser') as typeof WasmParser;
   const reader = new parser.BinaryReader();
   reader.setData(new Uint8Array(original).buffer, 0, original.length);
-  reader.read();
+  reader.read(); // The module header.
   const parts = [original.subarray(0, reader.position)];
   while (reader.position < original.length) {
     reader.read();
@@ -99,7 +99,7 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
   reader.fetchSectionRawData();
   reader.read();
   const body = reader.result as Uint8Array;
-  reader.read();
+  reader.read(); // The end of the section.
   // Appends entries to the section. The entry count is small enough to fit in the first byte.
   const extend = (entries: number[][]): Buffer =>
     Buffer.of((body[0] as number) + entries.length, ...body.subarray(1), ...entries.flat());
@@ -153,7 +153,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
       unchargedInstructions = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
-    // Raise the precision from 14 to 17 digits for numeric command arguments, to match Redis.
+    // Where `redis.call` converts a number to a string, use 17 digits as Redis does, not Lua's 14.
     if (
       index === engineLayout.redisCallFunction &&
       operator.funcIndex === engineLayout.toStringFunction

@@ -45,7 +45,7 @@ const callDepthMax = 1_200;
 /** The cost, in steps, of each operation that runs outside WebAssembly. */
 const costs = { start: 200, protectedCall: 4, throw: 100, hash: 30, grow: 3_000, page: 256 };
 const copiedBytesPerStep = 32;
-/** Unwinds to the innermost protected call, which is how Lua raises an error. */
+/** Thrown to emulate C's `longjmp`, with which Lua raises errors. `#callProtected` catches it. */
 const longjmp = new Error('longjmp');
 
 export const sha1Of = (bytes: Uint8Array): string => createHash('sha1').update(bytes).digest('hex');
@@ -142,17 +142,17 @@ export class LuaEngine {
   #evaluate(code: string, words: readonly string[], keyCount: number): string[] {
     const encoded = encodeArguments(words);
     // The engine stores the address and length of its output here, as two u32 values.
-    const result = this.#wasm.alloc(8);
+    const resultAddress = this.#wasm.alloc(8);
     const codeAddress = this.#copyIn(Buffer.from(code));
     this.#wasm.eval_with_args(
-      result,
+      resultAddress,
       codeAddress,
       code.length,
       this.#copyIn(encoded),
       encoded.length,
       keyCount,
     );
-    const range = this.#view(result, 8);
+    const range = this.#view(resultAddress, 8);
     return decodeList(this.#view(range.readUInt32LE(0), range.readUInt32LE(4)));
   }
 
@@ -167,32 +167,35 @@ export class LuaEngine {
     return address;
   }
 
-  /** Copies `bytes` into memory, and stores their address and length at the address `result`. */
-  #setResult(result: number, bytes: Buffer): void {
+  /** Copies `bytes` into memory, and stores their address and length at `resultAddress`. */
+  #setResult(resultAddress: number, bytes: Buffer): void {
     const address = this.#copyIn(bytes);
-    const range = this.#view(result, 8);
+    const range = this.#view(resultAddress, 8);
     range.writeUInt32LE(address, 0);
     range.writeUInt32LE(bytes.length, 4);
   }
 
   #instantiate(): Exports {
-    const call = (result: number, address: number, length: number): void =>
-      this.#setResult(result, (this.#host as ScriptHost).call(this.#view(address, length >>> 0)));
+    const call = (resultAddress: number, address: number, length: number): void =>
+      this.#setResult(
+        resultAddress,
+        (this.#host as ScriptHost).call(this.#view(address, length >>> 0)),
+      );
     const provided: Record<string | symbol, (...values: number[]) => unknown> = {
       host_redis_call: call,
       host_redis_pcall: call,
-      host_redis_props: (result) => void this.#view(result, 8).fill(0),
+      host_redis_props: (resultAddress) => void this.#view(resultAddress, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setRespVersion(version === 3 ? 3 : 2),
-      // `redis.log` does nothing in a script. The setup code in prelude.ts repurposes it to set a
-      // table's read-only flag, and passes the table as the string "table: <address>".
+      // `redis.log` does nothing in a script. During setup, when there is no host, prelude.ts calls
+      // it to set a table's read-only flag. The table is passed as the string "table: <address>".
       host_redis_log: (flag, address, length) => {
         if (this.#host !== undefined) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));
         this.#memory[table + engineLayout.readOnlyOffset] = flag;
       },
-      host_sha1hex: (result, address, length) => {
+      host_sha1hex: (resultAddress, address, length) => {
         this.spend(costs.hash);
-        this.#setResult(result, Buffer.from(sha1Of(this.#view(address, length >>> 0))));
+        this.#setResult(resultAddress, Buffer.from(sha1Of(this.#view(address, length >>> 0))));
       },
       invoke_vii: (index, first, second) => this.#callProtected(index, first, second),
       _emscripten_throw_longjmp: () => {

@@ -2,8 +2,9 @@
  * Lua code that completes the `redis` table and defines how a script is run. This code runs once.
  * The Lua engine's memory is then saved, and every script starts from that saved memory.
  *
- * `protect` sets or clears the read-only flag of the built-in tables. It calls `redis.log`, which
- * `LuaEngine` repurposes for that task during this setup.
+ * `protect` makes the built-in tables read-only (1) or writable (0). During this setup,
+ * `redis.log(flag, table)` does not log: `LuaEngine` handles it by setting the table's read-only
+ * flag.
  *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
  * last two items of ARGV are the script's source and a random seed. If the seed is empty, the

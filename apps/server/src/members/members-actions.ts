@@ -70,11 +70,11 @@ async function showCatchUp(server: AdminClient): Promise<void> {
     members = [],
     waitingFor = [], // The members that are still catching up after an applied change.
   } = (await fetchMembersReport(server)) ?? {};
-  const added = members
+  const catchingUp = members
     .filter(({ id }) => waitingFor.includes(id))
     .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
   const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
-  const [slowest] = [...changeWaitingFor, ...added].toSorted((a, b) => lagOf(b) - lagOf(a));
+  const [slowest] = [...changeWaitingFor, ...catchingUp].toSorted((a, b) => lagOf(b) - lagOf(a));
   if (slowest === undefined) return showProgress({ label: 'changing the members' });
   const { behindSlots, id } = slowest;
   if (behindSlots === undefined)
@@ -115,7 +115,7 @@ function warnIfCatchingUp(reply: string): void {
     `the change is applied, but some members are still catching up (${waitingFor.join(', ')}); ` +
       'keep the removed servers and their data until `members list` shows no member catching up',
   );
-  process.exitCode = 3;
+  process.exitCode = 3; // Tells scripts that the change is applied, but not yet complete.
 }
 
 const fetchMembersReport = (server: AdminClient): Promise<MembersReport | null> =>

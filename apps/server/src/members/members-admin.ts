@@ -20,7 +20,7 @@ export interface MembersState extends GroupStatus {
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
   readonly members: readonly (MembersState['members'][number] & {
-    /** The highest version that the member lets the group upgrade to, if it has reported one. */
+    /** The highest application version that the member lets the group use, if reported. */
     readonly applicationVersion: number | undefined;
   })[];
 }
@@ -29,6 +29,7 @@ export class MembersAdmin {
   /** Implements membership changes. */
   readonly layer: ConfigChange;
   readonly #logger: Logger;
+  /** Progress of a change requested here. A follower may see `group.change` only later. */
   #lagging: readonly LaggingMember[] = [];
 
   constructor(layer: ConfigChange, logger: Logger) {
@@ -40,6 +41,7 @@ export class MembersAdmin {
   get state(): MembersState | undefined {
     const { group } = this.layer;
     if (group === undefined) return undefined;
+    // A member has reported having every slot up to `through`.
     const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
     const members = group.members.map((member) => {
       return { ...member, lagSlots: highestSlot - member.through };

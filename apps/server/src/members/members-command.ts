@@ -63,7 +63,8 @@ export function addMembersCommands(root: Command, actions: MembersActions): void
       .action((...params: unknown[]) => {
         const args = params.slice(0, argNames.length) as string[];
         const { client, force, timeout } = params[argNames.length] as Flags & { force: boolean };
-        // Parse the arguments now, so that invalid ones fail before the server is contacted.
+        // Reject invalid arguments before contacting the server. The group's status is not known
+        // yet, so pass `undefined` for it.
         parse(args, undefined);
         return actions.changeMembers({ client, name, args, force, timeoutMs: 1_000 * timeout });
       });

@@ -60,6 +60,7 @@ export class LimitMonitor {
           : { event: 'work-refused' };
       this.#logger.warn({ ...fields, count }, refusalMessages[refusal]);
     }
+    // Also warn if the keys exceed what this member's own heap was planned to hold.
     const { bytesMax, safeBytesMax } = this.#plan;
     const expectedBytesMax = hardLimitBytesOf(Math.max(bytesMax, safeBytesMax));
     if (usedBytes <= expectedBytesMax || !this.#allowWarning('heap', nowMs)) return;
@@ -69,7 +70,7 @@ export class LimitMonitor {
     );
   }
 
-  /** Rate-limits each kind of warning. A result of true starts a new `warningIntervalMs`. */
+  /** Returns true at most once per `warningIntervalMs` for each kind of warning. */
   #allowWarning(kind: string, nowMs: number): boolean {
     if (nowMs - (this.#warnedAtMs.get(kind) ?? -Infinity) < warningIntervalMs) return false;
     this.#warnedAtMs.set(kind, nowMs);

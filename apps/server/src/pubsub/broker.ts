@@ -46,7 +46,7 @@ const stepsPerTurn = 200_000;
 const stepsPerPush = 4;
 const stepsPerConfirmation = 20_000;
 /** The limit on pending pattern matching for queued messages: several seconds of work. */
-const backlogStepsMax = 50_000_000;
+const pendingMatchStepsMax = 50_000_000;
 /** Estimates the memory of a queued message, including a fixed overhead. */
 const memoryBytesOf = ({ channel, payload }: Message): number =>
   channel.length + payload.length + 128;
@@ -248,9 +248,9 @@ export class Broker implements PubSubListener {
   #disconnectCostliestIfBehind(): void {
     const stepsOf = ({ id }: Topic): number =>
       globSteps(id.slice(1), this.#matchableMessages, this.#matchableChannelBytes);
-    let backlogSteps = 0;
-    for (const pattern of this.#patterns) backlogSteps += stepsOf(pattern);
-    if (backlogSteps <= backlogStepsMax) return;
+    let pendingMatchSteps = 0;
+    for (const pattern of this.#patterns) pendingMatchSteps += stepsOf(pattern);
+    if (pendingMatchSteps <= pendingMatchStepsMax) return;
     const costs = new Map<Subscriber, number>();
     for (const pattern of this.#patterns) {
       const steps = stepsOf(pattern);

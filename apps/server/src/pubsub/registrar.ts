@@ -15,7 +15,7 @@ const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** The total weight of the topics in `#pendingCounts`. Subscriptions are limited by weight. */
+  /** The total weight (cost to store and match) of the topics in `#pendingCounts`. */
   pendingWeight = 0;
   /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
@@ -79,8 +79,8 @@ export class Registrar {
       this.#pendingCallbacks.clear();
       for (const pairs of updates) {
         if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
-        // The mode UPDATE fails if this server's earlier counts have expired. OPEN starts afresh in
-        // that case.
+        // Once topics are registered, use UPDATE, which fails if their counts have expired. OPEN
+        // would silently start a new registration without them.
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
         const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
         const reply = await this.#propose(encodeServerBundle(registerCommand, words));
@@ -122,7 +122,7 @@ function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[
       bytes = 0;
     }
     pairs.push(id, count);
-    bytes += id.length + 8;
+    bytes += id.length + 8; // 8 is a rough allowance for the count and the framing.
   }
   return updates;
 }

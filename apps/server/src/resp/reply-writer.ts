@@ -40,6 +40,7 @@ export class ReplyWriter implements ReplySink {
 
   take(): Buffer {
     const taken = this.#bytes.subarray(this.#start, this.#offset);
+    // Return the unused part of the reserved range to the slab, if possible.
     this.#slab.resize(this.#bytes, this.#end, this.#offset);
     this.#release();
     return taken;

@@ -55,6 +55,7 @@ export class RequestParser {
 
   /** The estimated memory of the input buffer and argument offsets, including unused capacity. */
   get memoryBytes(): number {
+    // Each argument has two 4-byte offsets, in an array that grows by doubling.
     return this.#bytes.length + 16 * this.args.count;
   }
 
@@ -89,6 +90,7 @@ export class RequestParser {
       }
       while (this.#remainingArgs > 0) if (!this.#readArgument()) return false;
       this.#commandStart = this.#offset;
+      // An empty array or a blank line has no command name, and is skipped.
       if (this.#hasCommandName) {
         this.#hasCommandName = false;
         return true;

@@ -4,8 +4,8 @@ import type { Users } from '@rsl/core/client';
 import type { AcceptedConnection } from '@rsl/transport-tcp';
 
 /**
- * The levels, from lowest to highest. `anyone` needs no credentials. `member` requires a member's
- * certificate, and allows only reading the status, which `rsl-server join` needs to do.
+ * The levels, from lowest to highest. `anyone` needs no credentials. `member` requires a group
+ * member's TLS certificate, and only allows reading the server's status (for `rsl-server join`).
  */
 export type AccessLevel = 'anyone' | 'member' | Role;
 

@@ -13,7 +13,7 @@ import type { SecuritySettings } from './security-options.ts';
 import { readTlsFiles, toFlagError, usesTls } from './tls-files.ts';
 
 export class ServerSecurity {
-  /** The `tls` option for the peer and session ports, as of startup. Undefined without TLS. */
+  /** The `tls` option for peers and @rsl/core/client, as of startup. Undefined without TLS. */
   readonly tls: TlsOptions | undefined;
   /** Performs the TLS handshakes on the Redis port. Undefined without TLS. */
   readonly tlsAcceptor: TlsAcceptor | undefined;
@@ -35,6 +35,7 @@ export class ServerSecurity {
       const requiresClientCertificate = tlsClientCerts !== 'optional';
       const tls = { ...readTlsFiles(settings), mode, requiresClientCertificate };
       const formatRefusal = (description: string): string => `-ERR TLS: ${description}\r\n`;
+      // With `acceptsMembers`, a client may also present the certificate of a group member.
       const options = { tls, group, logger, formatRefusal, acceptsMembers: true };
       this.tls = tls;
       this.tlsAcceptor = this.registerPort(tlsAcceptor(options));

@@ -62,6 +62,7 @@ async function setSettings(server: ServerContext, words: string[]): Promise<Defe
   }
   const bundle = encodeServerBundle(eventFlagsCommand, [flags]);
   const result = await server.replica.propose(bundle, { timeoutMs: server.limits.timeoutMs });
+  // The result is a line of RESP, `+OK` or an error. Strip its type byte and line ending.
   const text = Buffer.from(result).toString('latin1').slice(1).trimEnd();
   return (reply) => (text === 'OK' ? reply.simple(text) : reply.error(text));
 }

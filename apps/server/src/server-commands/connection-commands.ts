@@ -6,6 +6,7 @@ import type { ConnectionCommand, SlotCommand } from './command-types.ts';
 
 const commonFields = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
 
+/** `role` is the least privileged role that may run the command. */
 export const connectionCommands: readonly ConnectionCommand[] = [
   {
     ...commonFields,
@@ -85,6 +86,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
   },
 ];
 
+/** Has no `run`: the connection replies itself, once its earlier commands have finished. */
 export const slotCommand: SlotCommand = {
   kind: 'slot',
   name: 'rsl.slot',

@@ -52,7 +52,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     ...commonSpec,
     name: 'rsl.status',
     arity: 1,
-    role: 'member', // Allows any client role, and also a member's certificate.
+    role: 'member', // Open to the group's members, and to clients with any role.
     summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
       const { counters, address, machine, refusals, snapshots, tls } = server;
@@ -147,6 +147,7 @@ const sections: Readonly<
     pubsub_channels: keyspace.pubsub.counts.totals(topicKinds.channel).size,
     pubsub_patterns: keyspace.pubsub.counts.totals(topicKinds.pattern).size,
     pubsubshard_channels: keyspace.pubsub.counts.totals(topicKinds.shard).size,
+    // Commands that were refused for exceeding a limit on execution steps or reply size.
     work_refusals: refusals['too-costly'] + refusals.busy,
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
@@ -210,7 +211,7 @@ function healthInfoField({ health, id }: MemberStatus): [string, string][] {
     last_vote_slot: health.lastVote?.slot,
     last_vote_ms: health.lastVote?.ageMs,
     executed_through: health.executedThrough,
-    vote_payload: health.votePayload,
+    vote_payload: health.votePayload, // An application-defined number sent with each vote.
   };
   const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value ?? -1}`);
   return [[`rsl_health_${id}`, pairs.join(',')]];
@@ -224,6 +225,7 @@ function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext)
     ...expiryInfoFields('rsl_tls_cert', expiresAt),
     ...expiryInfoFields('rsl_tls_ca', caExpiresAt),
     rsl_users: users?.size ?? 0,
+    // A guest is a client that has not authenticated.
     rsl_closed_guests: counts['guest-closed'] ?? 0,
     acl_access_denied_auth: counts['wrong-password'] ?? 0,
     acl_access_denied_cmd: counts['missing-role'] ?? 0,

@@ -43,6 +43,7 @@ interface MembersRequest {
 
 /** Parses the subcommand name (case-insensitive), its arguments (UTF-8) and the options. */
 function parseRequest(args: Args): MembersRequest {
+  // `texts` decodes the bytes as latin1, so decode them again as UTF-8.
   const [first = '', ...rest] = args.texts(0).map((text) => Buffer.from(text, 'latin1').toString());
   const name = first.toLowerCase();
   const argCount =
@@ -97,13 +98,13 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // An edit that changes nothing is illegal. Report success anyway for a change of address,
-    // because a member that restarts at a new address usually updates the configuration itself.
+    // The 'is-change' rule refuses an edit that changes nothing. Report success anyway for a new
+    // address (`move`), because the member has usually registered that address when it restarted.
     const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };
   });
-  const { firstSlot, members, number } = membership;
+  const { firstSlot, members, number } = membership; // `number` identifies the configuration.
   return { number, firstSlot, members: members.map(({ id }) => id), waitingFor };
 }
 

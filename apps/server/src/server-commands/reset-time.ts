@@ -6,7 +6,7 @@ export const resetTimeCommand: AsyncCommand = {
   kind: 'async',
   name: 'rsl.reset-time',
   arity: 1,
-  keys: [0, 0, 0],
+  keys: [0, 0, 0], // No key arguments.
   flags: ['admin', 'noscript'],
   group: 'server',
   role: 'admin',

@@ -13,7 +13,7 @@ import type {
 import { jsonReply } from './json-reply.ts';
 
 const commonFields = {
-  keys: [0, 0, 0],
+  keys: [0, 0, 0], // No key arguments.
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',

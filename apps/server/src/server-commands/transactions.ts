@@ -3,7 +3,7 @@ import type { TransactionCommand } from './command-types.ts';
 
 /** The `read-only` role is enough, because each queued command has its own role check. */
 const common = {
-  keys: [0, 0, 0],
+  keys: [0, 0, 0], // No key arguments.
   flags: ['noscript', 'fast'],
   group: 'transactions',
   role: 'read-only',

@@ -1,6 +1,7 @@
 /**
  * Lets every flag of every command come from an environment variable or a config file. A setting's
- * *scope* is the name of the command or command family that it applies to, or '' for all commands.
+ * *scope* says where it applies: to one command ('users add'), to all subcommands of a command
+ * ('users'), or to all commands ('').
  */
 import { dirname, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
@@ -99,7 +100,8 @@ function findConfigKey(
   flag: string,
   file: ConfigFile,
 ): Setting | undefined {
-  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set.
+  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set. This
+  // does not apply to `users add`, whose flag of that name lacks the global scope ''.
   const isLoginPasswordFile = flag === 'password-file' && scopes.includes('');
   if (isLoginPasswordFile && readVariable('RSL_PASSWORD') !== undefined) return undefined;
   return scopes
@@ -144,7 +146,7 @@ function parseBoolean(text: string): boolean {
 }
 
 function formatHelp(command: Command): string {
-  // The root command has no name, so its help uses `status` as the example.
+  // `fullNameOf` returns '' for the root command, whose help uses `status` as the example.
   const name = fullNameOf(command) || 'status';
   const perCommandFlags = command.options
     .filter((option) => !scopesOf(command, option.name()).includes(''))

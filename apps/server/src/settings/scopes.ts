@@ -21,7 +21,7 @@ const unsharedFlags = new Set([
   'from',
   'through',
   'slot',
-  // These flags have a different meaning in other commands.
+  // In these commands, the flag does not have its usual meaning.
   'recover --id',
   'recover --group',
   'inspect log --group',

@@ -24,7 +24,7 @@ export const readVariable = (name: string): string | undefined => process.env[na
 export function unknownVariableWarnings(flagsByScope: FlagsByScope): readonly string[] {
   const names = Object.entries(process.env)
     .filter(([name, value]) => name.startsWith(prefix) && value !== '')
-    .filter(([name, value]) => !foreignVariables.some((other) => other.test(`${name}=${value}`)))
+    .filter(([name, value]) => !foreignVariables.some((regex) => regex.test(`${name}=${value}`)))
     .map(([name]) => name);
   if (names.length === 0) return [];
   const known = [...flagsByScope]

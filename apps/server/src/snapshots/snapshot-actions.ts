@@ -13,7 +13,7 @@ import type { SnapshotActions } from './snapshot-command.ts';
 import type { SnapshotStatus } from './snapshot-tracker.ts';
 
 const chunkBytes = 256 * 1024;
-/** Limits the attempts to copy a snapshot. A copy restarts if the server deletes the snapshot. */
+/** How often to try copying the newest snapshot, which the server may delete during the copy. */
 const copyAttemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {

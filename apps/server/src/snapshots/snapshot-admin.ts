@@ -30,7 +30,7 @@ export class SnapshotAdmin {
     setInterval(() => this.#closeIdleReaders(), readerIdleTimeoutMs / 2).unref();
   }
 
-  /** Pass this to `snapshots()` as `onProgress`, then pass the returned layer to `attach`. */
+  /** The `onProgress` option for `snapshots()`. Pass the result of `snapshots()` to `attach`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {

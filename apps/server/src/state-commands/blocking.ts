@@ -70,7 +70,7 @@ function parseTimeoutMs(text: string): number {
   const seconds = text.length > longDoubleLengthMax ? undefined : parseSeconds(text);
   if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
-  // Redis gives this same error for a timeout that overflows 64 bits.
+  // Redis also reports a timeout that overflows 64 bits as negative.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
   return ms;
 }
@@ -84,7 +84,9 @@ function parseSeconds(text: string): number | undefined {
   return (text.startsWith('-') ? -1 : 1) * (isTiny ? Number.MIN_VALUE : Number.MAX_VALUE);
 }
 
-/** Returns a parser for a list of keys followed by a timeout. */
+/**
+ * Returns a parser for keys followed by a timeout. A sorted set's `left` end is its lowest score.
+ */
 const parseKeys =
   (end: ListEnd) =>
   (args: Args): PopRequest => ({ keys: args.texts(0).slice(0, -1), end, count: 1 });
@@ -195,9 +197,9 @@ export const blockingCommands: readonly StateCommand[] = [
 ];
 
 /**
- * Briefly reserves a key's next item for a blocked client. This command is internal: the server
- * that the client is connected to proposes it. Its arguments are the key and the slot at which the
- * client began to wait.
+ * An internal command that a server proposes for one of its blocked clients. All servers then
+ * briefly delay the clients that blocked on the same key later. The arguments are the key and the
+ * slot at which the client began to wait.
  */
 export const claimCommand: StateCommand = {
   name: 'rsl.claim',

@@ -51,8 +51,8 @@ export interface StateCommand extends CommandSpec {
   /**
    * Adds the cost of running `execute` in the current state to `work`. The cost includes the items
    * visited, the stored strings returned, and any memory growth beyond the size of the arguments.
-   * Must be cheap, change nothing and never throw. Use `'arguments'` if the command has none of
-   * these costs.
+   * Must be cheap, change nothing and never throw. The value `'arguments'` means that the command
+   * costs nothing beyond its arguments.
    */
   readonly estimate: 'arguments' | ((keyspace: Keyspace, args: Args, work: Work) => void);
   /**
@@ -101,6 +101,7 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
   // Add 20 bytes, because the number that a command like INCR stores can outgrow its arguments.
   const textBytes = withHeapOverhead(args.end(args.count - 1) - args.start(0) + 20);
   if (group === 'string') return keyCount * keyBytes + textBytes;
+  // For every type of collection, charge each argument after the first as one set member.
   return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
 }
 

@@ -12,7 +12,7 @@ import { requireInteger } from './values.ts';
 
 const writeDefaults = {
   kind: 'write',
-  keys: [1, 1, 1],
+  keys: [1, 1, 1], // First key, last key and step, as in Redis's COMMAND reply.
   flags: ['write', 'fast'],
   group: 'generic',
 } as const;

@@ -273,7 +273,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
   const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
-  // `steps` grows with the number of digits, so it also bounds the length of the sum.
+  // An operand with more digits costs more steps, so estimate the sum's length from `steps`.
   const sumBytesMax = 3 * steps;
   work.itemSteps += steps;
   work.replyBytes += sumBytesMax + framingBytes;

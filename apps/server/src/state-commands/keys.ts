@@ -18,6 +18,7 @@ import {
 } from './keys/scan.ts';
 import { createSort } from './keys/sort.ts';
 
+// Default fields for the commands below. `keys` is [first, last, step], as in Redis.
 const write = { kind: 'write', keys: [1, 1, 1], flags: ['write'], group: 'generic' } as const;
 const read = { ...write, kind: 'read', flags: ['readonly'] } as const;
 const flushDefaults = { ...write, keys: [0, 0, 0], group: 'server', role: 'admin' } as const;

@@ -34,6 +34,7 @@ import {
 } from './lists/search.ts';
 import { listOf } from './values.ts';
 
+// `keys` gives the positions of the key arguments: [first, last, step].
 const listSpec = { keys: [1, 1, 1], group: 'list' } as const;
 const pushSpec = {
   ...listSpec,

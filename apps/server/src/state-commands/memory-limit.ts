@@ -1,4 +1,4 @@
-/** The command with which a server puts its `--max-memory` in the log. Clients do not send it. */
+/** An internal command that replicates a server's `--max-memory` setting to the group. */
 import { notPositive } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { requireInteger } from './values.ts';

@@ -23,6 +23,7 @@ const sharedSpec = {
   group: 'string',
 } as const;
 
+/** `estimate: 'arguments'` means that a command's cost depends only on its arguments. */
 export const numberCommands: readonly StateCommand[] = [
   {
     ...sharedSpec,

@@ -5,6 +5,7 @@ import { CommandError, type StateCommand } from './command.ts';
 
 const defaults = { kind: 'pure', keys: [0, 0, 0], flags: ['fast'], group: 'connection' } as const;
 
+/** `estimate: 'arguments'` means that a command's cost depends only on its arguments. */
 export const pureCommands: readonly StateCommand[] = [
   {
     ...defaults,

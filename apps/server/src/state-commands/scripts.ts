@@ -64,7 +64,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
-      // `keyspace.timeMs` is the expiry clock, which is `timeOffsetMs` ahead of replicated time.
+      // `keyspace.timeMs` never goes back, so subtract how far operators have set the time back.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));

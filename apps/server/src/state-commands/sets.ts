@@ -11,8 +11,11 @@ import { planRandom, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
 import { checkItemLimit, checkKeyLimit, estimateAllItems, setOf } from './values.ts';
 
-// `keys` gives the positions of the key arguments: [first, last, step]. An `estimate` of
-// `'arguments'` means that the command's cost depends only on the size of its arguments.
+// The less obvious fields of a command:
+// - `keys` gives the positions of the key arguments: [first, last, step].
+// - `id` identifies the command in the log, and `version` is the version that introduced it.
+// - `estimate: 'arguments'` means that the cost depends only on the size of the arguments.
+// - `planned` builds both `estimate` and `execute` from one function that parses the arguments.
 const read = { kind: 'read', keys: [1, 1, 1], group: 'set' } as const;
 const write = { ...read, kind: 'write' } as const;
 

@@ -21,7 +21,8 @@ import { parseMultiPop } from './lists/requests.ts';
 import { sortedSetOf } from './values.ts';
 
 // As in Redis, `keys` gives the positions of the key arguments as [first, last, step], and an
-// `arity` of −n means at least n arguments, including the command's name.
+// `arity` of −n means at least n arguments, including the command's name. `planned` builds a
+// command's `estimate` and `execute` from one function that parses its arguments.
 const read = { kind: 'read', keys: [1, 1, 1], group: 'sorted-set' } as const;
 const write = { ...read, kind: 'write' } as const;
 

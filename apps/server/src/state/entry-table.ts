@@ -53,7 +53,7 @@ export class EntryTable {
     this.#size = 0;
   }
 
-  /** Opens a view of the current shards. It keeps no reference to the shards already consumed. */
+  /** Opens a view that yields the current shards, and releases each shard after yielding it. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
     return consume([...this.#shards]);

@@ -133,8 +133,8 @@ export class Entry implements ReadonlyEntry {
   }
 
   /**
-   * Returns a copy to replace this entry. Afterwards, use the original only to save snapshots,
-   * because a collection gives its lookup index to the copy.
+   * Returns a copy to replace this entry. A collection's lookup index moves to the copy, so
+   * afterwards the original may be used only to save snapshots.
    */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);

@@ -3,8 +3,8 @@ import { indexKeyOf, NameIndex } from './collections/name-index.ts';
 import type { Entry } from './entry.ts';
 
 /**
- * Up to this many keys go into one primary Map, and the rest into a sharded map. A single Map is
- * fastest, but growing it beyond this size blocks the event loop for too long.
+ * `NameIndex` keeps up to this many keys in one primary Map, and the rest in a sharded map. A
+ * single Map is fastest, but growing it beyond this size blocks the event loop for too long.
  */
 const defaultPrimarySizeMax = 2 ** 21;
 

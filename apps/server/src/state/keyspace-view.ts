@@ -21,7 +21,10 @@ export class KeyspaceView {
   readonly removedKeys: readonly number[];
   /** The snapshot records of pub/sub and scripting. */
   readonly records: readonly (readonly (number | string)[])[];
-  /** The two counters of the `WorkMeter`, which limits the rate at which commands do work. */
+  /**
+   * The state of the `WorkMeter`, a rate limiter for commands: the levels of its main leaky bucket
+   * and of its bucket for cheap commands.
+   */
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */

@@ -66,7 +66,7 @@ export class Keyspace {
   /** An upper estimate of the heap usage of all entries. It is the same on all replicas. */
   usedBytes = 0;
   memoryLimits = new MemoryLimits();
-  /** Rate-limits the work of replicated commands. Its budget refills as `timeMs` advances. */
+  /** Measures the recent work of replicated commands, to rate-limit them. It drains over time. */
   readonly workMeter = new WorkMeter();
   keyObserver: KeyObserver | undefined;
   readonly #index = new KeyIndex();
@@ -111,8 +111,8 @@ export class Keyspace {
   hasChangedSince(key: string, version: number): boolean {
     const entry = this.#index.get(key);
     if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-    // The key is missing now, so it has changed only if it existed at or after WATCH. If it was
-    // removed earlier, its last version is below `version`, because a removal increments `changes`.
+    // The key is missing now, so it has changed only if it existed at or after WATCH. A key that
+    // was removed before WATCH has `lastVersion < version`, since removals increment `changes`.
     const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
     return lastVersion > 0 && lastVersion >= version;
   }
@@ -201,7 +201,8 @@ export class Keyspace {
   }
 
   clear(): void {
-    // Record the removals for WATCH. List the keys only if `removedKeys` can remember them all.
+    // Record the removals for WATCH. `removedKeys` is only sure to hold `rememberedKeysMin` keys,
+    // so do not list more than that.
     if (this.size > rememberedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
@@ -240,7 +241,6 @@ export class Keyspace {
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
     const elapsedMs = this.timeMs - previousMs;
     const { cheapStepsPerMs, stepsPerMs, stepsPerSlot } = workLimits;
-    // Refill the work budget.
     this.workMeter.drain(
       stepsPerSlot + elapsedMs * stepsPerMs,
       stepsPerSlot + elapsedMs * cheapStepsPerMs,

@@ -27,7 +27,7 @@ export class MemoryLimits {
     return this.byMember.size === 0 ? 0 : this.bytesMax;
   }
 
-  /** Returns a copy that sets the limit of `member` and drops other replicas not in `members`. */
+  /** Returns a copy with the limits of `members` only, plus the new limit of `member`. */
   with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
     const kept = [...this.byMember].filter(([id]) => members.includes(id));
     return new MemoryLimits([...kept, [member, bytes]]);

@@ -24,7 +24,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
 /**
  * Captures the keyspace at the time of the call, and encodes it lazily as blocks of about 64 KiB.
  * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are varints
- * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
+ * and strings are length-prefixed. The content has these parts, with one entry per key:
  *
  *     header  application version, expiry clock, its offset from replicated time, number of
  *             changes so far, key count, used memory, the two counters of the `WorkMeter`,
@@ -37,7 +37,7 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  *     scripts the records of `ScriptState`, which have the kinds 16 and 17
  *     end     kind 0, key count
  *
- * `version` is the group's application version. All versions use this format.
+ * The parameter `version` is the application version for the header. It does not affect the format.
  */
 export const saveKeyspace = (keyspace: Keyspace, version: number): Iterable<Uint8Array> =>
   encodeBlocks(keyspace.freeze(), version);

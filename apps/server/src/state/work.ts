@@ -22,8 +22,8 @@ export const workLimits = {
   /** The sustained rate of work that is allowed for replicated commands. */
   stepsPerMs: 2_000,
   /**
-   * An extra allowance for each slot, so that commands can still run while the group's clock stands
-   * still and `stepsPerMs` adds nothing.
+   * An extra allowance for each slot, so that commands can run even while the group's clock is not
+   * advancing and `stepsPerMs` adds nothing.
    */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */

@@ -35,7 +35,10 @@ export class Router {
     const methods = route.kind === 'action' ? ['POST'] : ['GET', 'HEAD'];
     if (!methods.includes(request.method ?? ''))
       throw new HttpError(405, `Use the method ${methods[0]}.`, { allow: methods.join(', ') });
+    // Health probes are open to anyone.
     if (route.kind === 'probe') return route.run();
+    // Refuse unknown host names and cross-site requests. Metrics scrapers are exempt, because they
+    // may use any host name from service discovery.
     const forgery =
       route.kind === 'scrape' ? undefined : findForgery(request, this.#allowedHosts());
     if (forgery !== undefined) throw new HttpError(403, forgery);

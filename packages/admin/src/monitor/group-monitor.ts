@@ -31,7 +31,7 @@ const readTimeoutMs = 900;
 const unansweredMsMax = 2_000;
 /** An announcement is stale if the peer's replies have repeated it for this long. */
 const unchangedMsMax = 4_000;
-/** A member is reported as catching up if it lags behind the group by this many samples. */
+/** A member is catching up if it has not yet executed a slot decided this many samples ago. */
 const catchUpSamples = 3;
 
 /** The latest information about one replica, local or remote. */
@@ -193,17 +193,17 @@ export class GroupMonitor {
     const { ageMs, executedThrough, id } = record;
     const gap = Math.max(0, decidedThrough - executedThrough);
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
-    const previous = this.#members.find((other) => other.id === id)?.catchUp;
+    const previousCatchUp = this.#members.find((other) => other.id === id)?.catchUp;
     // An old reply says little about the current lag. Rely on it only if the member was already
     // catching up.
-    const canJudgeLag = ageMs < sampleIntervalMs || previous !== undefined;
+    const canJudgeLag = ageMs < sampleIntervalMs || previousCatchUp !== undefined;
     // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,
     // and only if it lags by more than `slotsInFlightMax`.
     const { id: self, limits } = this.#target.replica;
     const startupThresholdSlot = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
     const thresholdSlot = this.#recentlyDecided.at(-catchUpSamples) ?? startupThresholdSlot;
     if (canJudgeLag && executedThrough < thresholdSlot) {
-      const fromSlot = Math.min(previous?.fromSlot ?? Infinity, executedThrough);
+      const fromSlot = Math.min(previousCatchUp?.fromSlot ?? Infinity, executedThrough);
       return { executedThrough, lagSlots: gap, catchUp: { fromSlot, targetSlot: decidedThrough } };
     }
     // Prefer the lag that the leader measured. `gap` overstates the lag, because it includes slots

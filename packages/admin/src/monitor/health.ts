@@ -4,7 +4,7 @@ import type { GroupHealth, GroupOverview, MemberOverview } from '../overview.ts'
 
 export function quorumOf(members: readonly MemberOverview[]): GroupOverview['quorum'] {
   const voters = members.filter(({ role }) => role === 'voter');
-  // A voter that has lost its log reports the state `non-voter`, and cannot be part of a quorum.
+  // Exclude configured voters that report being unable to vote, as after the loss of their log.
   const reachable = voters.filter(
     (voter) => voter.isReachable && voter.report?.state !== 'non-voter',
   ).length;

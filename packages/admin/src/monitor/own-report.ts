@@ -21,6 +21,7 @@ export function ownReportOf(
     slots: {
       first: status.firstSlot,
       executedThrough: status.executedThrough,
+      // "Dispatched" means decided and handed to the state machine.
       decidedThrough: status.dispatchedThrough,
       proposedThrough: status.proposedThrough,
       inFlightMax: replica.limits.slotsInFlightMax,

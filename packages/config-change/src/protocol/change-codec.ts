@@ -42,6 +42,7 @@ export const changeCodec: LayerCodec = {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
     const message = readMessage(kind, frame);
+    // Reject a frame with trailing bytes.
     frame.fields.end();
     frame.values.end();
     return message;

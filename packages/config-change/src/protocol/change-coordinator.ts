@@ -69,7 +69,7 @@ export class ChangeCoordinator {
     return this.#change && { target: this.#change.target, lagging: this.#lagging };
   }
 
-  /** True if more slots were decided since the last call, or on a new leader's first call. */
+  /** True if `decidedThrough` has grown since the last call. A new leader compares it with 0. */
   checkForNewDecisions(decidedThrough: Slot): boolean {
     const hasAdvanced = decidedThrough > this.#lastSeenDecided;
     this.#lastSeenDecided = decidedThrough;

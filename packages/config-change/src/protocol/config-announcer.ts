@@ -34,8 +34,9 @@ export class ConfigAnnouncer {
   }
 
   /**
-   * Marks the sender as confirmed if it has all earlier slots. The sender must either be in a later
-   * configuration, or be in this one with the log ID (`store`) that the membership lists.
+   * Marks the sender as confirmed if it has all earlier slots. The sender must be in this
+   * configuration or a later one. If it is in this one, its `store` (the ID of its log) must match
+   * the membership.
    */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
@@ -60,8 +61,8 @@ export class ConfigAnnouncer {
   }
 
   /**
-   * Returns true if this replica should now confirm by sending itself a status report. That happens
-   * at most once, when the replica has all earlier slots.
+   * Returns true, at most once, when this replica has all earlier slots but is still unconfirmed.
+   * The replica then sends a status report to itself, which arrives once those slots are durable.
    */
   takeOwnStatusIfDue(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;

@@ -44,7 +44,10 @@ export interface ConfigExchangeContext {
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
-  /** Switches to `next` before this replica has learned the stop value. Unsafe for a voter. */
+  /**
+   * Switches to `next` before this replica has learned the stop value. A voter must not do this,
+   * because peers may still need its votes in the current configuration.
+   */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
@@ -70,6 +73,7 @@ export class ConfigExchange {
   /** This replica was removed and will shut down. No change can add it back until it restarts. */
   #isRetired = false;
   #reportedAtMs = -Infinity;
+  /** The last dispatched slot at the time of the latest periodic `status`. */
   #reportedThrough = 0;
   /** True if the last `group-view` showed a change in progress, so another report must follow. */
   #isChangeReported = false;
@@ -77,7 +81,7 @@ export class ConfigExchange {
   #lastBroadcastTarget: Membership | undefined;
   #lastLeaderlessAtMs = -Infinity;
   #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
-  /** Every member has the slots of earlier configurations, so removed members are not needed. */
+  /** True once the hand-over to the current configuration is complete. */
   #areAllMembersCaughtUp = false;
 
   constructor(context: ConfigExchangeContext) {
@@ -283,8 +287,8 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    // Send our status to ourselves too. It is delivered once our writes are durable, and only then
-    // do we count as caught up.
+    // This replica counts as caught up only once its writes are durable. `#sendStatus` waits for
+    // that, so the replica sends its own status to itself.
     if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);

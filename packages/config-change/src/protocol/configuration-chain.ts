@@ -129,10 +129,10 @@ export class ConfigurationChain implements Protocol {
         return this.#stepInner(input, nowMs);
       case 'tick':
         this.#stepInner(input, nowMs);
-        // Send no progress reports while awaiting or loading a snapshot. A report claims that this
-        // replica has every slot up to some point, which is false if it has lost its snapshots.
-        // Removed members could then shut down with the only copy of those slots. Other inputs also
-        // trigger reports, but the snapshot layer withholds them during this time.
+        // Send no progress reports while awaiting or loading a snapshot. A replica that has lost
+        // its snapshots would report slots that it no longer has, and removed members could then
+        // shut down with the only copy. Only ticks need this check, because the snapshot layer
+        // withholds the other inputs that trigger reports.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -206,13 +206,13 @@ export class ConfigurationChain implements Protocol {
     // snapshot may be missing from the log, so they must not be recorded.
     this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
     // Keep only the promise. Votes for slots after the stop are discarded.
-    const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
+    const kept = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
     // A new voter with an existing log waits to vote until its peers confirm that the log has not
     // been replaced by an older copy.
     const isAwaitingAdmission =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
-    this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });
+    this.#inner = createProtocol(next, { ...kept, ...slots, isAwaitingAdmission });
     this.#membership = next;
     this.#lastHeartbeatMs = -Infinity;
     this.#exchange.onConfigurationStarted(next, nowMs);

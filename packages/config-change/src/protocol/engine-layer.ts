@@ -12,10 +12,11 @@ export interface ChangeEngineOptions {
    */
   readonly renewsLostStores: boolean;
   /**
-   * How long a removed replica keeps running, so that its pending commands can complete, before it
-   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. Each
-   * member uses its own `lingerMs` to decide how long to keep serving a removed replica, so use the
-   * same value everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
+   * How long a removed replica keeps running, so that its pending commands can complete. The period
+   * starts once no member needs the replica's log. The replica then stops with RSL_RETIRED.
+   *
+   * Use the same value everywhere, because the other members keep serving the removed replica for
+   * their own `lingerMs`. From 0 to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs: number;
 }

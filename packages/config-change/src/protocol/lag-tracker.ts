@@ -25,7 +25,10 @@ export class LagTracker {
     if (this.#samples.length > samplesMax) this.#samples.shift();
   }
 
-  /** Whether a replica that reported slot `through` at `atMs` was at most `lagMsMax` behind. */
+  /**
+   * Whether a replica that had the slots up to `through` at `atMs` was at most `lagMsMax` behind. A
+   * replica that has reached the leader's `decidedThrough` is always caught up.
+   */
   isCaughtUp(through: Slot, atMs: number, decidedThrough: Slot): boolean {
     if (through >= decidedThrough) return true;
     const baseline = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);

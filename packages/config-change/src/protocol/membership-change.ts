@@ -118,6 +118,7 @@ export class MembershipChange {
     return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
   }
 
+  /** True if the store ID is known. Unless forced, a new voter must also have caught up. */
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
     const isStoreKnown = store !== anyStore || resolveStore(id, context) !== undefined;
@@ -149,7 +150,7 @@ export class MembershipChange {
 
 /**
  * Returns the store ID that the peer reported, to replace `anyStore`. Returns undefined if:
- * - The reported ID is already in the current configuration. `anyStore` asks for a new log.
+ * - The current configuration already lists that store ID. `anyStore` must resolve to a new log.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */

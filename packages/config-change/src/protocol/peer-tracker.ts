@@ -83,7 +83,7 @@ export class PeerTracker {
     this.#nonMembers.add(id);
   }
 
-  /** Updates `nonMembers` by removing the replicas that have just become members. */
+  /** Removes new members from `nonMembers`. Both the replica ID and the store ID must match. */
   onConfigurationStarted({ members }: Membership): void {
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);

@@ -54,6 +54,7 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
   // or this change won and the next one replaced its cookie.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
+  // `candidate` is the target with the cookie of `latest`.
   const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
   const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, candidate, base);
   return isAmbiguous ? undefined : previous;

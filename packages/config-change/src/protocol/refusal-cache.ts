@@ -8,7 +8,7 @@ import type { ReplicaId } from '@rsl/core/protocol';
 import type { ChangeMessage } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';
 
-/** These fields and the ID of the requesting replica together identify a `change` call. */
+/** A `change` call is identified by its sender, request ID and target configuration. */
 export type ChangeRequestKey = Pick<ChangeMessage, 'requestId' | 'target'>;
 
 /** How long a refusal is remembered: long enough for any retry in flight to arrive. */

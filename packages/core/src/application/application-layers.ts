@@ -61,7 +61,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
-  /** Loads the latest snapshot by starting every layer, including the snapshot layer. */
+  /** Starts every layer. The snapshot layer loads the latest snapshot as it starts. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;

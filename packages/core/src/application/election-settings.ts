@@ -127,8 +127,8 @@ export class ElectionSettings implements ElectionControls {
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // The hook is given each candidate's `leaderCookie` (application-defined text). Skip members
-    // that have not reported their `election` status, which carries the cookie.
+    // The hook needs each candidate's `leaderCookie` (application-defined text). A follower reports
+    // its cookie in its `election` status, so skip followers that have not sent one yet.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];

@@ -19,7 +19,10 @@ export interface RetainedSlot {
   readonly timeMs: number;
   /** The batch of commands decided in this slot, or undefined if none of them executed. */
   readonly value: Value | undefined;
-  /** The indexes in the batch of the commands that executed, or undefined if all did. */
+  /**
+   * The indexes in the batch of the commands that executed, or undefined if all did. Duplicates,
+   * rejected commands and control commands (such as opening a session) do not execute.
+   */
   readonly positions: Uint32Array | undefined;
 }
 

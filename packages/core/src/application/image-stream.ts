@@ -12,6 +12,7 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
  */
 export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
+  /** The wrapper detects a save that reads a changed `SnapshotMap` without having frozen it. */
   readonly #requestChunk = withFreezeCheck(() => this.#chunks.next());
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;
@@ -39,7 +40,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
       else this.#remainingBytes = value;
     }
     if (this.#isDone) return doneResult;
-    // Return empty chunks too, because the consumer can pause only between chunks.
+    // Do not skip empty chunks: each one gives the consumer a chance to pause.
     const value = this.#remainingBytes.subarray(0, imageChunkBytes);
     this.#remainingBytes = this.#remainingBytes.subarray(value.length);
     return { done: false, value };

@@ -182,6 +182,7 @@ export class LocalApplication implements Application, ProposalSink {
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
+  /** Requests a separate slot for a command that has not been sent yet. */
   place(sequence: number, placement: Placement): void {
     this.#proposals.place(sequence, placement);
   }
@@ -202,8 +203,8 @@ export class LocalApplication implements Application, ProposalSink {
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
-    // A partly loaded snapshot must not be read. During a load, wait for at least the next slot,
-    // which is not reached until the load has finished.
+    // A partly loaded snapshot must not be read. `executedThrough` cannot advance until the load
+    // has finished, so waiting for a later slot also waits for the load.
     const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
@@ -370,10 +371,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.executedSlots.close(failure);
   }
 
-  /**
-   * Returns event counts. `voids` is the number of batches that were not executed because a newer
-   * leader's batch came first.
-   */
+  /** Returns event counts. `voids` counts the batches ignored because their leader was deposed. */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return {
@@ -399,8 +397,8 @@ function closedError(failure: RslError | undefined): ClosedError {
 }
 
 /**
- * Returns a function that finds the application version that a command requires. An unknown command
- * gets a version that no group can reach, so every replica refuses the command.
+ * Returns a function that reads a command's required application version. For an unknown command,
+ * it returns a version above the maximum, so every replica refuses the command.
  */
 function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
   const commandVersion = machine.commandVersion?.bind(machine);

@@ -9,8 +9,8 @@ import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 /**
- * Executes decided slots against a state machine without a running replica. It tracks sessions and
- * the batches' timestamps and ballots as a replica would, but joins no group and discards results.
+ * Executes decided slots against a state machine without a running replica. It updates the rest of
+ * the replicated state, such as client sessions, as a replica would. Results are discarded.
  */
 export class OfflineState {
   readonly state: ReplicatedState;
@@ -36,6 +36,6 @@ export class OfflineState {
    * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED.
    */
   execute(slot: Slot, value: Value): void {
-    this.#runner.execute(slot, value, false);
+    this.#runner.execute(slot, value, /* isNew */ false);
   }
 }

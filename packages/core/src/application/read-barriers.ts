@@ -25,7 +25,7 @@ interface Waiter {
 }
 
 /** Returns the possible reasons why no leader answered, as text for an error message. */
-type Explain = () => string | undefined;
+type ExplainNoLeader = () => string | undefined;
 
 export class ReadBarriers {
   readonly #limits: Limits;
@@ -108,7 +108,7 @@ export class ReadBarriers {
    * Removes the read requests that no caller awaits any longer, then fails overdue waiters. Returns
    * the IDs of the removed requests.
    */
-  expire(nowMs: number, explain: Explain = () => undefined): readonly ReadId[] {
+  expire(nowMs: number, explain: ExplainNoLeader = () => undefined): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
       if (!waiters.every(({ settled }) => settled)) continue;
@@ -119,7 +119,7 @@ export class ReadBarriers {
     return abandoned;
   }
 
-  #expireWaiters(nowMs: number, explain: Explain): void {
+  #expireWaiters(nowMs: number, explain: ExplainNoLeader): void {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
     for (const waiter of this.#allWaiters()) {
@@ -196,7 +196,7 @@ export class ReadBarriers {
   }
 }
 
-function deadlineError({ awaitedSlot }: Waiter, explain: Explain): RslError {
+function deadlineError({ awaitedSlot }: Waiter, explain: ExplainNoLeader): RslError {
   if (awaitedSlot !== undefined) return new SlotNotReachedError(awaitedSlot);
   const message = 'no leader with a quorum responded before the deadline; try again';
   const explanation = explain();

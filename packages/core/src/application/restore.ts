@@ -17,8 +17,8 @@ const replaySliceMs = 10;
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
   /**
-   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if that leaves a gap before
-   * `firstSlot` (the start of the log), which the layer will fill with a snapshot from a peer.
+   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if slots are still missing
+   * before `firstSlot` (the start of the log). The layer then fetches a snapshot from a peer.
    */
   loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;

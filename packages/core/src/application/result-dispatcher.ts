@@ -149,6 +149,7 @@ export class ResultDispatcher implements BatchResults {
     return end - first;
   }
 
+  /** A string `outcome` is a rejection. `gone` means a duplicate whose result was discarded. */
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined) return;
     if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);

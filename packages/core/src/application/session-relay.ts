@@ -200,8 +200,8 @@ function validate(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
     codec.decodeCommand?.(command);
     return command;
   } catch (cause) {
-    const isRejection = codec.admitCommand !== undefined && cause instanceof RslError;
-    return isRejection ? cause : new CommandUnreadableError(cause);
+    const isDeliberateRejection = codec.admitCommand !== undefined && cause instanceof RslError;
+    return isDeliberateRejection ? cause : new CommandUnreadableError(cause);
   }
 }
 

@@ -293,7 +293,8 @@ export class SlotPlan implements Batch {
     // The session did not retain the result. Copy it from the original, if that is in this slot.
     const containsCommand = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
-    // The first match is the original, if present. Otherwise it is a duplicate, with no result.
+    // If the original is in this slot, it is the first match. Otherwise the first match is a
+    // duplicate, which has no result.
     const run = this.#runs.find(containsCommand) as Run;
     const original = run.position + sequence - run.sequence;
     return this.hasResult(original) ? this.results.copy(original) : 'gone';

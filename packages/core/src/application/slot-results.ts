@@ -5,8 +5,8 @@ import type { PackedResults } from '../sessions/session-state.ts';
 /** A buffer that has grown beyond this is released when the next slot starts. */
 const reusedBytesMax = 1024 * 1024;
 /**
- * The size limit of a buffer from `copyPacked`. A session that caches even one of the results keeps
- * the whole buffer alive.
+ * Limits the size of a buffer from `copyPacked`, because a session that caches even one of the
+ * results keeps the whole buffer alive.
  */
 const packedBytesMax = 16 * 1024;
 

@@ -40,9 +40,7 @@ export type ExecutingMachine = Pick<
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/**
- * Each slot's results and errors are hashed. A skipped slot uses this value, and a no-op uses 0.
- */
+/** Stands in for the hash of a skipped slot's results. Differs from a no-op's hash, which is 0. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -213,8 +211,8 @@ export class StateMachineRunner {
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     // Restart the checksums if this replica cannot compute the same hash as the other replicas:
     // - The state machine applied the slot before the replica started, so the results are unknown.
-    // - `previousTimeMs` is unknown, as it is until the first batch of a truncated log has
-    //   executed. That time helps to determine whether this slot's results are hashed.
+    // - No batch of a truncated log has executed yet, so `previousTimeMs` is unknown. Results are
+    //   hashed only for a sample of slots, and the sampling depends on that time.
     const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
     if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);

@@ -38,6 +38,7 @@ export class AddressBackoff {
     const previousMs = this.#cooldowns.get(address)?.durationMs;
     const isReset = previousMs === undefined || connectedMs > resetFactor * previousMs;
     const durationMs = isReset ? cooldownMsMin : Math.min(cooldownMsMax, 2 * previousMs);
+    // Delete first, so that the map stays ordered from oldest to newest.
     this.#cooldowns.delete(address);
     this.#cooldowns.set(address, { durationMs, untilMs: nowMs + durationMs });
     const [oldest = ''] = this.#cooldowns.keys();

@@ -42,7 +42,7 @@ export class AddressLog {
   }
 
   record(address: string, answer: AddressAnswer): void {
-    // Delete the entry first, so that setting it makes it the newest in the map.
+    // `#redirects` is ordered from oldest to newest. Deleting first moves the address to the end.
     this.#redirects.delete(address);
     this.#answersFor(address).set(address, answer);
     const [oldest = ''] = this.#redirects.keys();

@@ -1,10 +1,10 @@
 /**
  * Limits the total memory that client connections use for input and output.
  *
- * - Once half of the budget is in use, each connection gets an equal share of that half. A
- *   connection that exceeds its share accepts no new work until its pending work is done. A
- *   connection without pending work is never paused, so stalled clients cannot starve or deadlock
- *   other clients.
+ * - A connection's *share* is half of the budget, divided by the number of connections.
+ * - Once half of the budget is in use, a connection that exceeds its share accepts no new work
+ *   until its pending work is done. A connection without pending work is never paused, so stalled
+ *   clients cannot starve or deadlock other clients.
  * - Once the budget is exceeded, the connections that have held the most memory for the longest
  *   time are closed.
  */

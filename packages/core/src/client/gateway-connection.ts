@@ -57,8 +57,9 @@ export interface GatewayContext {
   readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
-  /** `budget` divides memory among the connections, and `share` divides pending work. */
+  /** Divides memory among the connections. */
   readonly budget: BufferBudget;
+  /** Divides the capacity for pending commands among the connections. */
   readonly share: WorkShare;
   readonly defer: (run: () => void) => void;
   readonly onClosed: () => void;
@@ -93,7 +94,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   #loginTicks = 0;
   /** Incoming messages that wait for this replica to catch up. See `#holdUntil`. */
   #held: ClientMessage[] | undefined;
-  /** The last slot that `#holdUntil` waited for. No slot is awaited twice. */
+  /** The last slot that `#holdUntil` waited for. Sessions opened up to this slot need no wait. */
   #awaitedSlot = 0;
   #isClosed = false;
   #isReadingPaused = false;
@@ -243,6 +244,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const error = asRslError(thrown);
     const fields = { certificate: connection.identity?.name, error: error.message };
     access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
+    // Request number 0 stands for the hello.
     this.#sendOrQueue({ kind: 'denied', number: 0, error: toWireError(error) });
     this.end();
   }
@@ -281,7 +283,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /**
    * Holds `message` and all later messages until this replica has executed `slot`, which opened the
    * session. Until then the session's owner cannot be checked. Refusing the commands instead would
-   * reorder them, and would keep the client retrying on a replica that may never catch up.
+   * reorder them. If the wait times out, the connection is closed.
    */
   async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
     const held = [message];
@@ -319,6 +321,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('expected one non-empty segment of session commands');
     }
+    // A command with the placement `last` ends the leader's term.
     if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
     const id = sessionIdOf(session);
     // `name` is undefined if authentication is off. Session owners are not checked in that case.
@@ -500,10 +503,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /**
-   * Sends a message, or returns false if the send queue is full. A response that exceeds the frame
-   * limit is shortened or replaced with an error. Any other oversized message closes the
-   * connection. It must not throw, because a client can provoke this by announcing a tiny frame
-   * limit.
+   * Sends a message, or returns false if the send queue is full. An oversized message must not
+   * cause an exception, because the client chooses the frame limit. An oversized response is
+   * shortened or replaced with an error. Any other oversized message closes the connection.
    */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;

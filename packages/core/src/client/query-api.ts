@@ -137,7 +137,10 @@ class ListenerQuery implements PendingQuery {
   }
 }
 
-/** Returns the consistency level. Throws RSL_INVALID_OPTION, or RSL_ABORTED if already aborted. */
+/**
+ * Returns the consistency level, with `{ atLeast: slot }` reduced to the slot number. Throws
+ * RSL_INVALID_OPTION, or RSL_ABORTED if the signal has already aborted.
+ */
 function checkQueryOptions(options: QueryOptions | undefined): Consistency {
   if (options === undefined) return 'linearizable';
   checkOptionNames(options, queryOptionNames);

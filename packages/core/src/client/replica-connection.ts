@@ -71,7 +71,7 @@ export class ReplicaConnection {
   readonly #addressLog: AddressLog;
   /** The ID of the connected replica. */
   #replicaId = 0;
-  /** The replica's last reported state, such as "is the leader". Used in error messages. */
+  /** A phrase for error messages that describes the replica, such as "is the leader". */
   #condition = '';
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
@@ -98,7 +98,7 @@ export class ReplicaConnection {
     return this.#connection?.partialFrameBytes ?? 0;
   }
 
-  /** True if the client is connected, or a replica answered the latest dial of any address. */
+  /** True if connected, or if some configured address reached a replica when last dialed. */
   get hasReachedReplica(): boolean {
     return this.#isUp || this.#addressLog.hasReachedReplica;
   }

@@ -139,7 +139,7 @@ export class RequestDispatcher implements ProposalSink {
     return first;
   }
 
-  /** Requests a separate slot for a command that has not been sent yet. */
+  /** Sets whether a command that has not been sent yet may share its slot with other commands. */
   place(sequence: number, placement: Placement): void {
     this.#proposals.place(sequence, placement);
   }
@@ -354,8 +354,8 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // Record only errors that came from the replica. The client creates RSL_NOT_LEADER itself
-        // when the request times out, from errors that are already recorded.
+        // Record the replica's error, so that a later timeout can report it. Skip RSL_NOT_LEADER,
+        // which the client itself creates when this request times out.
         const isFromReplica = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
         if (isFromReplica) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.

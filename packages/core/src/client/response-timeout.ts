@@ -41,7 +41,7 @@ export class ResponseTimeout {
 
   /**
    * Extends the timeout if a frame of commands is large. The extension lasts until all commands up
-   * to `lastSequence` have finished, which must include the frame's commands.
+   * to `lastSequence` have finished. No command in the frame may have a higher sequence number.
    */
   onCommandsSent(bytes: number, lastSequence: number): void {
     const transferMs = bytes / bytesPerMsMin;

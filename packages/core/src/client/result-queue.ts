@@ -27,7 +27,8 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results are encoded like a list of commands (a segment). `origin` and `runId` are unused.
+    // Results reuse the encoding of a list of commands (a *segment*), but do not need its `origin`
+    // and `runId` fields.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }

@@ -34,7 +34,7 @@ export interface ServeClientsOptions {
   readonly users?: string | Uint8Array | Users | undefined;
   /**
    * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally.
+   * default 16,384. If n > 8 connections are busy, each gets 8/n of this limit, but at least 1/256.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -145,8 +145,8 @@ class Gateway<C, R> implements ClientServer {
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
-    // Use the `ended` signal, not the `stopped` event. A `stopped` listener would mark the
-    // replica's failure as handled, so the failure could go unnoticed.
+    // Use the `ended` signal, not the `stopped` event. A replica with a `stopped` listener assumes
+    // that the application handles failures, so a failure could go unnoticed.
     const onEnded = (): void => void this.close();
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {

@@ -13,9 +13,7 @@ import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
 export interface Checksums {
   /** The checksum of the decided values. A difference means that the logs differ. */
   readonly values: number;
-  /**
-   * The checksum of all command errors, all skipped slots, and the results in a sample of slots.
-   */
+  /** The checksum of command errors, skipped slots, and a sample of command results. */
   readonly outcomes: number;
 }
 

@@ -94,7 +94,7 @@ export interface BootstrappedMessage {
   readonly membership: Membership;
 }
 
-/** Like `bootstrapped`, but also reports that no member needs the previous members' logs. */
+/** Like `bootstrapped`, but adds that the previous configuration's logs are no longer needed. */
 export interface ReconfigurationCompleteMessage {
   readonly kind: 'reconfiguration-complete';
   readonly membership: Membership;

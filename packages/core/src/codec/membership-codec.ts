@@ -1,4 +1,7 @@
-/** Encodes member lists and *stops*: the Paxos values that end one configuration of a group. */
+/**
+ * Encodes member lists and *stops*: the Paxos values that end one configuration of a group. Each
+ * object is encoded as a *row*, a MessagePack array of its fields.
+ */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { FrameError } from '../errors/errors.ts';

@@ -178,10 +178,10 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
     throw new FrameError(`a segment that is alone in its batch has ${count} commands`);
   const runId = reader.u64();
   const firstSequence = reader.u64();
-  const size = reader.u32();
+  const length = reader.u32();
   const version = reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
-  checkCommands(reader, bytes.length - offset, size, count, segmentHeaderBytesOf({ session }));
+  checkCommands(reader, bytes.length - offset, length, count, segmentHeaderBytesOf({ session }));
   const isControl = kind === 'control';
   return {
     origin,
@@ -192,7 +192,7 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
     version,
     placement,
     count,
-    bytes: size,
+    bytes: length,
   };
 }
 
@@ -245,14 +245,14 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
 function checkCommands(
   reader: ByteReader,
   availableBytes: number,
-  size: number,
+  length: number,
   count: number,
   headerBytes: number,
 ): void {
-  if (size > availableBytes || size < headerBytes + 4 * count) {
-    throw new FrameError(`invalid segment length ${size}`);
+  if (length > availableBytes || length < headerBytes + 4 * count) {
+    throw new FrameError(`invalid segment length ${length}`);
   }
-  const commandBytes = size - headerBytes - 4 * count;
+  const commandBytes = length - headerBytes - 4 * count;
   let previousEnd = 0;
   for (let i = 0; i < count; i += 1) {
     const end = reader.u32();

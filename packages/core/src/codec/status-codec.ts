@@ -31,7 +31,7 @@ export interface StatusRequest {
 
 /** What a replica supports. It is fixed until the replica restarts. */
 export interface Capabilities {
-  /** The highest versions and size limit that the replica supports. */
+  /** The highest protocol version, application version and payload size that it can handle. */
   readonly supported: GroupSettings;
   readonly membersMax: number;
   /** The names of the replica's layers (plug-ins such as snapshots). */

@@ -328,6 +328,7 @@ const closeCases: readonly ClientCase[] = [
     defineClientCase(`the ${closingSide} gets no events after it calls close`, async (fixture) => {
       const [client, replica] = await fixture.connectPair();
       const [from, to] = closingSide === 'client' ? [replica, client] : [client, replica];
+      // The receiver is the closing side. It closes after the third frame.
       to.onEvent = () => to.frames.length === 3 && to.connection.close();
       for (let i = 0; i < 100; i++) from.connection.send([numberedFrame(i)]);
       await waitUntil(() => from.isClosed, 'the other side closes');

@@ -40,8 +40,6 @@ export class ConnectionProbe {
 
   readonly handlers = {
     open: () => this.#record('open'),
-    // Keep a copy of the frame. This requires the transport to deliver a plain Uint8Array, because
-    // `slice` does not copy a Buffer.
     frame: (frame: Uint8Array) => {
       this.frames.push(new Uint8Array(frame));
       this.#record('frame');

@@ -67,6 +67,7 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
       const errors: unknown[] = [];
       const collect = (error: unknown) => errors.push(error);
       await Promise.all([
+        // Retry the vote that did not fit (round 1, 9,000 bytes), with smaller appends behind it.
         appendRecords(log, [voteRecord(rejectedSlot, 1, 9_000)]).catch(collect),
         appendRecords(log, [voteRecord(rejectedSlot + 1)]).catch(collect),
         appendRecords(log, []).catch(collect),

@@ -83,7 +83,7 @@ export const copyValue = ({ bytes, checksum }: Value): Value => ({
 
 export const ballotOf = (round: number): Ballot => ({ configuration: 1, round, proposer: 2 });
 
-/** Returns a value of `length` bytes whose contents are derived from `text`. */
+/** Returns a value of `length` bytes: a 1, which marks a batch, then bytes derived from `text`. */
 export function valueOf(text: string, length = text.length + 1): Value {
   const bytes = new Uint8Array(length);
   for (let i = 1; i < length; i++) bytes[i] = text.charCodeAt(i % text.length) + (i % 3);

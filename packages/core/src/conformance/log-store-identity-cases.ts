@@ -1,9 +1,10 @@
 /**
  * LogStore conformance cases for the store ID (a random ID that a log gets when it is created), the
- * `position` write counter, and the records that must survive truncation.
+ * log's `position` (which grows with each write), and the records that must survive truncation.
  *
- * A truncation need not be durable until the next append, so each case follows its last `truncate`
- * with an empty append.
+ * The cases build votes with `voteRecord(slot, ballotRound = 1, valueLength)`. A truncation need
+ * not be durable until the next append, so each case follows its last `truncate` with an empty
+ * append.
  */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -223,6 +224,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       // These two votes survive because the `decided-through` record marks them as decided.
       assert.deepEqual(slots('vote'), [1, 2]);
       assert.deepEqual(slots('decided'), [3, 6]);
+      // The promise of round 9 must be gone. Only round 1, which the votes used, may remain.
       for (const { ballot } of promisesOf(reopened.records) as Extract<
         LogRecord,
         { kind: 'promise' }

@@ -136,7 +136,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
         await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
         log.truncate(slot);
       }
-      await appendRecords(log, []);
+      await appendRecords(log, []); // An append makes the last truncation durable.
       const { records } = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(records, 'promise'), {
         kind: 'promise',

@@ -20,6 +20,7 @@ export interface LosableLogStore {
   markEnd(this: void): () => void;
 }
 
+// The arguments of `voteRecord` are the slot, the ballot's round, and the value's size.
 const survivingRecords: readonly LogRecord[] = [
   { kind: 'start', count: 1, nonce: 11 },
   { kind: 'configuration', membership: membershipOf(1) },

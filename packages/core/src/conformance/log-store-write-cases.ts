@@ -1,4 +1,7 @@
-/** LogStore conformance cases: `info`, `recover` and `append`. */
+/**
+ * LogStore conformance cases: `info`, `recover` and `append`. The arguments of `voteRecord` are the
+ * slot, the ballot's round, and the size of the value.
+ */
 import assert from 'node:assert/strict';
 import { zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';

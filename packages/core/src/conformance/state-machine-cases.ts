@@ -157,7 +157,8 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       const half = Math.floor(a.commands.length / 2);
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
-      // Read the saved state as a replica does: the first chunk immediately, the rest later.
+      // Read the saved state as a replica does: the first chunk immediately, the rest later. The
+      // empty array stands in for the snapshot's header.
       const view = new ImageStream(new Uint8Array(0), a.machine.save(versionOf(a.machine)));
       executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
       // A replica may start a second save meanwhile, to compare its state with other members.

@@ -10,7 +10,7 @@ import type { Slot } from '../paxos/slot.ts';
  * callers, waiting would make them take turns in alternate batches, which could double their
  * latency.
  */
-const commandsMin = 8;
+const blockingCommandsMin = 8;
 /** The leader does not wait behind a batch this large, for which the cost per slot is minor. */
 const largeBatchBytes = 64 * 1024;
 /**
@@ -44,7 +44,8 @@ export class BatchPacer {
   onProposed(slot: Slot, batch: BatchSize, isOnlyBatch: boolean, nowMs: number): void {
     const proposal = { slot, atMs: nowMs };
     const isSmall = isOnlyBatch && batch.bytes < largeBatchBytes;
-    this.#blockingProposal = isSmall && batch.commands >= commandsMin ? proposal : undefined;
+    this.#blockingProposal =
+      isSmall && batch.commands >= blockingCommandsMin ? proposal : undefined;
     this.#measuredProposal ??= proposal;
   }
 

@@ -408,8 +408,8 @@ export class Bootstrapper {
     if (attempt.conflict !== undefined) return;
     if (attempt.membership === undefined && !this.#mayPropose(attempt)) return;
     attempt.membership ??= this.#buildMembership(attempt.addresses);
-    // Equal group IDs imply the same members. If this store accepted them earlier, reuse that
-    // membership and its addresses.
+    // The group ID depends on the members but not on their addresses. If this store has already
+    // accepted the same group, keep the addresses that it accepted.
     if (this.#accepted?.group === attempt.membership?.group) attempt.membership = this.#accepted;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;

@@ -48,7 +48,8 @@ export class CatchUpServer {
         const firstSlot = stored === undefined ? fromSlot + 1 : effect.firstSlot;
         context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
       },
-      // The slots were just truncated. Send no reply; another replica may still have them.
+      // The read rejects if the slots were just truncated. Send no reply; another replica may still
+      // have them.
       (error: unknown) => {
         this.#replicasBeingServed.delete(to);
         this.#onFailure(fromSlot, error);

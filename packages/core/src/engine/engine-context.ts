@@ -26,7 +26,7 @@ export interface EngineContext extends Instrumentation {
   readonly log: LogStore;
   /** The store version found in the log at startup, before this start was recorded. */
   readonly versionAtStart: StoreVersion;
-  /** The current store version. Its position counts only durable writes. */
+  /** The current store version, counting only durable writes. */
   currentVersion(): StoreVersion;
   /** Returns the protocol, or undefined before the replica joins and after a detected rollback. */
   protocol(): Protocol | undefined;
@@ -39,8 +39,8 @@ export interface EngineContext extends Instrumentation {
   /** Why the peer denies this replica access, if it has sent a refusal recently. */
   refusalBy(id: ReplicaId): RefusalReason | undefined;
   /**
-   * True if an existing group seems to regard this replica as a member. The evidence is a recent
-   * frame from an untrusted peer, sent in a configuration that this replica does not know.
+   * True if an existing group seems to regard this replica as a member: a peer not trusted by
+   * this replica recently sent a frame from an unknown configuration.
    */
   isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
@@ -79,9 +79,6 @@ export interface EngineContext extends Instrumentation {
   onRollbackDetected(position?: number): void;
   /** Called when the group becomes idle. Stops the ticks. */
   onQuiesce(): void;
-  /**
-   * Called when the group is no longer idle. Resumes the ticks, and gives the protocol a `woken`
-   * input followed at once by a tick.
-   */
+  /** Called when the group is no longer idle. Resumes the ticks at once, and tells the protocol. */
   onWake(): void;
 }

@@ -31,6 +31,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly runId: number;
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
+  /** The application versions and layers that this replica supports. */
   readonly support: Support;
   /** Application-defined values to send to peers. The engine and the protocol share this object. */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };

@@ -96,6 +96,7 @@ export class Forwarder {
 
   #createFrame(nowMs: number): ForwardMessage | undefined {
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
+    // The frame's size is not known yet, so check only that the window is not already full.
     if (this.#unacknowledged.length >= forwardsInFlightMax || !this.#window.hasRoomFor(0))
       return undefined;
     const ballot = this.#ballot;

@@ -57,8 +57,9 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // Returning `otherGroup` raises an alarm, which lasts until the peer disconnects. Only peers that
-  // may read the log have their disconnections reported, so raise no alarm for other peers.
+  // Returning `otherGroup` raises an alarm that lasts until the peer disconnects. Disconnections
+  // are reported only for peers that may read the log, so the alarm would never end for other
+  // peers.
   if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };

@@ -122,6 +122,7 @@ export class LocalEngine implements Engine, TransportEvents {
       onRollbackCheckPassed: () => this.#onRollbackCheckPassed(),
       flushStoreVersions: () => this.#components.rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
+      // `seenPosition`, the log position that a peer remembers, is used only in the error.
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
       onQuiesce: () => {
         this.#components.ticker.onQuiesce();
@@ -342,8 +343,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // Leader time, the clock for session expiry, normally advances on ticks, which stop while the
-    // replica sleeps. Advance it now, or a session renewed in this turn would get an old timestamp.
+    // Ticks normally advance *leader time*, the clock for session expiry. While ticks are paused,
+    // advance it here, or a session renewed in this turn would get an old timestamp.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });

@@ -27,9 +27,8 @@ export class MembershipTracker {
   #seeds: readonly PeerAddress[] = [];
   /**
    * The IDs to ignore in `#seeds`. Operators rarely update their lists, so a removed member would
-   * otherwise stay trusted as a seed. Besides removed members, this set holds every member seen
-   * while in contact with the group, since any of them may be removed while this replica is cut
-   * off.
+   * otherwise stay trusted as a seed. Current members are added too, because any of them may be
+   * removed later, while this replica is cut off and cannot learn of the removal.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**

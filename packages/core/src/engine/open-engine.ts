@@ -108,6 +108,7 @@ export interface EngineOptions {
   readonly lease: LeaseOptions | undefined;
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
+  /** The versions and layers that this replica supports. */
   readonly support: Support;
   readonly policy: ElectionPolicy;
 }

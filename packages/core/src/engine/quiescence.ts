@@ -192,9 +192,9 @@ export class Quiescence {
   }
 
   /**
-   * Declines a `quiesce` request, so that the leader resumes heartbeats now. The leader's timeouts
-   * may be much longer than this replica's. If the leader waited for its attempt to time out, this
-   * replica could start an election in the meantime.
+   * Declines a `quiesce` request, so that the leader resumes heartbeats now. If the request were
+   * ignored instead, a leader with longer timeouts could stay silent until this replica started an
+   * election.
    */
   #decline({ ballot }: QuiesceRequest): void {
     this.#pendingRequest = undefined;
@@ -246,6 +246,7 @@ export class Quiescence {
   /** Returns this replica and the members that it is connected to. */
   #connectedMembers(membership: Membership): Set<ReplicaId> {
     const connected = new Set([this.#context.self.id]);
+    // Readers are the peers that may read the log. Not all of them are members.
     for (const { id, store } of this.#context.connectedReaders()) {
       if (memberOf(membership, id, store) !== undefined) connected.add(id);
     }

@@ -20,6 +20,7 @@ import { unreachable } from '../unreachable.ts';
 
 export interface RecoveredState {
   readonly info: LogInfo;
+  /** The Paxos state, including the promise, votes and decisions. */
   readonly restored: RestoredState;
   /** The newest configuration in the log, or undefined if the replica never joined one. */
   readonly membership: Membership | undefined;
@@ -37,8 +38,8 @@ export interface RecoveredState {
   /** Set if the replica's state differed from another member's, and this is still unresolved. */
   readonly difference: RecordedDifference | undefined;
   /**
-   * Set if the log was ever the source or target of `migrateLog`. `info` is already adjusted to
-   * show the ID and log position by which peers know the replica.
+   * Set if `migrateLog` ever moved records into or out of this log. Peers still know the replica by
+   * the original log's store ID and positions, so `info` is adjusted to match those.
    */
   readonly migration?: LogMigration | undefined;
 }

@@ -40,12 +40,12 @@ type RollbackDetectorContext = Pick<
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** The `#positionGrowth` that is needed to persist the peers' versions after 10 s. */
+/** The peers' versions are persisted every 10 s, if their log positions grew by this much. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
 /**
- * The `#positionGrowth` that is needed to persist them after 60 s. Persisting advances the local
- * log position too, but by less than this, so idle replicas do not keep triggering each other.
+ * With less growth, but at least this much, they are persisted every 60 s. Persisting advances the
+ * local log position by less than this, so idle replicas do not keep triggering each other.
  */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
@@ -173,9 +173,9 @@ export class RollbackDetector {
   }
 
   /**
-   * False if the voter refuses this replica's messages and so will never reply. This happens if the
-   * voter has missed the membership change that added this replica. A `removed` refusal is an
-   * exception, because voters still accept store versions from former members.
+   * False if the voter will never reply, because it refuses this replica's messages. That happens
+   * if it has missed the membership change that added this replica. A voter that considers this
+   * replica `removed` does reply, because it still accepts store versions from former members.
    */
   #canConfirm(id: ReplicaId): boolean {
     const refusal = this.#context.refusalBy(id);

@@ -14,10 +14,11 @@ const resolutionMs = 1;
 /** The rate at which the two clocks may drift apart, since NTP may adjust only one of them. */
 const driftMax = 0.0005;
 /**
- * An offset this far above the reference indicates a suspend. A lease tolerates `suspendMarginMs`
- * of undetected suspend time, so the threshold is that margin minus the possible clock errors. The
- * drift during the longest lease is subtracted twice: the reference may rise by that amount, and a
- * slow wall clock may lower the offset by the same amount.
+ * An offset this far above the reference indicates a suspend. The threshold is the suspend time
+ * that a lease tolerates, minus the errors that could hide part of a suspend:
+ * - the wall clock's resolution;
+ * - how far the reference may rise during the longest lease, to allow for drift;
+ * - how far a slow wall clock may lower the offset in the same time.
  */
 const thresholdMs = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
 /** How many consecutive clock readings must show a jump before it counts as a suspend. */

@@ -12,7 +12,7 @@ const moduleUrl = import.meta.url || 'bundle:/';
 
 /**
  * Identifies this copy of @rsl/core by its location, so it stays the same when a test runner
- * reloads the module. Use it as the `coreUrl` property of a factory.
+ * reloads the module. Set it as the `coreUrl` property of a log or transport factory, for example.
  */
 export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
 

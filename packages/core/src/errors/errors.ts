@@ -411,8 +411,8 @@ export class DivergedError extends RslError {
   readonly verdict: DivergenceFinding['verdict'];
 
   /**
-   * Passing `remedy` (advice for the operator) selects the message for a divergence that was
-   * recorded before the replica restarted.
+   * Pass `remedy` (advice for the operator) only for a divergence that was recorded before the
+   * replica restarted. The message then says so.
    */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
@@ -586,6 +586,7 @@ function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: sym
       if (Object.prototype.isPrototypeOf.call(this.prototype, error)) return true;
       const otherClass: unknown = Reflect.get(error, key);
       if (otherClass === undefined || otherClass === baseClass) return false;
+      // `this` is the class to the right of `instanceof`. Match a subclass by the error's code.
       return this === baseClass || errorCodes[(error as RslError).code]?.class === this.name;
     },
   });

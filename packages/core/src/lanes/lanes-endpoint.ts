@@ -21,10 +21,7 @@ import { PeerRoutes } from './peer-routes.ts';
 /** If only one transport reaches a peer, the peer is reported as up after four ticks (1 s). */
 const tickMs = 250;
 const waitTicksMax = 4;
-/**
- * Bounds `#peersAwaitingDrain`, in case many unknown peers connect with different IDs. At this
- * size, the set's contents are replaced by the peers given to `setPeers`.
- */
+/** Limits how many peers can await a `drain` event, in case many unknown peers connect. */
 const peersAwaitingDrainMax = 1_024;
 
 export class LanesEndpoint implements Endpoint {
@@ -72,6 +69,7 @@ export class LanesEndpoint implements Endpoint {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
     if (this.#peersAwaitingDrain.size >= peersAwaitingDrainMax) {
+      // Forget the unknown peers, and assume that every listed peer is waiting.
       this.#peersAwaitingDrain.clear();
       for (const { id } of this.#listedPeers) this.#peersAwaitingDrain.add(id);
     }

@@ -61,6 +61,7 @@ export function lanes<Votes extends Transport, Bulk extends Transport>(
       }
     },
   };
+  // `remote` tells a worker thread how to recreate a factory. Both transports must support that.
   if (votes.remote === undefined || bulk.remote === undefined) return factory;
   const options = { votes: votes.remote, bulk: bulk.remote };
   return { ...factory, remote: { module: workerModuleUrl.href, name: 'remoteLanes', options } };

@@ -1,6 +1,6 @@
 /**
- * Recreates a `lanes` transport on a worker thread from its two parts: one transport for consensus
- * messages and another for bulk data.
+ * Recreates a `lanes` transport on a worker thread from its two parts: the `votes` transport for
+ * small messages, and the `bulk` transport for large ones.
  */
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { factoryFromSpec, type FactorySpec } from '../ports/factory-spec.ts';

@@ -5,11 +5,13 @@ import type { Role } from '../ports/client-transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Classes } from '../values/class-table.ts';
 
-/** What a hook knows about the slot that is executing. Only `live` differs between replicas. */
+/**
+ * Describes the executing slot to a hook such as `beginSlot`. Only `live` differs between replicas.
+ */
 export interface MachineContext {
   /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
   readonly now: Date;
-  /** `now` in Unix milliseconds. Only `resetTime` makes it decrease. */
+  /** `now` in Unix milliseconds. It never decreases, unless `replica.resetTime()` is called. */
   readonly timeMs: number;
   /**
    * A deterministic replacement for `Math.random`. It is predictable, so never use it for secrets.
@@ -111,6 +113,9 @@ export interface StoredPosition {
 /**
  * The argument of `defineMachine`. Every function in it must be deterministic: it may depend only
  * on its arguments. Every function except `open` must also be synchronous.
+ *
+ * `S` is the type of the state. `C`, `Q` and `V` are the types of `commands`, `queries` and
+ * `schemas`.
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**

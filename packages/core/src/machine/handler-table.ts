@@ -99,6 +99,7 @@ export class HandlerTable {
 
   /** Finds the handler of the encoded call in [start, end). Throws if the call has no name. */
   findEncoded(bytes: Uint8Array, start: number, end: number): Handler | undefined {
+    // A call is encoded as an array whose first element is the name.
     const position = firstTokenAt(bytes, start);
     const type = bytes[position] ?? 0;
     // The name is a MessagePack fixstr (0xa0 + length) or str8 (0xd9, then a length byte).

@@ -9,8 +9,8 @@ import { checkSynchronous } from './synchronous.ts';
 const createdStates = new WeakSet<object>();
 
 /**
- * Returns the result of `create`, which must be a new object. Unlike `createPlainState`, calls
- * `create` only once, because `create` may open a database.
+ * Calls `create` and checks that it returned a new object. Unlike `createPlainState`, this function
+ * makes only one call, because `create` may open a database.
  */
 export function createState(create: () => unknown): object {
   const state = checkSynchronous('state', create());

@@ -81,16 +81,16 @@ export interface Pair extends Place {
 export function compareStates(state: object, other: object): { path?: string; pairs: Pair[] } {
   const pairs: Pair[] = [{ object: state, other, parent: undefined, key: undefined }];
   const partners = new Map([[state, other]]);
-  const paired = new Set([other]);
+  const pairedOthers = new Set([other]);
   for (const pair of pairs) {
     if (!isSameKind(pair.object, pair.other)) return { path: pathOf(pair), pairs };
     const [ours, theirs] = [entriesOf(pair.object), entriesOf(pair.other)];
     for (let i = 0; i < Math.max(ours.length, theirs.length); i += 1) {
       const [a, b] = [ours[i], theirs[i]];
       const key = (i < ours.length ? ours : theirs)[i - (i % 2)]; // Keys are at even indexes.
-      if (isObject(a) && isObject(b) && !partners.has(a) && !paired.has(b)) {
+      if (isObject(a) && isObject(b) && !partners.has(a) && !pairedOthers.has(b)) {
         partners.set(a, b);
-        paired.add(b);
+        pairedOthers.add(b);
         pairs.push({ object: a, other: b, parent: pair, key });
       } else if (i >= ours.length || i >= theirs.length || !isPartner(a, b, partners))
         return { path: entryPathOf(pair, key), pairs };

@@ -43,6 +43,7 @@ const emptyBytes = new Uint8Array(0);
 const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
+  /** Identifies the copy of @rsl/core that created this machine. */
   readonly coreUrl = coreUrl;
   readonly version: number;
   readonly codec: MachineCodec;
@@ -58,6 +59,7 @@ export class RunningMachine implements StateMachine {
   readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
   readonly #queries: HandlerTable;
+  /** The development checks, such as the one for determinism, if they are enabled. */
   readonly #checks: MachineChecks | undefined;
   readonly #bundler: CallBundler;
   #state: object;
@@ -333,6 +335,7 @@ export class RunningMachine implements StateMachine {
     const state =
       save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
     const versioned = { state, version: this.#stateVersion };
+    // `gradualStepWeight` limits how much of the state is encoded between pauses.
     return this.#checks === undefined
       ? saveState(versioned, this.#classes, gradualStepWeight)
       : saveVerified(versioned, this.#classes);

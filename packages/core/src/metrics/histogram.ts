@@ -8,9 +8,9 @@ import type { Distribution, HistogramTotals } from '../api.ts';
 const valueMax = 3_600_000_000;
 /** The range from one power of two to the next is divided into at most 2^10 buckets. */
 const bucketBits = 10;
-/** `totals()` uses only 2^2 buckets per power of two, since totals are read and copied often. */
+/** `totals()` uses only 4 buckets per power of two, since totals are read and copied often. */
 const coarseBucketBits = 2;
-/** A page holds 2^7 buckets, or 512 bytes. */
+/** A page holds 128 buckets of 4 bytes each. */
 const pageBits = 7;
 
 export class Histogram {

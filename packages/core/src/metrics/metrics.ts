@@ -154,6 +154,7 @@ export class Metrics {
   /** Starts timing a turn. Only turns that handle a tick are measured. */
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
+    // Add the time from the tick to the start of this turn to the timer's own lateness.
     this.#tickDelayMs += nowMs - this.#lastTickMs;
     this.#histograms.turnDelayUs.record(1_000 * this.#tickDelayMs);
     // Warn about a stalled log without waiting for the append, which may never complete.
@@ -254,6 +255,7 @@ export class InstrumentedStateMachine
     if (!batch.live) return this.#machine.execute(batch, results);
     const startedMs = this.#clock.nowMs();
     this.#machine.execute(batch, results);
+    // A state machine that packs several operations into one command reports its own count.
     const commands = this.#machine.lastBatchCommands ?? batch.count;
     this.#metrics.onExecuted(batch.slot, startedMs, commands, batch.bytes.length);
   }

@@ -59,7 +59,7 @@ export async function findDifference(
   target: LogSummary,
   onBatch: OnBatch,
 ): Promise<string | undefined> {
-  const [expected, actual] = [describe(source), describe(target)];
+  const [expected, actual] = [propertiesToCompare(source), propertiesToCompare(target)];
   for (const name of Object.keys({ ...expected, ...actual }))
     if (!isDeepStrictEqual(expected[name], actual[name])) return name;
   for await (const { values, from, through } of readBatches(source, 1)) {
@@ -79,7 +79,7 @@ export async function findDifference(
   return undefined;
 }
 
-function describe(summary: LogSummary): Record<string, unknown> {
+function propertiesToCompare(summary: LogSummary): Record<string, unknown> {
   const { damaged, firstSlot, lostTail, position, store } = summary.info;
   const records = [...summary.metadata].map(([kind, record]) => [
     `${kind} record`,

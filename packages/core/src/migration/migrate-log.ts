@@ -161,8 +161,8 @@ async function finish(
   const commitFile = new CommitFile(incoming.commitFile);
   if (!(await isUsable(incoming))) {
     await verify(source, target, settings);
-    // The commit file selects the source, unless someone has deleted the file. Without the file, no
-    // replica can use either log, so it is safe to go straight to step 5.
+    // Skip the rename if someone has deleted the commit file. No replica can then use either log,
+    // so it is safe to go straight to step 5.
     if (await commitFile.selects('source')) await commitFile.commit();
   }
   if (outgoing.phase !== 'retired')

@@ -12,8 +12,8 @@ import { CommitFile } from './commit-file.ts';
 /**
  * Adjusts a store's `info` to show the store ID and log position by which peers know the replica.
  *
- * `startCount` is the number of replica starts recorded in the log. Pass it only if `info`
- * describes the log as it was when opened.
+ * `startCount`, the number of replica starts recorded in the log, identifies the first start after
+ * the migration. Omit it if `info` may include writes made since the log was opened.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -65,7 +65,7 @@ export async function claimLog(log: LogStore, migration: LogMigration): Promise<
   await checkLogIsUsable(migration);
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
-  // If this log's files are a copy, keep the commit file, because the original log still needs it.
+  // If someone copied this log's files from elsewhere, the original still needs the commit file.
   if (log.info().copyStatus === 'files') return;
   await new CommitFile(migration.commitFile).remove(sideOf(migration));
 }

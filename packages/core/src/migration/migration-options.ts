@@ -18,7 +18,7 @@ import { checkOptionNames, type OptionNames } from '../suggest.ts';
 export interface MigrateLogOptions {
   /** The replica's current `log` option. */
   readonly from: Factory<LogStore>;
-  /** The new `log` option: an empty store, or one that the replica left in an earlier migration. */
+  /** The new `log` option: an empty store, or one that the replica has migrated away from. */
   readonly to: Factory<LogStore>;
   /** The replica's `group` option. */
   readonly group: string;

@@ -39,11 +39,11 @@ export interface AcceptorOptions {
 
 /** Limits the votes in memory, as a multiple of `voteAheadSlotsMax`. See `#slotMax`. */
 const voteWindowsMax = 3;
-/** The most votes moved to the backlog per 2a. It must exceed the one vote that a 2a adds. */
+/** The most votes moved to the backlog per 2a. A 2a adds one vote, so moving two frees memory. */
 const backlogSlotsPer2a = 2;
 /**
- * Limits the bytes of the decided votes that stay in memory just after a missing slot, as a
- * multiple of `replyValueBytesMax`. See `moveVotesToBacklog`.
+ * Decided votes that closely follow a missing slot stay in memory. Their total size is limited to
+ * this multiple of `replyValueBytesMax`. See `moveVotesToBacklog`.
  */
 const nearGapBytesFactor = 16;
 

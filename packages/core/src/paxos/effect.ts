@@ -56,7 +56,7 @@ export type Effect =
   | { readonly kind: 'snapshot-needed'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** The configuration ends with this slot, which was just passed to the state machine. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
-  /** The replica entered this configuration. Use it in frame headers and connect to its members. */
+  /** The replica entered this configuration. Connect to its members, and tag messages with it. */
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'reconfiguration-complete' }

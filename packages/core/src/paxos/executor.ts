@@ -47,7 +47,7 @@ export class Executor {
     requires(() => this.#stoppedAt === undefined, 'execute-2 nothing runs after a stop (R9)');
     this.#dispatchedThrough = slot;
     out.add({ kind: 'execute', slot, value, membership: this.#membership });
-    // A stop before `firstSlot` ended an earlier configuration, so it does not end this one.
+    // Ignore a stop before this configuration's first slot: it ended an earlier configuration.
     if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {
       this.#stoppedAt = slot;
       out.add({ kind: 'stopped', slot });

@@ -34,9 +34,10 @@ export class FollowerProgress implements FollowerView {
   executedThrough: Slot = 0;
   /** The highest `decidedThrough` in any message to the follower. */
   announcedThrough: Slot = 0;
-  /** The follower has asked to be told of each decision immediately, until this time. */
+  /** Until this time, the follower wants to be told of each decision immediately. */
   subscribedUntilMs = -Infinity;
   isDiskFull = false;
+  /** What the follower has reported about its fitness to be the next leader. */
   eligibility = defaultEligibility;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
@@ -55,7 +56,10 @@ export class FollowerProgress implements FollowerView {
   /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
-  /** `base` is the first slot that the leader proposes in this ballot. */
+  /**
+   * `base` is the first slot that the leader proposes in this ballot. `links` tells whether a late
+   * message is still in transit. `bytesMax` limits the bytes in flight.
+   */
   constructor(
     id: ReplicaId,
     base: Slot,

@@ -32,7 +32,7 @@ export class IdleCheck {
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
     if (!proposer.isLeading) return true;
-    // Pass Infinity as the current time, so that even a write that just started counts as stalled.
+    // With Infinity as the current time, the result is 0 only if no vote is waiting to be written.
     const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0

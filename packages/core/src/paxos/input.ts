@@ -64,7 +64,7 @@ export type Input =
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
   | { readonly kind: 'admitted' }
-  /** Ticks have resumed. They stop entirely while the whole group has paused its heartbeats. */
+  /** Ticks have resumed after an idle period in which the group paused its heartbeats and ticks. */
   | { readonly kind: 'woken' }
   /**
    * The host was suspended since the last step, and the monotonic clock did not count that time.

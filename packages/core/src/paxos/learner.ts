@@ -25,8 +25,8 @@ export class Learner {
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   /**
-   * The slots in the backlog. A 1b reports them without their values. A slot that ends the
-   * configuration (a `stop` value) is therefore never added, because a new leader must see it.
+   * The slots in the backlog. Never includes a slot that ends the configuration (a `stop` value): a
+   * new leader must see that value, and a 1b reports backlog slots without their values.
    */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;

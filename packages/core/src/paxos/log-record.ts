@@ -57,8 +57,8 @@ export interface LogMigration {
   /** The ID by which peers know this replica's log. A migration preserves it. */
   readonly store: StoreId;
   /**
-   * The ID that the underlying log store reported during the migration. As long as the log store
-   * keeps this ID, the replica presents `store` in its place.
+   * The ID that the underlying log store reported during the migration. Until that ID changes, the
+   * replica reports `store` to its peers instead.
    */
   readonly ownStore: StoreId;
   /**
@@ -73,9 +73,9 @@ export interface LogMigration {
   readonly positionOffset: number;
 }
 
-/** An unresolved mismatch with another member: no quorum has agreed with this replica since. */
+/** A mismatch with another member. It remains on record until a quorum agrees with this replica. */
 export interface RecordedDifference {
-  /** A state may be wrong if it reflects any slot after this one. */
+  /** The replica's state is suspect if it includes any slot after this one. */
   readonly after: Slot;
   /** The first slot known to differ. */
   readonly slot: Slot;
@@ -84,8 +84,9 @@ export interface RecordedDifference {
 }
 
 /**
- * Identifies how recent a log is: its random ID (`store`), its latest `start` record, and its
- * position. Peers record the version in order to detect a log that was rolled back.
+ * Identifies how recent a log is: its random ID (`store`), its latest `start` record (`count` and
+ * `nonce`), and its write counter (`position`). Peers record the version in order to detect a log
+ * that was rolled back.
  */
 export interface StoreVersion {
   readonly store: StoreId;

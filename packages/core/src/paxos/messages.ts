@@ -116,6 +116,7 @@ export interface Nack {
 export interface Heartbeat {
   readonly kind: 'heartbeat';
   readonly ballot: Ballot;
+  /** See `Phase2a.base`. */
   readonly base: Slot;
   readonly decidedThrough: Slot;
   /** An increasing number that heartbeat-replies and lease-grants echo. */
@@ -130,6 +131,7 @@ export interface Heartbeat {
 export interface DecidedMessage {
   readonly kind: 'decided';
   readonly ballot: Ballot;
+  /** See `Phase2a.base`. */
   readonly base: Slot;
   readonly decidedThrough: Slot;
 }

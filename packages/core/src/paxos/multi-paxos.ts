@@ -182,6 +182,7 @@ export class MultiPaxos implements Protocol {
         else this.proposer.progressOf(input.peer)?.onReconnected();
         return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'loading':
+        // While it loads a snapshot, the replica neither executes nor leads.
         this.executor.isPaused = input.isLoading;
         return input.isLoading && this.#role() !== 'follower' ? this.#stepDown(nowMs) : undefined;
       case 'snapshot-installed':
@@ -327,6 +328,8 @@ export class MultiPaxos implements Protocol {
 
   /**
    * Starts phase 1, unless this replica may not lead or has granted another leader a valid lease.
+   * In a leadership transfer, `releasedLeaseBallot` identifies the lease that the old leader gave
+   * up.
    */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
     if (!this.willingness.canLead) {
@@ -362,6 +365,7 @@ export class MultiPaxos implements Protocol {
     if (from === this.#settings.self) return;
     this.election.onLeaderContact(nowMs);
     this.#electionHold.onLeaderContact(nowMs);
+    // Stop leading or campaigning, unless our ballot is higher than the sender's.
     const isRival = this.#role() !== 'follower';
     if (isRival && compareBallots(ballot, this.proposer.ballot) >= 0) this.#follow(this.#leader);
   }
@@ -497,8 +501,8 @@ export class MultiPaxos implements Protocol {
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
-    // Free memory by moving votes to the log if their slots are decided but cannot be dispatched
-    // yet. Do it here, where the log has room: no 2a is delivered while the log is full.
+    // Decided votes that follow a missing slot cannot be dispatched yet. Move them to the log to
+    // free memory. The log has room at this point, because no 2a is delivered while it is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
@@ -576,6 +580,7 @@ export class MultiPaxos implements Protocol {
     if (this.#freeSlots() === 0)
       return this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
     this.proposer.propose(value, nowMs, this.#out);
+    // After a value marked `isLast`, the leader stops proposing and transfers leadership.
     if (isLast === true) this.#transfer.endBallot(nowMs, this.#out);
   }
 

@@ -83,9 +83,9 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * True if the leader could adopt only some of the slots reported in phase 1, because an acceptor
-   * reported a range of decided slots without sending their values. The leader then proposes only
-   * the slots before that range, and runs phase 1 again for the remaining slots.
+   * True if phase 1 gave the leader values for only some of the reported slots. This happens when
+   * an acceptor reports a range of slots as decided but omits their values. The leader then
+   * proposes only the slots before that range, and runs phase 1 again for the remaining slots.
    */
   get isAdoptionPartial(): boolean {
     return this.#isAdoptionPartial;
@@ -199,7 +199,8 @@ export class Proposer implements LeaderState {
   #isOutdated({ base, reportedThrough, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
       const value = values[slot - base];
-      // If `reportedThrough` is set, the adoption is partial: nothing is proposed beyond `values`.
+      // A partial adoption (`reportedThrough` is set) proposes only `values`, so other slots cannot
+      // conflict.
       if (value === undefined && reportedThrough !== undefined) continue;
       if (slot >= base && (value === undefined || !sameValue(value, decided))) return true;
     }
@@ -322,7 +323,7 @@ export class Proposer implements LeaderState {
     if (!this.isLeading) return;
     this.#notices.flush(this.#options.learner.dispatchedThrough);
     this.#followers.onTick(nowMs, out);
-    // If progress has stalled, let followers that are far behind vote before they catch up.
+    // If nothing is being decided, let lagging followers skip ahead and vote on the new slots.
     this.#followers.raiseBasesIfStalled(nowMs);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
       this.sendHeartbeat(nowMs, out);
@@ -385,7 +386,7 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = nowMs;
   }
 
-  /** Extends the stall timeout by `delayMs`, the time for which missing slots were in transit. */
+  /** Excludes `delayMs`, during which the missing slots were in transit, from `learnStalledMs`. */
   onLearningDelayed(delayMs: number, nowMs: number): void {
     this.#lastLearnedAtMs = Math.min(nowMs, this.#lastLearnedAtMs + delayMs);
   }

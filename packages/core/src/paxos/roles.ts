@@ -20,6 +20,7 @@ export interface Roles {
   readonly acceptor: Acceptor;
   readonly proposer: Proposer;
   readonly election: Election;
+  /** Decides whether and how soon this replica campaigns, and which candidates it supports. */
   readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
 }

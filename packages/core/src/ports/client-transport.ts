@@ -25,9 +25,9 @@ export interface ClientConnectionEvents {
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
-   * The connection ended. Called at most once, and not on the side that called `close`.
-   * `connectClient` quotes the message of `error` and uses the error as a `cause`. Any Error works,
-   * but a ConnectError lets the client distinguish a protocol mismatch from a failure that is worth
+   * The connection ended. Called at most once, and not on the side that called `close`. The client
+   * reports `error` as the `cause` of its own error, and includes its message. Any Error works, but
+   * a ConnectError lets the client distinguish a protocol mismatch from a failure that is worth
    * retrying.
    */
   closed(error: Error | undefined): void;
@@ -101,7 +101,7 @@ export interface ClientConnector {
   ): ClientConnection;
   /**
    * True if other machines cannot read what is sent to `address`, as with TLS or loopback.
-   * Otherwise a client sends its password there only with `allowPlaintext`.
+   * Otherwise a client refuses to send its password, unless `allowPlaintext` is set.
    */
   isConfidential?(address: string): boolean;
 }

@@ -19,6 +19,7 @@ export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>
       const createFactory = ((await import(module)) as Record<string, CreateFactory>)[name];
       if (createFactory === undefined) throw new TypeError(`${module} exports no function ${name}`);
       const factory = createFactory(options);
+      // Reject a factory that was built with a different copy of @rsl/core.
       checkSameCore({ [name]: factory });
       return factory.open(context);
     },

@@ -7,7 +7,7 @@ import { basename } from 'node:path';
 
 /**
  * Makes the helper ignore termination signals. A service manager signals all processes at once, but
- * the parent needs the helper to finish its own shutdown.
+ * the parent still uses the helper while shutting down.
  */
 const prelude = "for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(name, () => {});";
 

@@ -68,7 +68,10 @@ export interface LayerContext {
    * while a large message is in transit.
    */
   readonly links: () => LinkView;
-  /** Returns the group's versions and payload size limit, as of the last executed slot. */
+  /**
+   * Returns the group's protocol version, application version and payload size limit, as of the
+   * last executed slot.
+   */
   readonly groupSettings: () => GroupSettings;
   /** Returns the size and the free space of the log, as of the last tick. */
   readonly logUsage: () => LogUsage;
@@ -141,8 +144,8 @@ export interface ApplicationLayerContext {
   /**
    * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when this
    * replica's state differs from another member's, and no quorum agrees on one state. Pass
-   * undefined to clear this layer's alarm. The alarm is recorded in the log, and lasts after a
-   * restart until the state has been rebuilt.
+   * undefined to clear this layer's alarm. The alarm is recorded in the log. After a restart, it
+   * stays raised until the state has been rebuilt.
    */
   setDivergence(error: DivergedError | undefined): void;
   /**

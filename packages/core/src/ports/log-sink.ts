@@ -70,8 +70,8 @@ export class LogSink {
   #encode(text: string, reportedDrops: number): Line {
     const prefix = this.#isMidLine ? '\n' : '';
     this.#isMidLine = false;
-    // Replace NUL, which ends a line in the outlet that writes through a helper process. Avoid
-    // `Buffer`: a small one keeps its whole pool alive, so memory could exceed the limit.
+    // Replace NUL, because the outlet that writes through a helper process uses it as a separator.
+    // Avoid `Buffer`: a small Buffer keeps its whole pool alive, so memory could exceed the limit.
     const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
     return { bytes, reportedDrops };
   }

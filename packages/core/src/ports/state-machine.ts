@@ -14,8 +14,8 @@ export interface SlotContext {
   /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
   readonly live: boolean;
   /**
-   * Makes every replica that executes this slot save a snapshot of the state after exactly this
-   * slot, in the background. Needs @rsl/snapshot, whose README has the details.
+   * Requests a snapshot of the state after exactly this slot. Every replica that executes the slot
+   * saves the snapshot in the background. Needs @rsl/snapshot, whose README has the details.
    */
   readonly requestSnapshot: () => void;
 }
@@ -165,7 +165,7 @@ export interface StateMachine {
 
 /** Converts the user's commands, queries and results to and from bytes. */
 export interface CommandCodec<C, R> {
-  /** Encodes a command for replication. The caller takes ownership of the bytes. */
+  /** Encodes a command for replication. The library takes ownership of the returned bytes. */
   encodeCommand(command: C): Uint8Array;
   /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;

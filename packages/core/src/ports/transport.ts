@@ -64,7 +64,7 @@ export interface TransportEvents {
  * - The transport disconnects a guest after a few seconds, or sooner to make room for another peer.
  *   The guest may connect again.
  *
- * Listing a connected guest lifts these limits without disconnecting it.
+ * Admitting a connected guest lifts these limits without disconnecting it.
  */
 export interface Transport {
   /** Starts serving a group. Throws RSL_INVALID_OPTION if a group of that name is already open. */
@@ -84,13 +84,15 @@ export interface Endpoint {
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
-   * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
-   * Drops the frame and returns false if the queue is full, the peer is down or the frame exceeds
-   * `frameBytesMax` or the limit for guests. Unless the frame exceeds `frameBytesMax`, wait for
-   * `drain` and send it again. A lane may lose frames but keeps their order.
+   * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards. A
+   * lane may lose frames but keeps their order.
+   *
+   * Drops the frame and returns false if the queue is full, the peer is down or the frame is too
+   * large for a guest. In these cases, wait for `drain` and send the frame again. Also returns
+   * false for a frame above `limits.frameBytesMax`, which can never be sent.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
-  /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
+  /** The bytes queued for a peer on both lanes. Each holds at most `limits.sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
   /**
    * Returns how many bytes of an incomplete frame have arrived on the bulk lane from a peer's

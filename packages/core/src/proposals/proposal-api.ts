@@ -67,7 +67,7 @@ export class ProposalApi<C, R> {
   readonly #logger: Logger;
   readonly #source: DiagnosticSource;
   readonly #startSample: (count: number) => LatencySampler | undefined;
-  #flush: (() => void) | undefined;
+  #flushHeldCommands: (() => void) | undefined;
 
   constructor({ target, codec, clock, logger, source, startSample }: ProposalApiOptions<C, R>) {
     this.#target = target;
@@ -78,6 +78,7 @@ export class ProposalApi<C, R> {
     this.#startSample = startSample ?? (() => undefined);
   }
 
+  /** Proposes one command. In a session, `tag()` assigns the command its sequence number. */
   propose(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     return commandChannel.hasSubscribers
       ? this.#proposeTraced(command, options, tag)
@@ -155,10 +156,10 @@ export class ProposalApi<C, R> {
    * commands that the caller is holding back. Any previously registered callback runs now.
    */
   beforeNextProposal(flush: (() => void) | undefined): void {
-    const previous = this.#flush;
-    this.#flush = undefined;
+    const previous = this.#flushHeldCommands;
+    this.#flushHeldCommands = undefined;
     previous?.();
-    this.#flush = flush;
+    this.#flushHeldCommands = flush;
   }
 
   computeDeadline(timeoutMs?: number): number {
@@ -172,7 +173,7 @@ export class ProposalApi<C, R> {
     tag?: SessionTag,
   ): number {
     // Run and clear the registered callback, so that held-back commands are proposed first.
-    if (this.#flush !== undefined) this.beforeNextProposal(undefined);
+    if (this.#flushHeldCommands !== undefined) this.beforeNextProposal(undefined);
     const firstSequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }

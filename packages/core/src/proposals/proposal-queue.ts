@@ -59,7 +59,7 @@ export interface ProposalQueueOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
-  /** If true, large commands wait until `setGroupLimit` reports the size all members can handle. */
+  /** If true, a command above `alwaysFitsBytes` is not sent until `setGroupLimit` is called. */
   readonly awaitsGroupLimit?: boolean;
   /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;

@@ -92,8 +92,8 @@ export class SessionState implements SessionKey {
 
   /**
    * Marks up to `countMax` consecutive numbers from `sequence` as executing, so that duplicates in
-   * the same slot are not executed. Returns how many were marked. Marks only `sequence` itself if a
-   * higher number has already begun.
+   * the same slot are not executed. Returns how many were marked. If `sequence` arrives out of
+   * order, marks only that number, because the following numbers may already have executed.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');

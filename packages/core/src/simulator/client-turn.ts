@@ -46,13 +46,14 @@ export class ClientTurn {
   readonly client: number;
   readonly random: SeededRandom;
   readonly #options: ClientTurnOptions;
-  readonly #startCountAtTurnStart: number;
+  /** How many times the process had been started when this turn began. */
+  readonly #initialStartCount: number;
 
   constructor(options: ClientTurnOptions) {
     this.#options = options;
     this.client = options.client;
     this.random = options.random;
-    this.#startCountAtTurnStart = options.process.startCount;
+    this.#initialStartCount = options.process.startCount;
   }
 
   /** The ID of the replica that this turn calls. */
@@ -249,7 +250,7 @@ export class ClientTurn {
   /** False if the process has exited or restarted since this turn began. */
   get #isReplicaAlive(): boolean {
     const { process } = this.#options;
-    return process.isUp && process.startCount === this.#startCountAtTurnStart;
+    return process.isUp && process.startCount === this.#initialStartCount;
   }
 
   /** Calls `run`, and lets the checkers detect a hang. Rejects if the process exits first. */

@@ -14,7 +14,7 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** `commandBytesMax` if the run tests extreme limits (`boundaryLimits`), otherwise undefined. */
+  /** The maximum size of a command. Set only if the run tests extreme limits. */
   readonly boundaryBytes: number | undefined;
   /**
    * Returns true while faults are injected. Bursts of commands are proposed only then, because they

@@ -18,7 +18,7 @@ export interface IdlePhaseOptions {
 
 export class IdlePhase {
   readonly #options: IdlePhaseOptions;
-  /** The number of quiescent replicas, summed over all samples. */
+  /** A running total of quiescent replicas, which `run` counts before and after the fault. */
   quiescentSamples = 0;
 
   constructor(options: IdlePhaseOptions) {

@@ -56,7 +56,7 @@ export interface SimProcessOptions {
   readonly clockRate: number;
   readonly peers: readonly PeerAddress[];
   readonly limits: Partial<Limits>;
-  /** An append beyond these bounds is reported to `on.unexpectedError`. Defaults to no bounds. */
+  /** Size limits for appends, if any. A violation is reported to `on.unexpectedError`. */
   readonly logBounds?: LogBounds;
   readonly timings: Partial<Timings>;
   readonly lease?: LeaseOptions | undefined;
@@ -129,9 +129,11 @@ export class SimProcess {
   replica: Replica | undefined;
   /** The state machine created by the latest start. */
   stateMachine: StateMachine | undefined;
+  /** Wraps `stateMachine`, and reports what it executes, saves and loads. */
   recorder: RecordingStateMachine | undefined;
   monotonicityChecker = new MonotonicityChecker();
   isUp = false;
+  /** Callbacks compare this count to detect that the process has restarted in the meantime. */
   startCount = 0;
   isLeader = false;
   membershipChanger: MembershipChanger | undefined;
@@ -167,7 +169,7 @@ export class SimProcess {
     this.#peers = peers;
   }
 
-  /** How much longer the process is paused, suspended or blocked. */
+  /** How much longer the process is paused, suspended, or blocked by synchronous work. */
   get blockedMs(): number {
     return this.#clock?.blockedMs ?? 0;
   }
@@ -290,7 +292,7 @@ export class SimProcess {
   /** Ends any pause or suspension. */
   resume(): void {
     this.machineClock.resume();
-    this.pause(0);
+    this.pause(0); // Replaces the current pause.
   }
 
   /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
@@ -304,8 +306,7 @@ export class SimProcess {
   }
 
   #onStarted(startCount: number, replica: Replica): void {
-    // Failures are detected through the logger (see `#createLogger`), which learns of them sooner
-    // than this event does.
+    // Ignore 'error' events. The logger (see `#createLogger`) reports the same failures sooner.
     replica.on('error', () => {});
     if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;

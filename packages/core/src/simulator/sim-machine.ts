@@ -24,8 +24,8 @@ export type Instruction =
       readonly origin: ReplicaId;
     }
   /**
-   * Simulates a corrupt decided value. `copy` says whose copy of the value is corrupt. It is 0
-   * (nobody's) in the proposed command, and a fault injector later changes it in a replica's log.
+   * Simulates a corrupt decided value. The command is proposed with `copy: 0`. A fault injector
+   * later corrupts it in one replica's log, by setting `copy` to that replica's ID.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 

@@ -27,7 +27,7 @@ export interface SimulationReport {
   readonly membershipChanges: number;
   /** Calls of `transferLeadership` and `campaign` that succeeded. */
   readonly transfers: number;
-  /** The number of executed commands that were proposed with `exclusive` or `last`. */
+  /** The number of executed commands whose callers requested a slot without other commands. */
   readonly exclusiveCommands: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];

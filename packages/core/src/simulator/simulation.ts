@@ -77,8 +77,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly safetyOnly?: boolean;
   /**
    * The simulated time after which the run ends, once the current round of faults and recovery is
-   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. The
-   * minimum is 30 s with `boundaryLimits` or `finiteBandwidth`, which are slower to simulate.
+   * complete. By default, a run lasts for at least 500 commands, 5 fault events and 60 s. With
+   * `boundaryLimits` or `finiteBandwidth`, which are slower to simulate, it needs only 30 s.
    */
   readonly durationMs?: number;
   /**
@@ -122,7 +122,7 @@ export class Simulation {
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
   readonly #resources: ResourcePlan;
-  /** If true, a majority of the members may lose data, and liveness is not checked. */
+  /** If true, a majority of the members may lose data or diverge, and liveness is not checked. */
   readonly safetyOnly: boolean;
   readonly network: MemoryNetwork;
   /** The replica processes, except for unused spares. The list changes with the membership. */
@@ -287,6 +287,7 @@ export class Simulation {
 
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   async run(): Promise<SimulationReport> {
+    // `isScarce` means that `boundaryLimits` or `finiteBandwidth` is set.
     const { durationMs = durationMsMin / (this.#resources.isScarce ? 2 : 1) } = this.#options;
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
     this.#repeatEvery(10, () => this.#leaderChurn.tick());
@@ -312,6 +313,7 @@ export class Simulation {
     return this.#report();
   }
 
+  /** Checks that bursts of maximum-size commands complete without needless resends. */
   async #runBurstPhase(): Promise<void> {
     if (!this.#resources.isScarce) return;
     await runBurstPhase({
@@ -407,7 +409,10 @@ export class Simulation {
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
-  /** Runs until `isDone`. Throws on a timeout, or just returns after `giveUpMs` if that is set. */
+  /**
+   * Runs until `isDone`. If `giveUpMs` is set, returns after that time at the latest. Otherwise,
+   * throws a liveness failure if the time limit for recovery passes.
+   */
   readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
     if (isDone()) return;
     const waitMs = giveUpMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();
@@ -506,8 +511,8 @@ export class Simulation {
     if (this.#handleExpectedStop(process, error as RslError)) return;
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
-    const root = error instanceof Error ? (error.cause ?? error) : error;
-    const stack = root instanceof Error ? root.stack : String(root);
+    const rootCause = error instanceof Error ? (error.cause ?? error) : error;
+    const stack = rootCause instanceof Error ? rootCause.stack : String(rootCause);
     const message = `replica ${process.id} stopped: ${stack}`;
     this.fail(new CheckFailedError(kind, message, { cause: error }));
   }
@@ -628,7 +633,7 @@ export class Simulation {
   }
 }
 
-const sizeLimits = ['commandBytesMax', 'frameBytesMax'];
+const sizeLimitNames = ['commandBytesMax', 'frameBytesMax'];
 
 const hasBuiltInMachine = ({ stateMachine, workload }: SimulationOptions): boolean =>
   stateMachine === undefined && workload === undefined;
@@ -644,7 +649,7 @@ function faultProfileOf(
   const { faults = {}, limits = {} } = options;
   return chooseFaultProfile(random, faults, {
     builtInMachine: hasBuiltInMachine(options),
-    limitsChange: !boundaryLimits && sizeLimits.every((name) => !(name in limits)),
+    limitsChange: !boundaryLimits && sizeLimitNames.every((name) => !(name in limits)),
   });
 }
 

@@ -81,20 +81,20 @@ export class SimWorld {
     if (this.#settle === 'as-needed' && hasPromiseHooks) this.#tracker.start();
     try {
       await new Promise<void>((resolve, reject) => {
-        const proceed = (): void => {
+        const runUntilYield = (): void => {
           try {
             const scheduleResume = this.#runEvents(untilMs);
             if (scheduleResume === undefined) resolve();
-            else scheduleResume(resume);
+            else scheduleResume(afterYield);
           } catch (error) {
             reject(error);
           }
         };
-        const resume = (): void => {
+        const afterYield = (): void => {
           this.#tracker.mayHaveMicrotasks = false;
-          proceed();
+          runUntilYield();
         };
-        proceed();
+        runUntilYield();
       });
       if (!this.#isStopped) this.nowMs = untilMs;
     } finally {

@@ -40,8 +40,8 @@ export class DigestMachine implements StateMachine {
   }
 
   /**
-   * Captures the state only when the first chunk is pulled. Tests therefore fail if a replica
-   * executes a slot between calling `save` and pulling that chunk.
+   * Deliberately captures the state late, when the first chunk is read. Tests then catch a replica
+   * that executes a slot between calling `save` and reading that chunk.
    */
   *save(): Iterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([this.slot, this.digest]));

@@ -55,7 +55,10 @@ export class MemoryClientConnection implements ClientConnection {
   /** The items that this side has sent and that have not been delivered yet. */
   #inFlight: InFlightItem[] = [];
   #queuedBytes = 0;
-  /** The size of the largest frame refused by `send`, or 0. `drain` waits until this much fits. */
+  /**
+   * The size of the largest frame refused by `send`, or 0. The `drain` event is not emitted until
+   * the queue has room for that frame.
+   */
   #refusedBytes = 0;
   #isOpen = false;
   #isPaused = false;

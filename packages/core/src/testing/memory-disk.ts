@@ -190,16 +190,17 @@ export class MemoryDisk {
   }
 
   /**
-   * Simulates the loss of the last `count` records. Metadata records among them are kept, because a
-   * real store recovers those from a separate copy. Call it while the log is closed.
+   * Simulates the loss of the last `count` records. Metadata records other than `decided-through`
+   * are kept, because a real store recovers them from a separate copy. Call it while the log is
+   * closed.
    */
   loseTail(count: number): void {
     const tail = this.records.splice(Math.max(0, this.records.length - count));
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Keep a value whose slot was already marked as decided. It was appended to repair a corrupt
-      // value, and losing it would bring back the corruption, which this class does not model.
+      // Lose only the values above `decidedThrough`. Any other value was appended as a repair, and
+      // losing it would bring back the corruption, which this class does not model.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }

@@ -86,8 +86,8 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isAlive) return;
-    // Tell the simulator's checks to tolerate an extra snapshot, in case the removal fails. A
-    // successful `remove` resets this allowance.
+    // If `checkWritable` throws, an old snapshot stays on the disk, so tell the simulator's checks
+    // to allow one more. `remove` resets the allowance.
     this.#disk.extraSnapshotsAllowed += 1;
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
@@ -264,6 +264,7 @@ class MemoryWriter implements SnapshotWriter {
   }
 }
 
+/** The simulated disk space that a commit needs in addition to the content. */
 const trailerBytes = 56;
 
 /** The granularity of simulated checksums. */

@@ -99,7 +99,7 @@ export class MemoryNetwork {
     this.findReceiver(from, to)?.receive(from, frame);
   }
 
-  /** Returns the size in bytes of the replica's longest send queue. */
+  /** Returns the most bytes that the replica has queued for any one peer. */
   longestQueueBytes(id: ReplicaId): number {
     let max = 0;
     for (const { endpoints } of this.transports.values()) {
@@ -173,11 +173,11 @@ export class MemoryTransport implements Transport {
     this.limits = limits;
   }
 
-  open(local: LocalIdentity, on: TransportEvents): Endpoint {
+  open(local: LocalIdentity, events: TransportEvents): Endpoint {
     if (this.endpoints.has(local.group)) {
       throw new InvalidOptionError('group', `${local.group} is already open`);
     }
-    const endpoint = new MemoryEndpoint(this, local, on);
+    const endpoint = new MemoryEndpoint(this, local, events);
     this.endpoints.set(local.group, endpoint);
     this.network.updateConnections();
     return endpoint;
@@ -194,6 +194,7 @@ export class MemoryTransport implements Transport {
 
 export class MemoryEndpoint implements Endpoint {
   readonly local: LocalIdentity;
+  /** The connected peers. Not to be confused with `network.links`, which simulates bandwidth. */
   readonly links = new Map<ReplicaId, MemoryEndpoint>();
   /** Counts connections per peer, to recognize frames that were sent on an earlier connection. */
   readonly #connectionCounts = new Map<ReplicaId, number>();
@@ -206,10 +207,10 @@ export class MemoryEndpoint implements Endpoint {
   readonly #guestTimers = new Map<ReplicaId, () => void>();
   #isClosed = false;
 
-  constructor(transport: MemoryTransport, local: LocalIdentity, on: TransportEvents) {
+  constructor(transport: MemoryTransport, local: LocalIdentity, events: TransportEvents) {
     this.#transport = transport;
     this.local = local;
-    this.#events = on;
+    this.#events = events;
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
@@ -246,6 +247,7 @@ export class MemoryEndpoint implements Endpoint {
     const peerBytesMax = peer === undefined ? 0 : peer.#transport.limits.frameBytesMax;
     if (peer === undefined || isFull || bytes > Math.min(limits.frameBytesMax, peerBytesMax)) {
       this.#awaitingDrain.add(to);
+      // An empty queue has no frame whose departure would emit `drain`, so schedule the event here.
       if (peer !== undefined && queue[lane] === 0)
         network.schedule(0, clock, () => this.#dequeue(to, lane, 0));
       return false;
@@ -343,6 +345,7 @@ export class MemoryEndpoint implements Endpoint {
       this.#guestTimers.delete(id);
     } else if (!this.#guestTimers.has(id)) {
       const { clock, network } = this.#transport;
+      // The timer fires only once, because `unlink` cancels it.
       const cancel = clock.everyMs(network.guestTimeoutMs, () => {
         this.unlink(peer);
         network.updateConnections();

@@ -95,7 +95,7 @@ export class StandaloneMachine {
     return this.executeValue(this.#encodeCommands(commands, session));
   }
 
-  /** Opens a session in the next slot. `ttlMs` counts only time during which there is a leader. */
+  /** Opens a session in the next slot. It expires after `ttlMs`, not counting leaderless time. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
     // Pretend that the command came from another replica (`origin`). The numbers are arbitrary.

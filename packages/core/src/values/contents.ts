@@ -76,7 +76,7 @@ function read(
   contents.tag = tag;
   contents.name = name;
   if (isState && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
-  // A plain object, or an instance of a user-defined class. These have the highest tags.
+  // Tags from `tags.object` upward denote plain objects and instances of user-defined classes.
   if (tag >= tags.object) return readProperties(object, contents, isState);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
@@ -160,9 +160,9 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 }
 
 /**
- * The maximum length of an array whose properties are inspected one by one. Inspection is slow, so
- * a longer array is instead compared with its `slice()`, which drops any extra properties. That
- * check does not detect getters, or hidden or read-only properties.
+ * Arrays up to this length have their properties inspected one by one, which is slow. A longer
+ * array is only compared with its `slice()`. That detects extra properties, but not getters or
+ * hidden or read-only properties.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */

@@ -25,7 +25,7 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
   // oxlint-disable-next-line unicorn/no-new-array
   const tokens = new Array<unknown>(4 + 2 * keys.length);
   tokens[0] = header;
-  tokens[1] = null;
+  tokens[1] = null; // Means that a type tag follows.
   tokens[2] = tags.object;
   tokens[3] = 2 * keys.length;
   let position = 4;
@@ -55,7 +55,7 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
  * in which each key and each value is a single token.
  */
 export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
-  const first = position + 3; // Skip the header: null, the tag and the item count.
+  const first = position + 3; // Skip the null, the tag and the item count.
   const count = tokens.length - first;
   if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return undefined;
   if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return undefined;

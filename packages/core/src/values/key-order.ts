@@ -10,8 +10,8 @@ export const hashBits = 30;
 const float = new DataView(new ArrayBuffer(8));
 
 /**
- * FNV-1a, followed by the finalizer of MurmurHash3. Keys that a `Map` treats as equal, such as 0
- * and -0, have the same hash.
+ * Hashes a string with FNV-1a, or takes the bits of a number, and applies the finalizer of
+ * MurmurHash3. Keys that a `Map` treats as equal, such as 0 and -0, have the same hash.
  */
 export function hashOf(key: Key): number {
   let hash = 0x811c9dc5;

@@ -78,8 +78,8 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   }
 
   /**
-   * Returns the next shard's entries as of the freeze, as `[key, value, key, value, …]`. If no
-   * shard is left, closes the view and returns undefined.
+   * Returns the next shard's entries as of the freeze, in hash order, as
+   * `[key, value, key, value, …]`. If no shard is left, closes the view and returns undefined.
    */
   takeItems(): unknown[] | undefined {
     const [next] = this.#shards;
@@ -93,8 +93,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     }
     const [shard, oldValues] = next;
     this.#shards.delete(shard);
-    // Allocate the arrays at full size. Growing them would allocate three times as much, and V8
-    // does garbage collection work in proportion to allocation.
+    // Allocate the arrays at full size, because growing them would create more garbage.
     const keys = new Array<K>(shard.size + (oldValues?.size ?? 0));
     const values = new Array<V>(keys.length);
     let count = 0;

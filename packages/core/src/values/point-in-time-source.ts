@@ -78,8 +78,8 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // The object was not captured, so read it now. Usually it has no mark. But an old object can be
-    // marked as new: a handler may store a shared constant that is already elsewhere in the state.
+    // The object was not captured, so read it now. Either it has no mark, or `onStored` marked it
+    // as new because a handler stored a shared constant that was already elsewhere in the state.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;
@@ -91,6 +91,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   #capture(root: object): void {
     const unvisited = [this.#copy(root)];
     for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
+      // Skip binary data, and objects whose contents could not be read.
       if (next.tag === tags.binary || next.problem !== undefined) continue;
       for (const item of next.items)
         if (isObject(item) && this.#marks.get(item) === undefined) unvisited.push(this.#copy(item));

@@ -34,8 +34,10 @@ interface Addition<K> {
 }
 
 /**
- * Like `freeze`, but also tells `observer` about each value that is read from or stored in the map.
- * A snapshot save can then copy a value before it is changed in place.
+ * Like `SnapshotMap.freeze`, but also tells `observer` about each value that is read or stored. A
+ * snapshot save can then copy a value before it is changed in place.
+ *
+ * This function and the next are assigned inside the class, where they can use private fields.
  */
 export let freezeForSave: <K extends Key, V>(
   map: SnapshotMap<K, V>,
@@ -150,12 +152,12 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     // Visit keys added during the iteration last. Otherwise their order would depend on the shard
     // boundaries, which can differ on a replica that restored a snapshot.
     const added = new Set<K>();
-    let seen = (this.#lastAddition ??= { key: undefined, next: undefined });
+    let lastCollected = (this.#lastAddition ??= { key: undefined, next: undefined });
     const collectAddedKeys = (): void => {
       checkFreeze(this.#lastChangeStamp);
-      for (; seen.next !== undefined; seen = seen.next) {
-        added.delete(seen.next.key as K);
-        added.add(seen.next.key as K);
+      for (; lastCollected.next !== undefined; lastCollected = lastCollected.next) {
+        added.delete(lastCollected.next.key as K);
+        added.add(lastCollected.next.key as K);
       }
     };
     this.#iteratorCount += 1;

@@ -16,8 +16,9 @@ import { ValueWriter } from './value-writer.ts';
 const format = 1;
 const lengthBytes = 4;
 /**
- * The *weight* (`ValueWriter`'s measure of work) at which a part ends. Writing a part takes a few
- * milliseconds. Both this limit and the way weight is computed are part of the format.
+ * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
+ * written. Writing a part takes a few milliseconds. Both this limit and the way weight is computed
+ * are part of the format.
  */
 const partWeight = 64 * 1024;
 /**
@@ -50,9 +51,8 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Commands may change the unwritten items during the `yield`, so copy those items now, which
-      // is what `onRead` does. The values in a `SnapshotMap` are not copied until a command reads
-      // them.
+      // Commands may change the unwritten items during the `yield`, so have `source` copy them now.
+      // The values in a `SnapshotMap` are copied later, and only if a command reads them.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;

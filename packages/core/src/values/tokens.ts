@@ -5,9 +5,9 @@
  *
  * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value
  * starts with `null` and a tag, followed by the tokens listed below. Objects are numbered in order
- * of appearance, and a repeated object is written as its number. A saved state does the same for
- * property and class names. Replicas compare these bytes, so the encoding of a value must never
- * change.
+ * of appearance, and a repeated object is written as its number. In a snapshot, repeated property
+ * and class names are also written as numbers. Replicas compare these bytes, so the encoding of a
+ * value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';

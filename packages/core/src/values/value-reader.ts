@@ -10,10 +10,11 @@ import { hole } from './contents.ts';
 import { SnapshotMap } from './snapshot-map.ts';
 import { tags } from './tokens.ts';
 
-/** An object or container whose items are still being read. A key counts as an item. */
+/** An object whose items are still being read. A key counts as an item. */
 interface OpenContainer {
   readonly target: object;
   readonly tag: number;
+  /** 0 for an ordinary object, 1 if it is non-extensible, 2 if sealed, and 3 if frozen. */
   readonly integrity: number;
   remaining: number;
   /** The key whose value comes next. */
@@ -86,6 +87,7 @@ export class ValueReader {
 
   #readItem(): unknown {
     const token = this.#next();
+    // A `null` token means that a type tag follows.
     if (token === null) return this.#readTagged(this.#nextInteger());
     if (typeof token === 'object') throw malformed('binary data without a type');
     // Reject a raw NaN. Its bit pattern is visible once it is stored in a typed array, and

@@ -1,6 +1,7 @@
 /**
- * Flattens a value into scalar tokens (see tokens.ts), depth first. The writer can pause, so that a
- * large state can be written over many calls.
+ * Flattens a value into scalar tokens, depth first. Most primitives are a single token. Any other
+ * value starts with `null` and a tag; see tokens.ts. The writer can pause, so that a large state
+ * can be written over many calls.
  */
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
@@ -88,7 +89,8 @@ export class ValueWriter {
       if (frame.next < contents.items.length) {
         if (this.weight >= weightMax) return false;
         const item = contents.items[frame.next];
-        // The items of an object or class instance alternate between property names and values.
+        // The tags from `tags.object` up are for plain objects and class instances, whose items
+        // alternate between property names and values.
         const isName = contents.tag >= tags.object && frame.next % 2 === 0;
         frame.next += 1;
         if (isName) this.#writeName(item as string);
@@ -137,6 +139,7 @@ export class ValueWriter {
     this.weight += objectWeight;
     const { integrity, items, name, problem, tag, view } = contents;
     if (problem !== undefined) this.#fail(problem);
+    // `integrity` is nonzero for a frozen, sealed or non-extensible object.
     if (integrity !== 0) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);

@@ -104,7 +104,7 @@ export class ApplicationProxy implements Application {
     let count = 0;
     do {
       while (inputRing.read((kind, bytes) => this.#onRecord(kind, bytes))) count += 1;
-    } while (!inputRing.requestWakeup());
+    } while (!inputRing.requestWakeup()); // The request fails if another record has arrived.
     return count > 0;
   }
 
@@ -197,8 +197,8 @@ export class ApplicationProxy implements Application {
       'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers,
     );
-    // A loaded snapshot can put the application ahead of the sent slots. Cap the progress until
-    // `onSnapshotInstalled` is called.
+    // A loaded snapshot can put the application ahead of the sent slots. Report no more than
+    // `sentThrough`, which `onSnapshotInstalled` will advance.
     const executedThrough = Math.min(progress.executedThrough, sentThrough);
     Object.assign(this.progress, progress, { executedThrough });
   }

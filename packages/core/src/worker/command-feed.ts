@@ -35,8 +35,8 @@ export class CommandFeed {
   readonly #commandsMax: number;
   readonly #bytesMax: number;
   /**
-   * The last executed slot reported to the engine. After a restore it starts as undefined, which
-   * forces the first `pump` to send a report.
+   * The last executed slot reported to the engine. Starts as undefined if any slots were already
+   * executed, so that the first `pump` sends a report.
    */
   #reportedThrough: Slot | undefined;
   #checksumsSentThrough: Slot = 0;

@@ -64,7 +64,7 @@ export class EngineEventQueue {
  * Drops obsolete events, without changing the leader, peers and configuration that the application
  * ends up with. It drops:
  * - all log lines;
- * - all but the latest `divergence`, `alarms` and `following` events;
+ * - all but the latest `divergence`, `alarms` and `following` (leader change) events;
  * - all but the latest `peer` event of each peer;
  * - leadership events before the last `leadership-ended`.
  */

@@ -71,7 +71,7 @@ export class EngineProxy implements Engine {
   readonly #stopTicks: () => void;
   #lastCallId = 0;
   /**
-   * How many times the engine was asked to reset its metrics. They are stale until the engine
+   * How many metrics resets have been requested. The engine's metrics are stale until the engine
    * reports the same count.
    */
   #resetCount = 0;
@@ -278,6 +278,7 @@ export class EngineProxy implements Engine {
     // While a snapshot is being loaded, slots stay in the ring.
     if (application.isLoading) return;
     const untilMs = clock.nowMs() + executeMsMax;
+    // `requestWakeup` returns false if another slot has arrived in the meantime.
     do {
       while (this.#slotRing.read(executeRecord)) {
         if (this.#stopped !== undefined) return;

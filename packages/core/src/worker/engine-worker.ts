@@ -60,6 +60,7 @@ export class EngineWorker {
   /** Sends decided slots to the state machine through a ring buffer in shared memory. */
   #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
+  /** Receives the slot of the newest snapshot from the main thread, if the log asked for it. */
   #onSnapshotSlot: ((slot: Slot) => void) | undefined;
   #isReplayStarted = false;
   /** The replay ends when the state machine has executed through this slot. */
@@ -113,6 +114,7 @@ export class EngineWorker {
       this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
+      // `difference` is an unresolved mismatch with another replica, if the log records one.
       const { restored, info, membership, difference } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
       const deps = { ...this.#instrumentation, application: this.#application };
@@ -180,6 +182,7 @@ export class EngineWorker {
     }
   }
 
+  /** Durably records which slots the operator chose to skip, and then starts the replay. */
   async #begin(executedThrough: Slot): Promise<void> {
     const { recovered, skipPlan } = this.#resources as EngineResources;
     await skipPlan.record();
@@ -293,6 +296,7 @@ export class EngineWorker {
   #publishLeaderInfo(): void {
     const engine = this.#engine as LocalEngine;
     const view = engine.protocol?.view;
+    // The role 'phase2' means that this replica is the leader.
     const ballot = view?.role === 'phase2' ? view.ballot : view?.leader?.ballot;
     this.#sharedStatus.writeLeaderInfo({ ballot, refusesCommands: engine.refusesCommands });
   }

@@ -57,6 +57,7 @@ export interface EngineThreadData {
   readonly lease: LeaseOptions | undefined;
   /** A random number that changes each time the replica starts. */
   readonly runId: number;
+  /** The versions and layers that this replica supports. */
   readonly support: Support;
   readonly policy: ElectionPolicy;
 }
@@ -100,6 +101,7 @@ export type WorkerResponse =
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
       readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;
+      /** An unresolved mismatch with another member, which means that the state may be wrong. */
       readonly difference: RecordedDifference | undefined;
     }
   /** Replay has finished and the engine has started. */

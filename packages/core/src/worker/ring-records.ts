@@ -22,6 +22,7 @@ export function encodeSlotRecord({ slot, live, value }: SlotRecord): readonly Ui
 
 export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
   const [slot = 0, checksum = 0, live] = decodeNumbers(bytes, 3);
+  // The three numbers take up the first 24 bytes.
   return { slot, live: live === 1, value: { bytes: copyBytes(bytes, 24), checksum } };
 }
 

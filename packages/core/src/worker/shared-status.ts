@@ -154,6 +154,7 @@ export class SharedStatusReader extends SharedStatus {
 
   /** Returns the latest status, or the previously read one while a write is in progress. */
   readStatus(): StatusUpdate | undefined {
+    // Spin until the lock is acquired, and give up after the last attempt.
     for (let attempt = 0; attempt < readAttemptsMax && !this.tryLock(); attempt += 1) {
       if (attempt === readAttemptsMax - 1) return this.#lastUpdate;
     }

@@ -65,8 +65,8 @@ export class StagedSegments implements CommandSource {
   }
 
   /**
-   * Only drops the segments of lower ballots. The application thread still has their commands, and
-   * requeues them itself.
+   * Drops the segments of lower ballots. The requeuing happens on the application thread, which
+   * still has their commands.
    */
   requeueFromOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);

@@ -48,7 +48,7 @@ export async function startWorkerEngine<C, R>(
       ...context,
       runId: data.runId,
       skip: new Set(skips.slots),
-      difference,
+      difference, // An unresolved mismatch with another member's state, from an earlier run.
       truncatesLog: resolved.support.truncatesLog,
       stateMachine: options.stateMachine,
       metrics,

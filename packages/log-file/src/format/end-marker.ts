@@ -4,6 +4,8 @@
  * the log. For that case, the marker also holds the metadata that a replica must not forget, such
  * as its promise. Two copies are written alternately, so that one survives a torn write.
  *
+ * The layout, by byte offset:
+ *
  *    0 u32 magic "RSLe"                 24 u64 position
  *    4 u32 checksum of bytes 8 … 127    32 zeros
  *    8 8 bytes store ID                 56 u64 device, 64 u64 inode, 72 u64 birth time
@@ -37,14 +39,14 @@ export interface EndMarker {
   readonly firstSlot: Slot;
   /** The number of the oldest segment in use. Older segments hold only slots below `firstSlot`. */
   readonly oldestNeededSegment: number;
-  /** The records to append if the log turns out to end before `position`. */
+  /** The metadata records to restore if the log turns out to end before `position`. */
   readonly records: RecordsByOwner;
 }
 
 export interface StoredEndMarker extends EndMarker {
   /** Identifies the file that the marker was written to. */
   readonly fileId: FileId;
-  /** Whether the file that was read is a copy of the file that `fileId` identifies. */
+  /** Whether the marker's file has been copied since it was written, judging by `fileId`. */
   readonly copied: CopyStatus;
 }
 

@@ -128,14 +128,15 @@ type FileOperation =
 
 /** Runs a task in steps, so that the caller can append to the log between steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
-  const isRenamed = (from: string, to: string): boolean =>
+  const wasAlreadyRenamed = (from: string, to: string): boolean =>
     task.isRetry === true && !fs.existsSync(from) && fs.existsSync(to);
   switch (task.kind) {
     case 'preallocate':
       yield* preallocate(files, task);
       return;
     case 'activate': {
-      if (isRenamed(task.spare, task.file)) return files.syncDirectory(path.dirname(task.file));
+      if (wasAlreadyRenamed(task.spare, task.file))
+        return files.syncDirectory(path.dirname(task.file));
       const fd = files.open(task.spare, 'existing');
       try {
         files.write(fd, headerWithFileId(task.header, statFileId(fd)), 0);
@@ -149,12 +150,12 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
     case 'write':
       return writeNewFile(files, task.file, task.bytes);
     case 'rename':
-      if (!isRenamed(task.from, task.to)) files.rename(task.from, task.to);
+      if (!wasAlreadyRenamed(task.from, task.to)) files.rename(task.from, task.to);
       files.syncDirectory(path.dirname(task.to));
       return;
     case 'retire':
       if (task.spare === undefined) files.remove(task.file);
-      else if (!isRenamed(task.file, task.spare)) files.rename(task.file, task.spare);
+      else if (!wasAlreadyRenamed(task.file, task.spare)) files.rename(task.file, task.spare);
       files.syncDirectory(path.dirname(task.file));
       return;
   }

@@ -3,7 +3,7 @@
  * actual file, the log was copied.
  */
 import { crc32 } from 'node:zlib';
-// Avoid the index of @rsl/storage, which would load @rsl/core into the log's writer thread.
+// Import subpaths, because '@rsl/storage' itself would load @rsl/core into the log's writer thread.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
 import type { FileId } from '@rsl/storage/file-id';
 

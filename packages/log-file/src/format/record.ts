@@ -122,7 +122,8 @@ export function buildWriteGroup(
 }
 
 /**
- * Returns a record's value. The cast is safe: `valueBytesOf` returns no bytes for internal kinds.
+ * Returns a record's value. The cast is safe: `owner` is the only internal kind with a value, and
+ * `valueBytesOf` returns no bytes for a kind that it does not know.
  */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
@@ -142,11 +143,11 @@ export function encodeWriteGroup(
     const value = writeGroup.values[i] as Uint8Array;
     encodeRecord(view, recordAt, record, value);
     if (writeGroup.relocated) bytes[recordAt + 1] = relocatedFlag;
-    const owner =
+    const ownerId =
       typeof writeGroup.ownerIds === 'number'
         ? writeGroup.ownerIds
         : (writeGroup.ownerIds[i] as number);
-    view.setUint32(recordAt + 20, owner, true);
+    view.setUint32(recordAt + 20, ownerId, true);
     bytes.set(value, valueAt);
     recordAt += recordHeaderBytes;
     valueAt += value.length;
@@ -278,8 +279,9 @@ export interface StoredRecord {
 }
 
 /**
- * Visits the records of a write group whose header is valid. One object is reused for all records.
- * Returns false if a record header is corrupt or `visit` returns false. Values are not checked.
+ * Visits the records of a write group whose header is valid. Each call to `visit` gets the same
+ * object, overwritten. Returns false if a record header is corrupt or `visit` returns false. Values
+ * are not checked.
  */
 export function forEachRecord(
   { bytes, view }: ByteView,

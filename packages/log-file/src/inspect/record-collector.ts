@@ -32,7 +32,7 @@ import {
 import { StoreSummary, type LostSlots } from '@rsl/storage/inspect';
 import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from '@rsl/storage/inspect';
 
-/** The slots whose values an earlier scan found to be corrupt ("lost"), keyed by owner ID. */
+/** The *lost* slots of each owner ID: those whose values an earlier scan found to be corrupt. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
@@ -46,7 +46,7 @@ export class RecordCollector {
   readonly #summaries = new Map<number, StoreSummary>();
   /** From the log's identity file: its group, replica and store ID. Undefined if unreadable. */
   readonly #identity: StoreIdentity | undefined;
-  /** Segment files with lower numbers are obsolete, according to the last write group read. */
+  /** The number of the oldest segment file still needed, according to the last write group read. */
   oldestNeededSegment = 1;
   /** The number of the last write group that added records to the log. */
   position = 0;
@@ -76,7 +76,10 @@ export class RecordCollector {
       this.#addSoleOwner(this.#identity, store);
   }
 
-  /** Call last. Applies the identity file's store ID, which may be newer than any segment's. */
+  /**
+   * Call last. Applies the identity file's store ID, because a changed ID does not appear in a
+   * segment until the next append.
+   */
   finish(): void {
     if (this.#identity !== undefined)
       this.#summaries.get(soleOwnerId)?.applyStoreId(this.#identity.store);
@@ -131,8 +134,8 @@ export class RecordCollector {
   }
 
   /**
-   * Updates an unshared log's first slot and `position` (the number of its last write group with
-   * new records). A carry-over has no new records: it starts a segment by repeating metadata.
+   * Updates the summary of an unshared log from a write group's header. A carry-over, which starts
+   * a segment by repeating metadata, does not count as adding records.
    */
   #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);

@@ -57,7 +57,7 @@ interface SegmentFile {
   readonly sequence: number;
   readonly file: string;
   readonly bytes: number;
-  /** Whether the file is a copy, judging by the file ID in its header. */
+  /** Whether the file was copied: its header identifies the physical file first written. */
   readonly copied: CopyStatus;
   /** Undefined if the header is unreadable or belongs to another segment. */
   readonly segment: Segment | undefined;
@@ -148,6 +148,7 @@ class ScanPass {
       : 'no';
     // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
+    // Any mismatch other than the file size means that the contents cannot be inspected.
     const segment =
       mismatch?.isOnlySizeWrong === false ? undefined : new Segment(file, { ...header, size });
     // Inspection does not need the segment's index of slots.
@@ -203,7 +204,8 @@ class ScanPass {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
       const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
-      // Skip a carry-over if the visitor has already seen the records that it repeats.
+      // Skip a carry-over whose records the visitor has already seen. The records may be new in the
+      // oldest segment, or if the end of the previous segment was lost (`followsLostTail`).
       if (header.isCarryOver && !isOldest && !segment.header.followsLostTail) return undefined;
       return visit?.(writeGroup);
     };

@@ -61,7 +61,7 @@ class SegmentWalker {
   readonly #visit: WriteGroupVisitor;
   readonly #damage: DamageList;
   #groupNumber: number;
-  /** Where the scan continues. */
+  /** Where the scan continues. It starts after the segment's header block. */
   offset = blockBytes;
 
   constructor(
@@ -135,6 +135,7 @@ class SegmentWalker {
     }
     const { previousEnd, firstGroupNumber } = nextHeader;
     if (scan.end < previousEnd) return scan.problem;
+    // A gap in the numbers is allowed if the next header records that write groups were lost.
     const isNumberValid = scan.nextGroupNumber === firstGroupNumber || nextHeader.followsLostTail;
     if (scan.end === previousEnd && isNumberValid) return undefined;
     return `the next segment expects group ${firstGroupNumber - 1} to end at byte ${previousEnd}`;

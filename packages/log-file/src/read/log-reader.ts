@@ -67,8 +67,9 @@ export class LogReader {
   }
 
   /**
-   * Locates the slot's value, preferring a decided value to a vote. Returns 'nothing' if there is
-   * no value, or undefined if a segment's slot table (its index) must be loaded first.
+   * Locates the slot's value, preferring a decided value (which has no ballot) to a vote. Returns
+   * 'nothing' if there is no value, or undefined if a segment's slot table (its index) must be
+   * loaded first.
    */
   #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
     let vote: LocatedValue | undefined;

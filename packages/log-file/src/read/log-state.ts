@@ -31,7 +31,8 @@ export const cachedTablesMax = 4;
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
   /**
-   * Votes cast under an earlier store ID stay valid up to this slot, as those slots are decided.
+   * The slots up to this one were known to be decided when the store ID last changed, so their
+   * votes remain valid.
    */
   oldVotesValidThrough: Slot = 0;
   readonly lost = new LostValues(); // The slots whose values are corrupt.
@@ -116,8 +117,8 @@ export class LogState extends SegmentCatalog {
   }
 
   /**
-   * Returns the metadata records to rewrite after the end of the log was lost. `marker` is stored
-   * apart from the log, and holds a copy of the metadata.
+   * Returns the metadata records to write again after the end of the log was lost. They come mainly
+   * from the end marker, a copy of the metadata that is stored outside the segments.
    */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     // If the store ID has changed since the marker was written, drop the marker's promise and its
@@ -143,12 +144,12 @@ export class LogState extends SegmentCatalog {
     memory: ByteView,
     groupAt: number,
     header: WriteGroupHeader,
-    lost?: ReadonlySet<number>,
+    corruptOffsets?: ReadonlySet<number>,
   ): boolean {
     const isValid = forEachRecord(memory, groupAt, header, (record) => {
       if (record.ownerId !== 0) return false;
       if (isSlotRecord(record)) {
-        const isLost = lost?.has(record.at) ?? false;
+        const isLost = corruptOffsets?.has(record.at) ?? false;
         this.#applyValue(segment, valueLocationOf(record, memory, groupAt, header), isLost);
         return true;
       }
@@ -205,16 +206,16 @@ export function valueLocationOf(
   return { slot, ballot, offset: valueAt - groupAt + header.offset, length, checksum };
 }
 
-/** Visits the location of each Paxos value in a write group, except the corrupt ones in `lost`. */
+/** Visits the location of each intact Paxos value in the write group at `groupAt` in `memory`. */
 export function forEachValue(
   memory: ByteView,
   groupAt: number,
   header: WriteGroupHeader,
-  lost: ReadonlySet<number>,
+  corruptOffsets: ReadonlySet<number>,
   visit: (value: ValueLocation) => void,
 ): void {
   forEachRecord(memory, groupAt, header, (record) => {
-    if (isSlotRecord(record) && !lost.has(record.at))
+    if (isSlotRecord(record) && !corruptOffsets.has(record.at))
       visit(valueLocationOf(record, memory, groupAt, header));
     return true;
   });

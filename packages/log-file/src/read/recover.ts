@@ -30,7 +30,7 @@ import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.
 import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
-  /** False if the log ends in a sync marker: an empty write group written after an fsync. */
+  /** True unless the log already ends in a sync marker (an empty write group after an fsync). */
   readonly isSyncMarkerNeeded: boolean;
   /**
    * The segments whose files appear to be copies, for example from a backup. Includes only segments
@@ -48,7 +48,7 @@ interface LastWriteGroup {
   syncedOffset: number;
   oldestNeededSegment: number;
   needsSyncMarker: boolean;
-  /** True if the log was truncated after this write group, and the record of that was lost. */
+  /** True if a lost tail after this write group contained a truncation of the log. */
   isTruncationLost: boolean;
 }
 
@@ -226,8 +226,8 @@ async function readSegment(
     else {
       await checkTailIsTorn(segment, scan, reader);
       // Check that no segment is missing from the start of the log. The last write group records
-      // the oldest segment that must exist. However, if the tail was lost, it may have held a
-      // truncation that deleted that segment. The end marker shows whether that happened.
+      // the oldest segment that must exist. That segment may be absent for only two reasons: it was
+      // discarded as corrupt, or the end marker shows that a truncation in a lost tail deleted it.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)

@@ -33,6 +33,7 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     const reader = await SegmentReader.open(segment);
     try {
       const { firstGroupNumber } = segment.header;
+      // Start after the segment's header, which fills the first block.
       const scan = await reader.scan(blockBytes, firstGroupNumber, visitor, end);
       if (scan.end < end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
     } finally {
@@ -41,7 +42,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
   }
   // If the replay marked more values as lost, look for intact copies elsewhere in the log.
   if (state.lost.size > lostCountBefore) await findIntactCopies(state);
-  // Replay the log's highest promise, unless a replayed record already had that ballot.
+  // Replay the highest promise if no replayed record had its ballot. The vote that implied the
+  // promise may have been truncated or corrupted.
   tracker.finish(state.promise);
 }
 

@@ -49,9 +49,9 @@ export abstract class SegmentCatalog {
   }
 
   /**
-   * Updates `position`, by which peers detect a log that was restored from an old backup. Merely
-   * opening such a log must not make it look newer. The position therefore ignores empty write
-   * groups, and the metadata that is repeated at the start of a segment (the carry-over).
+   * Updates `position`. Peers use the position to detect a log that was restored from an old
+   * backup, so merely opening a log must not advance it. Two kinds of write group therefore do not
+   * count: empty ones, and carry-overs, which repeat metadata at the start of a segment.
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);

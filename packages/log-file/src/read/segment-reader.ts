@@ -113,8 +113,8 @@ export class SegmentReader {
 
   /**
    * Finds how far the segment was synced, by reading `syncedOffset` in the headers from offset
-   * `from` on. The mere presence of later data proves nothing, because blocks may reach the disk in
-   * any order.
+   * `from` on. Ignores write groups numbered below `numberMin`. The mere presence of later data
+   * proves nothing, because blocks may reach the disk in any order.
    */
   async findSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
     this.#synced ??= await this.#readSyncedExtent(from, numberMin);

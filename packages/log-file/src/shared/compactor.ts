@@ -72,8 +72,8 @@ export class Compactor {
   #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
   /**
-   * Set on each use of the log. Compaction requires activity, because it could otherwise copy an
-   * idle log's live records forever.
+   * Set on each use of the log. Compaction starts only if this is set, so that it does not copy an
+   * idle log's live records over and over.
    */
   #hasActivity = false;
   #isStopped = false;

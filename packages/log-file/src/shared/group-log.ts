@@ -33,6 +33,7 @@ export interface GroupLogContext {
   readonly storage: SharedStorage;
   /** This replica's state within the shared log. */
   readonly owner: RecordOwner;
+  /** True if this replica's log did not exist before it was opened. */
   readonly created: boolean;
   readonly context: OpenContext;
   /** Releases this log's reference to the shared storage. */
@@ -53,11 +54,11 @@ export class GroupLog implements LogStore {
   #isTruncationPending = false;
   #closing: Promise<void> | undefined;
 
-  constructor(context: GroupLogContext) {
-    this.#deps = context;
-    this.#storage = context.storage;
-    this.#owner = context.owner;
-    this.#positionAtOpen = context.owner.position;
+  constructor(deps: GroupLogContext) {
+    this.#deps = deps;
+    this.#storage = deps.storage;
+    this.#owner = deps.owner;
+    this.#positionAtOpen = deps.owner.position;
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
@@ -177,6 +178,7 @@ export class GroupLog implements LogStore {
       damaged: lost.damagedSlots(requestedFirstSlot),
       lostTail: this.#owner.votes.lostTail,
       position,
+      // 'files': the files were copied. 'device': only the disk's device number has changed.
       copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modeDescriptions[options.sync],
     };

@@ -25,7 +25,10 @@ export class RecordOwner {
   store: StoreId;
   /** True if the log's files were copied or restored since the replica got its store ID. */
   copied: boolean;
-  /** The log-wide sequence number of the replica's last append. Used to detect a rollback. */
+  /**
+   * The log-wide sequence number of the replica's last append. Used to detect that the log was
+   * replaced by an older copy.
+   */
   position: number;
   /** The durable truncation point, which lags behind `requestedFirstSlot`. */
   firstSlot: Slot;
@@ -35,8 +38,8 @@ export class RecordOwner {
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**
-   * True if recovery restored `metadata` after the end of the log was lost. Its records may then be
-   * newer than the surviving appends, so they must be replayed last.
+   * True if recovery restored `metadata` after the end of the log was lost. The metadata may then
+   * be newer than the surviving appends, so it must be replayed last.
    */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
@@ -154,6 +157,7 @@ export class RecordOwner {
     this.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
     if (indexed === undefined || (indexed.segment === segment && indexed.offset === offset)) return;
+    // The index points to a different record for this slot, not to the corrupt one.
     this.lost.markIntact(slot, indexed.ballot);
   }
 

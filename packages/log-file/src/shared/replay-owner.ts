@@ -34,8 +34,8 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
-    // If the end of the log was lost, recovery has restored the metadata. Replay that metadata
-    // last, because it may be newer than the surviving appends.
+    // Metadata that was restored after the log lost its newest records may be newer than the
+    // surviving appends, so replay it last.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
   finish(owner.metadata.promise);
@@ -90,9 +90,10 @@ function replayAppend(
   { memory, at, header, lost }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
-  // Skip promises and undecided votes made under an earlier store ID (the owner's identity as an
-  // acceptor). They are no longer binding.
+  // An owner that gets a new store ID becomes a new acceptor. Its earlier promises and undecided
+  // votes no longer bind it, so skip them.
   const isFromOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
+  // The callback returns true to continue with the next record.
   forEachRecord(memory, at, header, (stored) => {
     if (stored.ownerId !== owner.id || !isLogRecordKind(stored.kind)) return true;
     if (isSlotRecord(stored)) {

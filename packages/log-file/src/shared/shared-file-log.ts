@@ -99,6 +99,7 @@ export function createSharedFileLog(
     const handle = acquire(context);
     try {
       const storage = await handle.opening;
+      // Marks this group's log as open, and creates it on first use.
       const acquired = await storage.acquireOwner(context);
       return new GroupLog({ storage, context, release: () => release(handle), ...acquired });
     } catch (error) {

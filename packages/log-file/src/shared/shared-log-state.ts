@@ -81,13 +81,13 @@ export class SharedLogState extends SegmentCatalog {
 
   buildCarryOver(): WriteGroup {
     const records: FileRecord[] = [];
-    const owners: number[] = [];
+    const ownerIds: number[] = []; // One for each record.
     for (const owner of this.owners.values()) {
       records.push({ kind: 'owner', owner: owner.entry }, ...owner.metadata.records());
       records.push(...lostTailRecords(owner.votes.lostTail));
-      while (owners.length < records.length) owners.push(owner.id);
+      while (ownerIds.length < records.length) ownerIds.push(owner.id);
     }
-    const writeGroup = buildWriteGroup(records, owners);
+    const writeGroup = buildWriteGroup(records, ownerIds);
     this.carryOverBytes = writeGroup.bytes;
     return writeGroup;
   }
@@ -97,8 +97,9 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // Declare all segments as needed (0), so that recovery fails if one is missing after a lost
-    // tail. Compaction may have moved that segment's values into the tail that was lost.
+    // `oldestNeededSegment: 0` declares all segments as needed, so that recovery fails if one is
+    // missing after a lost tail. Compaction may have moved that segment's values into the lost
+    // tail.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
@@ -107,6 +108,7 @@ export class SharedLogState extends SegmentCatalog {
     const records = new Map<number, FileRecord[]>();
     for (const [id, restored] of marker.records) {
       const owner = this.owners.get(id);
+      // Keep the `decided-through` record from the part of the log that survived.
       const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
       // An owner whose log position still matches the marker has lost no records. Omit the marker's
@@ -139,8 +141,8 @@ export class SharedLogState extends SegmentCatalog {
   }
 
   /**
-   * Applies a write group, and returns false if one of its records is invalid. `corruptOffsets`
-   * identifies the records whose values are corrupt.
+   * Applies the write group at offset `writeGroupAt` of `memory`. Returns false if a record is
+   * invalid. `corruptOffsets` identifies the records whose values are corrupt.
    */
   applyWriteGroup(
     segment: Segment,
@@ -200,7 +202,7 @@ export class SharedLogState extends SegmentCatalog {
     } else if (kind === lostVoteKind) {
       this.#applyLostValue(segment, owner, slot, ballotAt(memory.view, record.at), true);
     } else if (kind === lostDecidedKind)
-      this.#applyLostValue(segment, owner, slot, undefined, true);
+      this.#applyLostValue(segment, owner, slot, undefined, /* relocated */ true);
     else return applyMetadataRecord(owner, decodeRecord(memory, record));
     return true;
   }

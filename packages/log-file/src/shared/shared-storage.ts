@@ -140,8 +140,8 @@ export class SharedStorage {
     // Fast path: the append fits in the current segment, and the spare (preallocated) segments
     // provide the space that compaction needs.
     if (pool.spareBytes >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    // Unlike `bytesFree`, the estimate ignores earlier allocation failures. This lets an append try
-    // to allocate again, which is the only way to find out that space has been freed.
+    // Use the estimate, because `bytesFree` stays low after a failed allocation. An append must be
+    // allowed to try again, or the log would never notice that space has been freed.
     const freeBytes = pool.estimatedBytesFree;
     if (freeBytes - bytes >= compactionBytes) return undefined;
     this.#compactor.startIfDue();
@@ -195,6 +195,7 @@ export class SharedStorage {
    * is larger.
    */
   get #compactionBytes(): number {
+    // An oversized segment counts as only `segmentBytes`.
     const oldestBytes = Math.min(this.state.segments[0]?.size ?? 0, this.options.segmentBytes);
     return Math.max(oldestBytes, this.#components.pool.segmentBytes);
   }

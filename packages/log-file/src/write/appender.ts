@@ -145,7 +145,7 @@ export class Appender {
     this.#scheduleAdvance();
   }
 
-  /** Retries background work that was blocked by a full disk or by a read in progress. */
+  /** Retries background work: reclaiming old segments, preallocating files, and sync markers. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
     // Segments are normally reclaimed after each write, but a full log has no writes.
@@ -275,6 +275,7 @@ export class Appender {
 
   #write(): void {
     const batch = this.#filling;
+    // Record any pending truncations in this write. They may use the space kept for sync markers.
     const truncations = this.#catalog.buildTruncationGroup();
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
       this.#addToBuffer(truncations, false);

@@ -54,6 +54,7 @@ export async function createStore(
     fileId: unknownFileId,
   });
   createEndMarkers(directory, store, files);
+  // Write the header into the preallocated file, and rename that file to become segment 1.
   runTask(files, { kind: 'activate', spare, file: segmentFile(directory, 1), header });
   replaceFile(files, identityFile(directory), encodeIdentity(createIdentity(context, store)));
   return store;

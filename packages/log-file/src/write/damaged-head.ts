@@ -53,14 +53,15 @@ export async function discardDamagedHead(
   const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
   const [oldest] = runs;
   if (oldest === undefined) return false;
-  // The end marker holds a `lost-tail` record in case the end of the log is ever lost. That record
-  // gives the highest slot in which the log may have a vote.
+  // Find the highest slot that may have a vote. The end marker stores it in a `lost-tail` record,
+  // even if the log's tail is intact.
   const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
   const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
   const slots = new Set(runs.flatMap((run) => run.slots));
   for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
     if (!slots.has(slot)) return false;
-  // Give up if the end marker predates a discarded write group, which may hold newer metadata.
+  // Give up if the end marker predates a write group that would be discarded, because that write
+  // group may hold newer metadata.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
   // The marker's metadata cannot serve as the carry-over of a segment with another store ID.

@@ -41,8 +41,8 @@ interface Hole {
  */
 export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
   const { identity, marker, files, logger } = repair;
-  // A single replica's log keeps its records under owner ID 0. A log that several groups share has
-  // no such owner, so this check also excludes shared logs.
+  // `marker.records` is keyed by owner ID. Only a log that belongs to a single replica uses ID 0,
+  // so this check also rejects a log that several groups share.
   const hasConfiguration =
     marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
   if (!hasConfiguration || marker.store !== identity.store) return false;
@@ -52,17 +52,17 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
     if (!(await surveySegment(survey, segment, segments[i + 1]?.header))) return false;
   if (survey.hole === undefined) return false;
   const { segment, previous, end } = survey.hole;
-  const number = previous.number + 1;
+  const number = previous.number + 1; // The sequence number of the unreadable write group.
   // Give up if the end marker is older than the hole, because it could lack the hole's metadata.
   if (marker.position < number) return false;
   const records = survey.buildSubstitute();
   if (records === undefined) return false;
-  const group = buildWriteGroup(records);
+  const substitute = buildWriteGroup(records);
   const offset = previous.offset + previous.length;
-  if (group.bytes > end - offset) return false;
-  const memory = byteViewOf(new Uint8Array(group.bytes));
+  if (substitute.bytes > end - offset) return false;
+  const memory = byteViewOf(new Uint8Array(substitute.bytes));
   const firstSlot = Math.max(previous.firstSlot, marker.firstSlot);
-  encodeWriteGroup(memory, 0, group, {
+  encodeWriteGroup(memory, 0, substitute, {
     ...previous,
     number,
     offset,
@@ -195,16 +195,16 @@ class Survey {
    * end marker has no upper bounds on the slots and ballots of the log's votes.
    */
   buildSubstitute(): FileRecord[] | undefined {
-    const saved = this.#marker.records.get(0) ?? [];
+    const markerRecords = this.#marker.records.get(0) ?? [];
     // The end marker stores the bounds as a `lost-tail` record, even if nothing was lost.
-    const voteBounds = saved.find((record) => record.kind === 'lost-tail');
+    const voteBounds = markerRecords.find((record) => record.kind === 'lost-tail');
     if (voteBounds === undefined) return undefined;
     this.#markDoubtfulThrough(Math.max(voteBounds.through, this.#decidedThrough));
     if (this.#hasOverflowed) return undefined;
     // Restoring the end marker's metadata is safe: any newer metadata comes after the hole, and
     // overrides it during replay.
     const surviving = this.#metadata.records();
-    const records = saved.filter(
+    const records = markerRecords.filter(
       (record) => record !== voteBounds && !surviving.some((one) => isDeepStrictEqual(one, record)),
     );
     const vote = { ballot: voteBounds.ballot, value: corruptValue };

@@ -52,8 +52,8 @@ export class DescriptorWaiter {
   }
 
   /**
-   * Wraps `writer` so that its file tasks are retried. Calls to `write` are not retried, as they
-   * normally use a file that is already open (Deno is the exception).
+   * Wraps `writer` so that its file tasks are retried. Calls to `write` are not retried: except on
+   * Deno, they never open a file.
    */
   wrap(writer: Writer): Writer {
     const run = (task: FileTask, done: IoCallback): void =>

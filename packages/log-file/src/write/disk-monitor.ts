@@ -48,7 +48,9 @@ export class DiskMonitor {
     return Math.max(0, this.#freeBytes - this.#bytesToDeduct);
   }
 
-  /** Deducts `bytes` from the free space until the next poll. Negative for a deletion. */
+  /**
+   * Deducts `bytes` from the free space until the next poll. For a deletion, `bytes` is negative.
+   */
   recordAllocation(bytes: number): void {
     this.#updateCount += 1;
     this.#bytesToDeduct += bytes;
@@ -90,8 +92,8 @@ export class DiskMonitor {
     const updateCountBefore = this.#updateCount;
     try {
       const tempFiles = this.#options.tempFiles();
-      // The size of temp files is added to the free space. Measure them before statfs. Otherwise,
-      // bytes written between the two calls would be counted as free twice.
+      // Temp files count as free space. Measure them before calling statfs: in the opposite order,
+      // bytes written between the two calls would be included in both results.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const stats = await fs.promises.statfs(this.#options.directory);
       const freeBytes = freeBytesOf(stats);

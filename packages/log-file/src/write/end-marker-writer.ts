@@ -66,7 +66,7 @@ export class EndMarkerWriter {
 
   constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
     this.#context = context;
-    // Rewrite a marker file that is unusable, or that may not be the original file.
+    // Force a rewrite of any marker file that is unusable or may have been copied from elsewhere.
     this.#versions = stored.map((file) => (file?.copied === 'no' ? versionOf(file) : undefined));
     this.#nextCopy = newestEndMarker(stored) === stored[0] ? 1 : 0;
   }
@@ -90,6 +90,7 @@ export class EndMarkerWriter {
     this.#cancelTimer();
     await this.#writing;
     if (!shouldFlush) return;
+    // Make at most two attempts, so that a write that keeps failing cannot block the close.
     for (const _ of this.#versions) if (!this.#isCurrent()) await this.#writeNextCopy();
   }
 

@@ -65,9 +65,9 @@ const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
 /**
  * Atomically adds a small segment that holds the records saved in the end marker.
  *
- * Afterwards the log's position (its count of atomic appends, or write groups) equals the marker's
- * position. Peers detect lost appends by comparing positions, so a higher position could hide the
- * loss of appends that were made after the marker was written.
+ * A log's *position* counts its atomic appends (write groups), and peers detect lost appends by
+ * comparing positions. The repair therefore leaves the log at exactly the marker's position. A
+ * higher one could hide the loss of appends made after the marker was written.
  */
 export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
   const { directory, identity, marker, files, logger } = context;
@@ -82,9 +82,9 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A copied log is detected because the file ID (inode and birth time) in a segment's header
-    // differs from the actual file's. If this log is a copy, write the original's file ID, so that
-    // the copy is still detected even if this is the only segment left.
+    // A segment's header holds a file ID (inode and birth time). A mismatch with the actual file
+    // reveals a copied log. If this log is a copy (status 'files'), preserve the mismatch, because
+    // this segment may be the only one left.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {

@@ -17,10 +17,10 @@ import { segmentBytesFor, smallestSegmentBytes } from '../format/segment-size.ts
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * Returns the maximum number of spares to keep. One is enough to make progress, but truncation
- * releases many segments at once, and each recycled file avoids zero-filling a new one. The limit
- * leaves most of `storeBytesMax` free, because an append larger than a segment needs a new, larger
- * file.
+ * Returns the maximum number of spares to keep. Several are useful, because truncation releases
+ * many segments at once, and each recycled file avoids zero-filling a new one.
+ *
+ * The limit leaves most of `storeBytesMax` free for appends that are too large for any spare.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -108,8 +108,9 @@ export class SegmentPool {
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const preallocatedBytes = segmentFreeBytes() + this.spareBytes;
-    // Elections may use the headroom, but commands may not. Commands are refused while the result
-    // is below the reserve, so let the headroom raise the result to at most 75% of the reserve.
+    // Elections may use the headroom, but commands may not. The replica accepts commands only if
+    // the free space exceeds the reserve, so cap the estimate that includes the headroom at 75% of
+    // the reserve.
     const electionBytes = Math.min(
       preallocatedBytes + this.#allocatableBytes(0),
       0.75 * reserveBytes,

@@ -6,9 +6,9 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /**
- * The space reserved at the end of the active segment while no spare (preallocated) file is ready
- * for the next segment. It fits two *sync markers*, which are writes with no records. One confirms
- * that the last write was synced, and the other records that older segments can be reclaimed.
+ * The space reserved at the end of the active segment until the next segment's file has been
+ * preallocated. It has room for two *sync markers*, which are writes with no records. One confirms
+ * that the last write was synced, and the other states that older segments can be reclaimed.
  */
 export const syncMarkerReserveBytes = 2 * blockBytes;
 

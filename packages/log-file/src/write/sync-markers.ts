@@ -1,8 +1,8 @@
 /**
- * Schedules a sync marker (an append without records) when the log is idle. An append starts only
- * after the previous one is synced, so a marker proves that the write before it completed. If that
- * write is invalid, recovery knows that it was corrupted later, not torn by a crash. The marker
- * also records the latest truncation.
+ * Schedules a *sync marker* (a write without records) when the log is idle. A write starts only
+ * after the previous one is synced, so a marker proves that the preceding write completed. If
+ * recovery finds invalid data before a marker, the cause is therefore corruption, not a write torn
+ * by a crash. The marker also records the latest truncation.
  */
 import type { Clock } from '@rsl/core';
 

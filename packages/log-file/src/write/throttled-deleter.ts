@@ -65,7 +65,7 @@ export class ThrottledDeleter {
     for (let remaining = bytes; remaining > 0; ) {
       const [oldest] = this.#pending;
       if (oldest === undefined) return;
-      if (oldest.bytes > remaining && tryTruncate(oldest, oldest.bytes - remaining)) return;
+      if (oldest.bytes > remaining && tryTruncateTo(oldest, oldest.bytes - remaining)) return;
       this.#pending.shift();
       closeQuietly(oldest.fd);
       remaining -= oldest.bytes;
@@ -90,7 +90,7 @@ function tryOpen(file: string): number | undefined {
   }
 }
 
-function tryTruncate(pending: PendingDelete, bytes: number): boolean {
+function tryTruncateTo(pending: PendingDelete, bytes: number): boolean {
   try {
     fs.ftruncateSync(pending.fd, bytes);
     pending.bytes = bytes;

@@ -17,8 +17,8 @@ export const unsyncedFlagFile = (directory: string): string => path.join(directo
 const unknownBootId = 'unknown';
 
 /**
- * Returns the kernel's boot ID, or `unknownBootId` if the system has none. A flag that holds
- * `unknownBootId` is always treated as evidence of a reboot.
+ * Returns the kernel's boot ID, or `unknownBootId` if the system has none. If the flag file holds
+ * `unknownBootId`, the log assumes that writes were lost.
  */
 function readBootId(): string {
   try {
@@ -54,8 +54,8 @@ export async function syncAndClearUnsyncedFlag(directory: string): Promise<void>
     for (const { name } of files) await syncFile(path.join(directory, name));
     await syncFile(directory);
   } catch (error) {
-    // Mark the log as having lost writes. After a failed fsync, the disk's contents are unknown
-    // even if a retry succeeds.
+    // Mark the log as having lost writes, unless we merely ran out of file descriptors. After a
+    // failed fsync, the disk's contents are unknown even if a retry succeeds.
     if (!isDescriptorShortage(error)) writeFlag(directory, unknownBootId);
     throw error;
   }

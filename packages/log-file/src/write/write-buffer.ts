@@ -30,7 +30,7 @@ export class WriteBuffer {
   start: number;
   usedBytes = 0;
   callbacks: AppendCallback[] = [];
-  /** The part of `Appender.waitingBytes` (appended but not yet durable) that is in this buffer. */
+  /** This buffer's share of `Appender.waitingBytes`, the bytes appended but not yet durable. */
   waitingBytes = 0;
   /**
    * True if this write holds data. A later write must then record that this one was synced. If no

@@ -3,9 +3,10 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Durability, FileTask } from '../format/file-system.ts';
 
 /**
- * Indexes into the control array that both threads share. The writer thread waits on `wake`, which
- * counts all requests; `writes` counts only writes. The other entries describe the current write,
- * where `buffer` (0 or 1) selects which of the two shared buffers holds the data.
+ * Indexes into the control array that both threads share:
+ * - `wake` counts requests of any kind. The writer thread sleeps until it changes.
+ * - `writes` counts write requests.
+ * - The other entries describe the current write. Its data is in shared buffer `buffer` (0 or 1).
  */
 export const controlIndex = {
   wake: 0,

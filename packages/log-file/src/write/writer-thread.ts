@@ -27,8 +27,8 @@ let targetFd: number | undefined;
 const idleThresholdMs = 2;
 let isIdle = false;
 /**
- * How many bytes of preallocation are due. Each appended byte adds two, so that preallocation stays
- * ahead of the writes.
+ * How many bytes of preallocation are due. Two bytes are preallocated for every byte appended, so
+ * that preallocation stays ahead of the writes.
  */
 let preallocationDueBytes = 0;
 

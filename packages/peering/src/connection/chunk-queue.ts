@@ -12,7 +12,7 @@ import {
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** Most queues start with a small slab, because a connection has a queue for every group. */
+/** Most queues start with a small slab to save memory, because each group has its own queue. */
 export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;

@@ -155,6 +155,7 @@ export class Connection<Hello = Handshake> {
   paceWith(votes: Connection<Hello>): void {
     const scheduler = votes.#scheduler;
     this.#pacer = new Pacer({
+      // This clock excludes local stalls, which would inflate the measured round trips.
       nowMs: () => this.#context.time.readUnstalledMs(),
       write: (chunks, done) => this.#writeChunks(chunks, done),
       sendOffset: (type, offset) =>
@@ -173,7 +174,10 @@ export class Connection<Hello = Handshake> {
       this.#liveness.recordActivity(this.#context.time.nowMs);
   }
 
-  /** Closes the connection if it carries more than `bytesMax` before it is first admitted. */
+  /**
+   * Closes the connection if it carries more than `bytesMax` before it is first admitted. Until
+   * then, it also uses small write buffers (slabs).
+   */
   limitUntilAdmitted(bytesMax: number): void {
     this.#allowedBytes = bytesMax;
     this.#scheduler.usesSmallSlabs = true;
@@ -294,6 +298,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed || this.#splitter === undefined) return;
     const { nowMs } = this.#context.time;
     // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
+    // This does not apply to TLS; see `#wasWriteBlocked`.
     const unsentBytes = this.#socket.writableLength;
     const hasWriteProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
     if (hasWriteProgress) this.#liveness.recordActivity(nowMs);
@@ -301,6 +306,7 @@ export class Connection<Hello = Handshake> {
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
+      // `recordKeepalive` returns the number that such a pong carries.
       if (this.#liveness.isPingDue(nowMs))
         this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
       return;

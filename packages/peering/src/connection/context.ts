@@ -21,6 +21,7 @@ export interface ConnectionContext {
   readonly sockets: OpenSockets;
 }
 
+/** How many different kinds of message `strangerLog` writes in ten seconds. */
 const strangerLogKeysMax = 32;
 
 /** Creates a context that flushes writes once per event loop iteration. */

@@ -196,14 +196,14 @@ export class FrameSplitter {
   /** Continues the partially received frame. Returns the number of bytes consumed. */
   #continueFrame(chunk: Uint8Array): number {
     let consumed = 0;
-    const isNewHeader = this.#assembledBytes < envelopeBytes;
-    if (isNewHeader) {
+    const wasHeaderPartial = this.#assembledBytes < envelopeBytes;
+    if (wasHeaderPartial) {
       consumed = Math.min(envelopeBytes - this.#assembledBytes, chunk.length);
       this.#append(chunk.subarray(0, consumed), 0);
       if (this.#assembledBytes < envelopeBytes) return consumed;
     }
     const totalBytes = envelopeBytes + this.#readBodyLength(this.#assembly, 0);
-    if (isNewHeader && this.#isSkipped(this.#assembly, 0, totalBytes)) {
+    if (wasHeaderPartial && this.#isSkipped(this.#assembly, 0, totalBytes)) {
       this.#assembledBytes = 0;
       this.#bytesToSkip = totalBytes - envelopeBytes;
       return consumed;

@@ -31,9 +31,8 @@ export interface Handshake {
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /**
-   * Identifies the sender's transport until it restarts, as 16 hex digits. A welcome or refusal
-   * carries the ID itself. A hello instead carries the secret from which `processIdOf` derives the
-   * ID.
+   * 16 hex digits that identify the sender's transport until it restarts. In a welcome or refusal,
+   * this is the process ID. In a hello, it is the secret that hashes to the ID; see `processIdOf`.
    */
   readonly processId: string;
 }

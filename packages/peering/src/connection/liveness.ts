@@ -33,8 +33,8 @@ export class LivenessMonitor {
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     const probe = this.#probe;
-    // Any activity extends the probe's deadline. Anyone can trigger a probe by connecting, and must
-    // not be able to close a busy connection whose pong is merely late.
+    // Any activity extends the probe's deadline. Otherwise an attacker could close a busy
+    // connection whose pong is merely late, because anyone can trigger a probe by connecting.
     if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }
@@ -49,7 +49,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Records a keepalive: a pong that answers no ping. Returns its number, which is always 0. */
+  /** Records that we are sending an unsolicited pong. Returns 0, the number for such a pong. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;

@@ -21,9 +21,9 @@ const windowBytesMax = 256 * MiB;
 /** How long bytes may queue in the network. */
 const queueDelayMs = 50;
 /**
- * Answers that arrive together (*bunched*) were delayed by a busy process, not by the network. This
- * holds only if the window is at least this large. With a smaller window, even a slow network can
- * deliver the bytes of several marks in one TCP segment or TLS record.
+ * With a window of at least this size, answers that arrive together (*bunched*) indicate a busy
+ * process rather than a slow network. With a smaller window, even a slow network can deliver the
+ * bytes of several marks in one TCP segment or TLS record.
  */
 const bunchedWindowBytesMin = 128 * KiB;
 /**
@@ -72,8 +72,8 @@ export class Pacer {
   #baseRoundTripMs = Infinity;
   #minWindowSinceMs = Infinity;
   /**
-   * The time and `#reachedOffset` at the start of the current period, which lasts `queueDelayMs`.
-   * The window can grow to the number of bytes acknowledged within one period.
+   * Throughput is measured in periods of `queueDelayMs`: the window may grow to the bytes
+   * acknowledged in one period. These two fields mark the start of the current period.
    */
   #periodStartMs = -Infinity;
   #periodStartOffset = 0;

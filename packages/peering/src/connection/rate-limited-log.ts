@@ -9,7 +9,7 @@ export class RateLimitedLog {
   readonly #keysMax: number;
   readonly #recent = new Map<string, { untilMs: number; suppressed: number }>();
 
-  /** At most `keysMax` messages are logged in any ten seconds. */
+  /** `keysMax` limits the number of different kinds of message that are logged in ten seconds. */
   constructor(logger: Logger, nowMs: () => number, keysMax = 1_024) {
     this.#keysMax = keysMax;
     this.#logger = logger;
@@ -41,7 +41,7 @@ export class RateLimitedLog {
     for (const [key, { untilMs }] of this.#recent) if (nowMs >= untilMs) this.#recent.delete(key);
   }
 
-  /** Logs without a rate limit, as does `debug`. */
+  /** `info` and `debug` are not rate-limited. */
   info(fields: object, message: string): void {
     this.#logger.info(fields, message);
   }

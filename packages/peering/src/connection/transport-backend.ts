@@ -12,8 +12,8 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 /** The `HandshakeHandler` of a transport between replicas. */
 export interface PeerHandler extends HandshakeHandler<Handshake> {
   /**
-   * If more than `keepCount` connections are from peers that no local group knows, closes one of
-   * those connections. Returns whether it closed one.
+   * Closes one connection from an unknown peer (unknown to every local group), if there are more
+   * than `keepCount` such connections. Returns true if it closed one.
    */
   evict(keepCount: number): boolean;
 }

@@ -1,7 +1,6 @@
 /**
- * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. A
- * channel has lower limits while either replica is a *guest*, meaning that the other replica does
- * not list it as a peer.
+ * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. Unless
+ * the replicas at both ends list each other as peers, a channel has lower *guest limits*.
  */
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
@@ -53,7 +52,7 @@ export class SendQueue {
     return this.#waitingBytes + this.#writingBytes;
   }
 
-  /** Applies or lifts the limits for a channel with a guest at either end. Queued frames stay. */
+  /** Applies or lifts the guest limits. Frames that are already queued are kept. */
   setGuestLimits(hasGuestLimits: boolean): void {
     this.#hasGuestLimits = this.#chunks.usesSmallSlabs = hasGuestLimits;
     if (hasGuestLimits || !this.#isBlockedByGuestLimits) return;
@@ -251,7 +250,10 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
-  /** Returns the next batch to write, if any. Adds a pong and a ping if their numbers are given. */
+  /**
+   * Returns the next batch to write, if any. `pong` and `ping`, if given, are the numbers to send
+   * in a pong and a ping message.
+   */
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;

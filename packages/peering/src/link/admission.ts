@@ -2,6 +2,9 @@
  * Validates the two handshakes between peers, and counts and logs refusals. A `hello` and its
  * reply, `welcome`, open one of the two connections (lanes) that form a link between two processes.
  * A `join` then asks to use the link for one replica group.
+ *
+ * Warnings that unauthenticated peers can trigger go to `strangerLog`, which has its own rate
+ * limit.
  */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
@@ -36,8 +39,9 @@ export function createHandshake(
     versionMax: protocolVersion,
     flags: 0,
     frameBytesMax,
-    reason: 0,
-    // Anyone can learn our process ID, so a hello instead carries the secret whose hash is the ID.
+    reason: 0, // Only a refusal has a reason code.
+    // The process ID is public, and is the hash of a secret. A hello carries that secret instead,
+    // to prove that the ID is ours.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -52,7 +56,7 @@ export function checkHello(hello: Handshake, ownProcessId: string): RefusalReaso
 /** Returns the reason that `welcome` is not a valid reply to our hello, if any. */
 export function checkWelcome(
   welcome: Handshake,
-  hello: { readonly lane: Lane; readonly number: number },
+  hello: { readonly lane: Lane; readonly number: number }, // `number` identifies the link.
 ): string | undefined {
   if (welcome.kind !== 'welcome') return 'unexpected-hello';
   if (welcome.versionMin !== protocolVersion || welcome.versionMax !== protocolVersion) {

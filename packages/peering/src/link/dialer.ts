@@ -19,7 +19,10 @@ import {
 } from './admission.ts';
 import type { Link } from './link.ts';
 
-/** An attempt to open a link. It ends when the peer answers our first handshake message (hello). */
+/**
+ * An attempt to open a link. It ends when the peer answers our first handshake message (*hello*)
+ * with a *welcome* or a refusal.
+ */
 interface Attempt {
   readonly number: number;
   readonly connection: Connection;

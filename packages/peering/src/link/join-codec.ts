@@ -82,7 +82,7 @@ export interface Responder {
   readonly id: ReplicaId;
 }
 
-/** Sent to an unknown peer that asks for a group not served here, to hide the other groups. */
+/** A blank `Responder`, which hides this process's other groups from an unknown peer. */
 export const undisclosedResponder: Responder = { groupCount: 0, group: '', id: 0 };
 
 /** Encodes a `refused` reply: the reason code (u16), optionally followed by a `Responder`. */

@@ -1,9 +1,9 @@
 /**
- * Reopens the links that use outdated TLS settings, such as our previous certificate. Otherwise
- * they would all close at once when the old CA is no longer trusted. A *link* is the pair of
- * connections (`votes` and `bulk`) to another process.
+ * Reopens the links that use outdated TLS settings, such as our previous certificate. A *link* is
+ * the pair of connections (`votes` and `bulk`) to another process.
  *
- * Links are reopened one at a time, so that the other peers stay reachable.
+ * Left alone, these links would all close at once when the old CA is no longer trusted. Reopening
+ * them one at a time keeps the other peers reachable.
  */
 import type { TransportContext } from '../connection/context.ts';
 import type { Link } from './link.ts';

@@ -70,7 +70,10 @@ export class Link implements ConnectionOwner, ChannelLink {
   #closed = false;
   readonly #channels = new Map<number, Channel>();
   readonly #pendingJoins = new Map<number, IncomingJoin>();
-  /** The peer's pending and accepted joins. Only one remote replica per group may use the link. */
+  /**
+   * Each group's pending or accepted join from the peer. A join for the same group from a different
+   * replica ID is refused.
+   */
   readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
   #nextChannelNumber: number;
   #highestInboundChannel = 0;
@@ -121,6 +124,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.#adopt(bulk);
   }
 
+  /** Falls back to the votes lane until the bulk lane is attached. */
   get bulkLane(): Connection {
     return this.#bulk ?? this.votesLane;
   }
@@ -215,6 +219,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (channel.isAdmitted && channel.phase !== 'closed') this.#admittedChannels.add(channel);
     else this.#admittedChannels.delete(channel);
     if (this.isAdmitted === wasAdmitted) return;
+    // The link has just gained or lost admission.
     this.#wasEverAdmitted = true;
     this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
     this.votesLane.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
@@ -222,8 +227,8 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   allowGuestJoin(): boolean {
     const { time, settings, groupCount } = this.#owner.context;
-    // Do not reset the count while our replies are still unsent. A closed channel's queue is freed
-    // only after it is written, so a guest that never reads could otherwise exhaust our memory.
+    // Do not reset the count while our replies are still unsent. Queued data is freed only once it
+    // is written, so a guest that keeps joining but never reads could exhaust our memory.
     const isPeriodOver = time.nowMs - this.#guestJoinsSinceMs >= settings.handshakeTimeoutMs;
     if (this.#guestJoins === 0 || (isPeriodOver && this.votesLane.controlBytes === 0)) {
       this.#guestJoins = 0;
@@ -346,6 +351,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     return false;
   }
 
+  /** Records whether the peer treats our end of the channel as a guest. */
   #onAdmission(type: 'guest' | 'admitted', number: number): void {
     const channel = this.#channels.get(number);
     if (channel === undefined) this.#checkChannelExisted(number);
@@ -427,6 +433,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     const { counters, log, strangerLog } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;
+    // Warnings about guests go to `strangerLog`, which has a separate rate limit.
     (channel.isAdmitted ? log : strangerLog).writeLimited(
       'warn',
       `${group} ${peer?.id} frame`,

@@ -71,7 +71,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   /** Called when the peer welcomes our hello. Returns the link to keep, new or existing. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
-    // If both sides dialed, keep the link dialed by the process with the higher ID (rule 3 above).
+    // If both sides dialed and our ID is the lower one, keep the peer's link (rule 3 above).
     if (existing?.isOutbound === false && this.context.processId < this.processId) {
       votes.close();
       if (existing.isUp) existing.probe(this);

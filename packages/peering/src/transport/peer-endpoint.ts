@@ -17,8 +17,8 @@ import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
 /**
- * When `#peersAwaitingDrain` has this many entries, `send` removes the peers that no longer exist.
- * No group is this large, so that happens only if many non-members connect with different IDs.
+ * The size at which `send` purges `#peersAwaitingDrain` of peers that no longer exist. Otherwise,
+ * non-members that connect with ever new IDs could make the set grow without bound.
  */
 const peersAwaitingDrainMax = 1_024;
 

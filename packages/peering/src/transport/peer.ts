@@ -228,8 +228,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /**
-   * Sends the frames queued for the link's `votes` connection, and closes the channel. The owner
-   * gets no more events.
+   * Closes the channel. Queued bulk data is dropped, but other queued frames are still sent. The
+   * owner gets no more events.
    */
   close(): void {
     this.#closed = true;

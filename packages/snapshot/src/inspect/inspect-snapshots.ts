@@ -52,7 +52,8 @@ export async function inspectSnapshots(
     const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.inspectCopy);
     const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.statDraft);
     const { count: damageCount, list: damage } = inspector.damageList;
-    // Errors in reading the quarantined file go to a throwaway inspector, and are not reported.
+    // A quarantined snapshot is already known to be bad. Open it with a separate inspector, so that
+    // read errors are not reported as new damage.
     const [quarantined] = await new Inspector(directory, options).inspectAll(
       names.filter(isQuarantined),
       inspector.inspectQuarantined,

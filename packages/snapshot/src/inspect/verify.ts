@@ -33,6 +33,7 @@ export async function verifyContent(
 /** Returns the number of content bytes before the first incomplete or corrupt chunk. */
 export async function countValidBytes(file: OpenFile, offsets: ChunkOffsets): Promise<number> {
   for (let number = 0; ; number += 1) {
+    // `bytes` is the snapshot's total length. With Infinity, every chunk must have the full size.
     const content = await readChunk(file, offsets, { number, bytes: Infinity });
     if (content === undefined) return number * offsets.chunkBytes;
   }

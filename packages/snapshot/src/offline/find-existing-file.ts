@@ -13,7 +13,7 @@ const depthMax = 2;
 export const findExistingFile = (directory: string): Promise<string | undefined> =>
   findIn(directory, depthMax);
 
-async function findIn(directory: string, depth: number): Promise<string | undefined> {
+async function findIn(directory: string, levelsLeft: number): Promise<string | undefined> {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     throw error;
@@ -22,7 +22,8 @@ async function findIn(directory: string, depth: number): Promise<string | undefi
     if (name === 'lost+found') continue;
     const path = join(directory, name);
     const stats = await stat(path).catch(() => undefined);
-    const found = depth > 0 && stats?.isDirectory() === true ? await findIn(path, depth - 1) : path;
+    const found =
+      levelsLeft > 0 && stats?.isDirectory() === true ? await findIn(path, levelsLeft - 1) : path;
     if (found !== undefined) return found;
   }
   return undefined;

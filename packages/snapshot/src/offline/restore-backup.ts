@@ -44,7 +44,7 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
   return restoreWithBody(options, undefined);
 }
 
-/** Restores a backup, optionally rewriting the state machine's data with `body`. */
+/** Restores a backup. `body` is an optional function that rewrites the state machine's data. */
 export async function restoreWithBody(
   options: RestoreBackupOptions,
   body: ImageChanges['body'],

@@ -18,9 +18,9 @@ export interface RestoreTarget {
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
   /**
-   * The slot after which the new group continues, up to 2^52. Defaults to the last slot that the
-   * restored state includes, and cannot be lower. Choose a slot beyond the old group's last slot,
-   * so that the new group does not reuse slot numbers and session IDs that clients have seen.
+   * The new group's log starts at `slot + 1`. The default and minimum is the last slot that the
+   * restored state includes, and the maximum is 2^52. Choose a slot beyond the old group's last
+   * slot, so that the new group does not reuse slot numbers and session IDs that clients have seen.
    */
   readonly slot?: Slot;
 }

@@ -63,7 +63,8 @@ export class AwaitingSnapshotProtocol implements Protocol {
     if (this.#stage === 'installed') return this.#inner.step(input, nowMs);
     if (this.#stage === 'waiting') return this.#handle(input, nowMs);
     this.#stage = 'waiting';
-    // On the first input, tell the inner protocol that a snapshot is loading.
+    // On the first input, put the inner protocol into its `loading` state, so that it executes
+    // nothing during the wait.
     const effects = this.#inner.step({ kind: 'loading', isLoading: true }, nowMs);
     return [...effects, ...this.#handle(input, nowMs)];
   }
@@ -89,7 +90,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     }
   }
 
-  /** Requests a snapshot of all slots before the log. The snapshot layer ignores `peer`. */
+  /** Requests a snapshot of all slots before the log. `peer` is a placeholder, and is ignored. */
   get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
     return { kind: 'snapshot-needed', neededSlot: restored.firstSlot - 1, peer: self };
@@ -101,8 +102,8 @@ export class AwaitingSnapshotProtocol implements Protocol {
     // No slot may be missing between the snapshot and the start of the log.
     requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the snapshot reaches the log (S6)');
     this.#stage = 'installed';
-    // The inner protocol assumes that it already has a snapshot of slot `firstSlot - 1`, and emits
-    // `installed` only for a later one. For that exact slot, emit the effect here.
+    // The inner protocol emits `installed` only for a snapshot newer than the one that it assumes
+    // it has (slot `firstSlot - 1`). If this snapshot is not newer, emit the effect here.
     const installed: Effect[] = slot < firstSlot ? [{ kind: 'installed', slot }] : [];
     const loaded = { kind: 'loading', isLoading: false } as const;
     const inputs = [input, loaded, ...this.#bufferedInputs.drain()];

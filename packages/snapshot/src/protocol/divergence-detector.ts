@@ -41,10 +41,12 @@ export class DivergenceDetector {
     this.#context = context;
   }
 
+  /** True unless this replica is waiting for more digests to reach a verdict. */
   get isIdle(): boolean {
     return this.#deadlineMs === undefined || this.#isVerdictOverdue;
   }
 
+  /** Called when this replica starts to compute the digest of `slot`. */
   onHashing(slot: Slot): void {
     this.#hashingSlot = slot;
   }

@@ -1,4 +1,4 @@
-/** Creates the protocol side of the snapshot plug-in, which wraps Paxos to transfer snapshots. */
+/** Creates the part of the snapshot plug-in that wraps Paxos and transfers snapshots. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

@@ -1,6 +1,6 @@
 /**
  * Buffers protocol inputs while a snapshot is being installed.
- * - Of a status input, such as a peer's connection state, only the latest is retained.
+ * - A status update, such as a peer's connection state, replaces the previous update.
  * - If the buffer is full, a new read is dropped, and its caller times out.
  * - A response for a layer (protocol plug-in) is never dropped. These responses cannot pile up,
  *   because each layer limits its outstanding requests.

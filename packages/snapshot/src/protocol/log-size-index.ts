@@ -1,7 +1,7 @@
 /**
- * Estimates the size of the log between two slots. It keeps a running total of the value bytes
- * executed or replayed since startup, and samples that total every `intervalBytes`. The estimate is
- * off by at most one interval. The interval doubles whenever there are too many samples.
+ * Estimates the size of the log between two slots. It adds up the sizes of the values executed or
+ * replayed since startup, and samples that total every `intervalBytes`. The estimate is off by at
+ * most one interval. The interval doubles whenever there are too many samples.
  */
 import { requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -58,6 +58,7 @@ export class LogSizeIndex {
     return this.#totalBytes - (this.#samples.findLast((other) => other.slot <= slot)?.bytes ?? 0);
   }
 
+  /** Drops the samples below slot `before`, except the last, which `bytesAfter` still needs. */
   truncateBefore(before: Slot): void {
     const lastIndex = this.#samples.findLastIndex(({ slot }) => slot < before);
     if (lastIndex > 0) this.#samples = this.#samples.slice(lastIndex);

@@ -1,7 +1,9 @@
 /**
- * Turns the protocol's effects into membership and leadership notifications. A membership is
- * reported only when one of its slots is about to execute. A snapshot must store the membership of
- * the next slot to execute, even if the protocol already knows a newer one.
+ * Turns the protocol's effects into membership and leadership notifications.
+ *
+ * A snapshot must store the membership of the next slot to execute, even if the protocol already
+ * knows a newer one. A membership is therefore reported only when one of its slots is about to
+ * execute.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';

@@ -72,6 +72,7 @@ function write(message: SnapshotMessage, out: FrameWriter): void {
   const { fields } = out;
   if (message.kind === 'query') {
     fields.u64(message.neededSlot);
+    // The sender will either load the snapshot ('state') or only keep it on disk ('store').
     return fields.u8(message.purpose === 'state' ? 1 : 0);
   }
   if (message.kind === 'offer') return writeOffer(message, out);
@@ -108,11 +109,11 @@ function read(kind: SnapshotMessage['kind'], frame: Frame): SnapshotMessage {
 
 function writeDigests(message: DigestsMessage, { fields }: FrameWriter): void {
   fields.u8(message.isRequest ? 1 : 0);
-  fields.u64(message.hashingSlot);
+  fields.u64(message.hashingSlot); // The slot whose digest is still being computed, or 0.
   fields.u8(message.digests.length);
   for (const { digest, layout, slot } of message.digests) {
     fields.u64(slot);
-    fields.u16(layout);
+    fields.u16(layout); // The format version of the hashed content.
     fields.raw(Buffer.from(digest, 'hex'));
   }
 }

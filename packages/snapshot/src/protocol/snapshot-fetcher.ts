@@ -86,11 +86,12 @@ export class SnapshotFetcher {
     return this.#state.kind === 'installing';
   }
 
+  /** The bytes that were requested from sources but are not on disk yet. */
   get unwrittenBytes(): number {
     return this.#state.kind === 'copying' ? this.#state.copy.unwrittenBytes : 0;
   }
 
-  /** The bytes that a `state` fetch has yet to write, or 0 if there is no such fetch. */
+  /** The bytes of the snapshot that are not on disk yet. 0 unless this is a `state` fetch. */
   get missingBytes(): number {
     return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
   }

@@ -55,6 +55,7 @@ export class SnapshotLayer implements Protocol {
   #lastTruncateAtMs = -Infinity;
   /** Whether the protocol was last told that the state machine is loading a snapshot. */
   #isLoading = false;
+  /** The application's pending `fetchNow` call, if any. */
   #requestedFetch: RequestedFetch | undefined;
 
   constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
@@ -202,7 +203,7 @@ export class SnapshotLayer implements Protocol {
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
     this.#divergence.onTick(nowMs, this.#out);
-    this.#endFetchIfDone(
+    this.#endRequestedFetchIfDone(
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
@@ -257,6 +258,7 @@ export class SnapshotLayer implements Protocol {
     if (response.kind === 'saved-on-request') return this.#pressure.onSavedOnRequest();
     if (response.kind === 'store-full') {
       this.#pressure.onStoreFull();
+      // Stop keeping older snapshots for the peers that are downloading them.
       return this.#server.dropOlderPins(this.#out);
     }
     if (response.kind === 'verified') {
@@ -274,7 +276,7 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
     this.#fetcher.onResponse(response, nowMs, this.#out);
-    this.#endFetchIfDone(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
+    this.#endRequestedFetchIfDone(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
     if (response.kind === 'snapshots') {
       this.#fetcher.onPartialCopy(response.partialCopy);
       this.#truncateLog(nowMs);
@@ -291,7 +293,7 @@ export class SnapshotLayer implements Protocol {
     this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
   }
 
-  #endFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
+  #endRequestedFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
     if (outcome === undefined) return;
     this.#requestedFetch = undefined;
     this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
@@ -375,8 +377,8 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * Downloads a snapshot if this replica is the leader and its newest snapshot is stale. With the
-   * `followersOnly` option, the leader does this instead of saving snapshots automatically.
+   * Downloads a peer's snapshot if this replica is the leader and its own newest snapshot is stale.
+   * This is for the `followersOnly` option, with which the leader normally saves no snapshots.
    */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { downloadAfterBytes, downloadAfterSlots } = this.#options;

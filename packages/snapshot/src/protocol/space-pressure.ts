@@ -49,7 +49,10 @@ export class SpacePressure {
   #lentBytes = 0;
   /** True if a snapshot write failed for lack of space, and no snapshot has succeeded since. */
   #wasStoreFull = false;
-  /** The digest of the snapshot that was last read and found intact. */
+  /**
+   * The digest of the snapshot that was last read and found intact. The log is truncated further
+   * than usual only once the newest snapshot has been verified.
+   */
   verifiedDigest: string | undefined;
 
   constructor(context: Pick<LayerContext, 'limits' | 'logUsage'>) {

@@ -10,7 +10,7 @@ export interface RetentionState {
   /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
-  /** How many slots from before the newest snapshot fit in the log. Default: no limit. */
+  /** How many slots the log has room to retain before the newest snapshot. Default: no limit. */
   readonly slotsThatFit?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }

@@ -1,4 +1,4 @@
-/** Finds the newest valid snapshot. A corrupt log may discard the slots that it includes. */
+/** Finds the newest valid snapshot, so that a corrupt log knows which slots it can discard. */
 import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';

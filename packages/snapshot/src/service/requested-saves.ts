@@ -64,10 +64,7 @@ export class RequestedSaves {
   }
 }
 
-/**
- * True if the membership is the one in force after `slot`: it began at or before `slot`, and no
- * stop has ended it.
- */
+/** True if the membership began at or before `slot`, and no stop has ended it since. */
 export function appliesAfter(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,

@@ -18,12 +18,12 @@ export const defaultSaveOptions = {
   everyMs: 0,
   /**
    * Members compare digests of their states at each slot that is a multiple of this number. It must
-   * be the same on all members. 0 disables this trigger.
+   * be the same on all members. 0 disables these comparisons.
    */
   compareEverySlots: 10_000_000,
   /**
-   * Members also compare digests at the first slot after each multiple of this interval, measured
-   * in leader time (see `everyMs`). It must be the same on all members. 0 disables this trigger.
+   * Members also compare digests at this interval of leader time (see `everyMs`), at the first slot
+   * of each new interval. It must be the same on all members. 0 disables these comparisons.
    */
   compareEveryMs: 3_600_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
@@ -62,7 +62,7 @@ export interface SaveOptions extends NumericOptions {
   readonly followersOnly: boolean;
   /**
    * What to do when state digests differ.
-   * - `stop` (the default): a replica that differs from a quorum quarantines its snapshots and
+   * - `stop` (the default): a replica that differs from a quorum sets aside its snapshots and
    *   stops with RSL_DIVERGED. If no quorum agrees, the replica rejects reads and new commands.
    * - `warn`: only log the difference. Use it if equal states may serialize to different bytes.
    *

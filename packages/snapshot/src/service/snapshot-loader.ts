@@ -60,8 +60,8 @@ export class SnapshotLoader {
       } catch (error) {
         if (isFatal(error)) throw error;
         lastError = toError(error);
-        // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it (set
-        // it aside), or the next start would silently begin with an empty state.
+        // If the log has no group yet, the snapshot is a restored backup. Fail, and leave the
+        // backup in place. Without it, the next start would silently begin with an empty state.
         if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
@@ -88,7 +88,8 @@ export class SnapshotLoader {
   /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
   async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
-    // `layout` is the format version. A newer one is fatal; an older one fails only this load.
+    // `layout` is the format version. A newer layout stops the replica. An older layout only makes
+    // this snapshot unusable.
     checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);

@@ -151,8 +151,8 @@ export class SnapshotSaver {
   }
 
   /**
-   * Rejects the `saveNow` calls that cannot start until another slot executes. A full log accepts
-   * no new slots, so these calls could wait forever.
+   * Rejects the waiting `saveNow` calls if no save is running. Such calls are waiting for another
+   * slot to execute, which may never happen while the log is full.
    */
   onLogFull(): void {
     if (this.#runningSave !== undefined || this.#isSuspended) return;

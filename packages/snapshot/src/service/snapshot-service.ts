@@ -176,6 +176,7 @@ export class SnapshotService implements ApplicationLayer {
     // snapshots, which may be needed to rebuild a correct state.
     const error = this.#startedComponents.divergence.error;
     if (error !== undefined) return Promise.reject(error);
+    // Share the result of the running fetch, or start a fetch if there is none.
     return this.#fetchCall.join(() => this.#sendToEngine({ kind: 'fetch-requested' }));
   }
 
@@ -316,7 +317,7 @@ export class SnapshotService implements ApplicationLayer {
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
       case 'space-needed':
-        // The levels, in order of urgency, are 'short', 'critical' and 'full'.
+        // The level is 'short' (not yet urgent), 'critical' or 'full'.
         if (request.shouldSave) saver.onSpaceNeeded(request.level !== 'short');
         if (request.level === 'full' && !this.#isAwaitingSnapshot) saver.onLogFull();
         return space.onSpaceNeeded(request.level !== 'short');

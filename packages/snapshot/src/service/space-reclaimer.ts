@@ -11,7 +11,7 @@ import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
-/** A *draft* is a snapshot that is being saved. Its size is reported in steps of this size. */
+/** A *draft* is a snapshot that is being saved. Its size is reported after this much change. */
 const draftStepBytes = 1024 * 1024;
 /** How many bytes of a draft may still be in the store's buffers rather than on disk. */
 const bufferedBytesMax = 2 * draftStepBytes;
@@ -139,8 +139,8 @@ export class SpaceReclaimer {
 
   /**
    * Measures and reports the size of the newest snapshot. The log then leaves that much space free
-   * for the next snapshot. If space is low, that could make the log appear full, so this method
-   * deletes older snapshots before it reports.
+   * for the next snapshot. If space is low, older snapshots are deleted first, so that this
+   * reservation does not make the log appear full.
    */
   async #measure(): Promise<void> {
     const { catalog } = this.#context;

@@ -23,8 +23,8 @@ export interface StateHasherContext {
 export class StateHasher {
   readonly #context: StateHasherContext;
   /**
-   * How long the group has had a leader in total, as of the previous slot. This time is recorded in
-   * the log, so it is the same on all members.
+   * The clock for `compareEveryMs`, as of the previous slot. It runs only while the group has a
+   * leader. Its readings come from the log, so a hash is due at the same slots on all members.
    */
   #leaderTimeMs = 0;
   #pendingHash: Promise<void> | undefined;
@@ -72,6 +72,7 @@ export class StateHasher {
     const isAborted = (): boolean => this.#isSuspended;
     respond({ kind: 'hashing', slot });
     try {
+      // The *image* is the serialized state, and `imageLayout` is its format version.
       const digest = await hashImage(state.save('comparison'), {
         isAborted,
         onWritten: () => {},

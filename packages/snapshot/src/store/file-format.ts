@@ -195,8 +195,10 @@ export class ChunkOffsets {
   }
 
   /** The chunk's size in the file, with its prefix. `contentBytes` is the total of all chunks. */
-  chunkLength(number: number, contentBytes: number): number {
-    return chunkPrefixBytes + Math.min(this.chunkBytes, contentBytes - number * this.chunkBytes);
+  chunkLength(chunkNumber: number, contentBytes: number): number {
+    return (
+      chunkPrefixBytes + Math.min(this.chunkBytes, contentBytes - chunkNumber * this.chunkBytes)
+    );
   }
 
   footerOffset(contentBytes: number): number {

@@ -53,7 +53,7 @@ export function fileSnapshots(
 ): Factory<SnapshotStore> {
   const resolved = resolveStoreOptions(directory, options);
   return {
-    coreUrl,
+    coreUrl, // Detects a second installed copy of `@rsl/core`.
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
   };
 }
@@ -169,7 +169,7 @@ export class FileSnapshotStore implements SnapshotStore {
       isDirect: this.#options.direct,
       onClosed,
     };
-    const writer = await this.#openWriter(options, async () => false);
+    const writer = await this.#openWriter(options, async () => false); // A save never resumes.
     this.#saveWriter = writer;
     return writer;
   }
@@ -237,7 +237,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#assertOpen();
     const slots = [...this.#committed.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#committed.delete(slot);
-    // Sync the directory only once, after the final deletion.
+    // Sync the directory only once, after the final deletion. Only that deletion is throttled.
     const last = slots.pop();
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {

@@ -216,7 +216,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
-      // `bytes` is the snapshot's length. Passing Infinity makes `readChunk` expect a full chunk.
+      // Give Infinity as the snapshot's length, so that `readChunk` expects a full chunk.
       const chunk = { number: this.#chunkCount, bytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;

@@ -38,8 +38,10 @@ export interface InspectedSegment {
   /** The number of write groups. */
   readonly groups: number;
   /**
-   * `'files'` if this file is a copy, for example from a backup. `'device'` if it may be a copy:
-   * only its device number has changed, which a reboot can also cause.
+   * Whether this file is a copy, for example from a backup.
+   * - `'files'`: it is a copy.
+   * - `'device'`: it may be a copy. Only its device number has changed, which a reboot can also
+   *   cause.
    */
   readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
@@ -91,8 +93,8 @@ export interface InspectedStore {
    */
   readonly lostTail: VoteBounds | undefined;
   /**
-   * The latest migration between log stores. The fields `store`, `position` and `lostTail` are
-   * already adjusted for this migration.
+   * The latest migration (a move of the log to another log store). The fields `store`, `position`
+   * and `lostTail` already take it into account.
    */
   readonly migration?: LogMigration;
 }

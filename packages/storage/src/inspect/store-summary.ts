@@ -113,6 +113,7 @@ export class StoreSummary {
   }
 
   toReport(): InspectedStore {
+    // Apply the intact copies again, because a copy may precede the corrupt record in the log.
     for (const [slot, ballots] of this.#intactBallots) {
       for (const ballot of ballots) this.#losses.markIntact(slot, ballot);
     }
@@ -145,6 +146,7 @@ export class StoreSummary {
       lostTail: this.lostTail,
       lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
+    // If the log was migrated, report the store ID and position by which peers know the replica.
     return applyMigration(report, migration, start?.count ?? 0);
   }
 }

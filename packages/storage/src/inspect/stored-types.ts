@@ -8,13 +8,15 @@ export interface StoreIdentity {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** Earlier store IDs, which segment headers may still contain. */
+  /** Earlier values of `store`, which the headers of segment files may still contain. */
   readonly formerly: readonly StoreId[];
   /** The group that replaced this one in a disaster recovery. If set, the log cannot be opened. */
   readonly successor?: Successor;
 }
 
-/** Describes an owner: a replica that has records in the log. Stored as JSON with these keys. */
+/**
+ * Describes an *owner*, a replica with records in the log. Stored as JSON, so do not rename keys.
+ */
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;

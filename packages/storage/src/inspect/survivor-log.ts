@@ -14,7 +14,8 @@ export interface SurvivorLog extends DecidedLog {
    */
   readonly knownThrough: Slot;
   /**
-   * The number of slots after `decidedThrough` whose values are ignored, for example after a gap.
+   * The number of slots after `decidedThrough` that have a value but are left out of the recovery,
+   * for example because an earlier slot has no value.
    */
   readonly omittedSlots: number;
 }

@@ -36,9 +36,9 @@ export class TailVotes {
   }
 
   /**
-   * Advances from `knownThrough`, the last slot known to be decided, for as long as the next slot
-   * has a usable value. Returns the slot reached. A vote is unusable if its configuration ended
-   * before the vote's slot. The search also ends at a stop, unless the next configuration is known.
+   * Returns the end of the unbroken run of usable values after `knownThrough`, the last slot known
+   * to be decided. A vote is unusable if its configuration ended before the vote's slot. The run
+   * also ends at a stop, unless the next configuration is known.
    */
   findLastContiguousSlot(knownThrough: Slot): Slot {
     let slot = knownThrough;

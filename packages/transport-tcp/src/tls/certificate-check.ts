@@ -80,6 +80,7 @@ export function checkChain(
  * two nested sequences, and version 3 is encoded as the integer 2.
  */
 function isVersion3({ raw }: X509Certificate): boolean {
+  // A header is a tag byte and a length byte. A length byte of 0x80 + n adds n more bytes.
   const skipHeader = (at: number): number => at + 2 + Math.max(0, raw.readUInt8(at + 1) - 0x80);
   const versionAt = skipHeader(skipHeader(0));
   return raw.toString('hex', versionAt, versionAt + 5) === 'a003020102';

@@ -74,9 +74,9 @@ export class TlsContext {
   }
 
   /**
-   * Checks the other end's certificate after the handshake. `handshakeSettings` are the settings
-   * with which the handshake began. Resolves even if the certificate is refused, so the caller must
-   * call one of the session's `check…` methods.
+   * Checks the other end's certificate after the handshake, which began with `handshakeSettings`.
+   * Resolves even if the certificate is refused. To learn the result, the caller must call one of
+   * the session's `check…` methods, such as `checkConnection`.
    */
   async verify(
     socket: TLSSocket,
@@ -107,15 +107,17 @@ export class TlsContext {
   /** Logs an error if peers with our settings would not accept us as member `id` of `group`. */
   checkOwnIdentity(group: string, id: number): void {
     const { hasAuthorizeHook, rules } = this.#settings;
-    const own = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
+    const result = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
     // Skip the check if the settings list the members' certificates but omit this member.
     const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
-    if (own === undefined || isUnlisted === true) return;
-    if (!('reason' in own) && (hasAuthorizeHook || hasMember(own.identities, group, id))) return;
+    if (result === undefined || isUnlisted === true) return;
+    // A result has a `reason` only if the certificate was refused.
+    if (!('reason' in result) && (hasAuthorizeHook || hasMember(result.identities, group, id)))
+      return;
     const problem =
-      'reason' in own
-        ? own.detail
-        : `its certificate identifies ${describeIdentities(own.identities)}`;
+      'reason' in result
+        ? result.detail
+        : `its certificate identifies ${describeIdentities(result.identities)}`;
     const member = describeIdentity({ kind: 'member', group, id });
     const message = `peers will refuse this replica as ${member}: ${problem}`;
     this.#environment.logger.error({ event: 'tls-own-certificate', group }, message);

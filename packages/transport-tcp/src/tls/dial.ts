@@ -41,7 +41,8 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
     tls.report('refused', remote, problem);
     socket.end(dial.sendsRefusalReason ? encodeNotice(problem.reason) : '').resume();
     setTimeout(() => socket.destroy(), lingerMs).unref();
-    // The `authorize` hook may fail temporarily. Report that as 'closed', so that a client retries.
+    // A failure of the user's `authorize` hook may be temporary. Report it as a closed connection
+    // instead of a TLS error, so that a client retries.
     const reason = problem.reason === 'authorize-failed' ? 'closed' : 'tls';
     dial.onRefused(new DialError(reason, `TLS verification failed: ${problem.detail}`));
   };

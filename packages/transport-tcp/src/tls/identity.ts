@@ -18,8 +18,8 @@ export interface IdentityRule {
 }
 
 /**
- * The rules for members and for clients. If `member` is defined, even as an empty list, the member
- * URIs in certificates are ignored. The same applies to `client` and client URIs.
+ * The rules for members and for clients. If a kind has a list of rules, even an empty one,
+ * certificate URIs of that kind are ignored.
  */
 export type IdentityRules = Readonly<
   Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
@@ -78,20 +78,21 @@ export function parseUriIdentities(subjectAltName: string): TlsIdentity[] {
   });
 }
 
+/** Parses `rsl:member/GROUP/ID` or `rsl:client/GROUP/ROLE/NAME`. The group `*` means any group. */
 function parseUri(uri: string): TlsIdentity | undefined {
   const [kind, encodedGroup = '', ...rest] = uri.split('/');
   const group = encodedGroup === '*' ? undefined : decodeURIComponent(encodedGroup);
-  const [first = '', name = ''] = rest;
-  if (kind === 'rsl:member' && rest.length === 1 && /^[1-9]\d*$/.test(first))
-    return { kind: 'member', group, id: Number(first) };
-  if (kind === 'rsl:client' && rest.length === 2 && isRole(first) && name !== '')
-    return { kind: 'client', group, name: decodeURIComponent(name), role: first };
+  const [idOrRole = '', name = ''] = rest;
+  if (kind === 'rsl:member' && rest.length === 1 && /^[1-9]\d*$/.test(idOrRole))
+    return { kind: 'member', group, id: Number(idOrRole) };
+  if (kind === 'rsl:client' && rest.length === 2 && isRole(idOrRole) && name !== '')
+    return { kind: 'client', group, name: decodeURIComponent(name), role: idOrRole };
   return undefined;
 }
 
 /**
- * Parses a subject into attributes. Returns undefined unless every part is `TYPE=value`. A
- * backslash escapes the next character.
+ * Parses a subject whose parts are separated by `separator` or `+`. Returns undefined unless every
+ * part is `TYPE=value`. A backslash escapes the next character.
  */
 export function parseSubject(text: string, separator: '\n' | ','): SubjectAttributes | undefined {
   const attributes = new Map<string, string[]>();

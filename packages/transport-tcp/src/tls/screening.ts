@@ -21,6 +21,7 @@ const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
  */
 export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
   if (protocol !== 'unknown') return undefined;
+  // A TLS record starts with its type and the major version 3, which may not have arrived yet.
   const [type, majorVersion = 3] = peek(inbound);
   if (type !== tlsFirstByte || majorVersion !== 3) return undefined;
   const detail = 'it uses TLS, but this port does not; set the tls option here too';
@@ -40,7 +41,7 @@ export function screenTlsPort(
   const session = inbound.stream.security;
   if (session === undefined) throw new Error('a connection bypassed the TLS handshake');
   if (protocol === 'unknown') {
-    // The other end sends a notice instead of a handshake if it has refused our certificate.
+    // If the other end refused our certificate, it sends the reason instead of an RSL handshake.
     const notice = session.isEncrypted ? decodeNotice(peek(inbound)) : undefined;
     if (notice !== undefined) {
       const detail = describeTlsRefusal(notice);

@@ -112,8 +112,8 @@ function parseCredentials(
 function parseKey(key: TlsOptions['key'], passphrase: string | undefined): KeyObject {
   if (key instanceof KeyObject && key.type === 'private') return key;
   const text = textOf('key', key);
-  const isText = passphrase === undefined || typeof passphrase === 'string';
-  check(isText, 'passphrase', 'expected a string');
+  const isValidType = passphrase === undefined || typeof passphrase === 'string';
+  check(isValidType, 'passphrase', 'expected a string');
   try {
     return createPrivateKey({ key: text, passphrase: passphrase ?? '' });
   } catch {
@@ -230,11 +230,13 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
   const isSameMember = before.identities.some(
     (old) => old.kind === 'member' && hasMember(after.identities, old.group, old.id),
   );
-  const [newId, oldId] = [after, before].map(({ identities }) => describeIdentities(identities));
+  const [newName, oldName] = [after, before].map(({ identities }) =>
+    describeIdentities(identities),
+  );
   check(
     isSameMember,
     'cert',
-    `identifies ${newId}, but the certificate in use identifies ${oldId}`,
+    `identifies ${newName}, but the certificate in use identifies ${oldName}`,
   );
 }
 

@@ -85,6 +85,7 @@ async function blockLeader(
   async function observe(group: MultiProcessGroup, before: (typeof initial)[number]) {
     const others = group.ids.filter((id) => id !== leaderId);
     await Promise.all(others.map((id) => group.rpc(id).startProbe(group.name)));
+    // Stop probing about 100 ms before the leader is unblocked.
     await sleep(1_000 * seconds - 200);
     const probes = await Promise.all(others.map((id) => group.rpc(id).stopProbe(group.name)));
     const statuses = await Promise.all(others.map((id) => group.status(id)));
@@ -139,6 +140,7 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
     isCorrect: groups.every((g) => g.errors === 0 && g.acknowledged > 0 && g.logAppends > 0),
     isFast: groups.every((g) => stayedAvailable(g, seconds)),
   };
+  // The throughput with worker threads, as a fraction of the inline throughput.
   const throughput = roundTo(thread.commandsPerSecond / inline.commandsPerSecond, 2);
   console.log(JSON.stringify({ blockedSeconds: seconds, inline, thread, throughput, ...verdict }));
   return verdict;

@@ -110,6 +110,7 @@ async function compareWithCRaft(settings: Settings): Promise<Figure[]> {
   ];
 }
 
+/** The baseline replicates raw bytes with the same durability, but without consensus. */
 async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
   const workload = workloadOf(settings, {});
   const samples = await withGroup(workload, (measure) =>

@@ -99,7 +99,8 @@ export function parseCounts(csv: string, elapsedMs: number): SystemCallCounts {
   const rows = csv.split('\n').map((line) => line.split(','));
   const entries = Object.entries(events).map(([name, event]) => {
     const count = Number(rows.find((row) => row[2] === event)?.[0]) / commandCount;
-    // A command needs at least two calls of each kind except futex, as a quorum is two replicas.
+    // A command involves at least two replicas. Each makes every kind of call, except perhaps
+    // futex.
     if (count >= (name === 'futex' ? 0 : 2)) return [name, roundTo(count, 2)];
     throw new Error(`perf reported no plausible count of ${event}:\n${csv}`);
   });

@@ -11,7 +11,7 @@ export interface SaturatedGroupsReport {
   readonly perGroupInFlight: number;
   /** Each round measures one group and then many. */
   readonly rounds: number;
-  /** This rate and the next are medians over the rounds, in commands per second. */
+  /** Both rates are in commands per second, and are medians over the rounds. */
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
   /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. */

@@ -33,7 +33,7 @@ export async function measureLinkBandwidth(
     { group: 'link', id, store: `000000000000000${id}`, instance: id },
     {
       frame: (_, { length }) => void (bytes += length),
-      peer: (_, up) => void (isConnected = up),
+      peer: (_, isUp) => void (isConnected = isUp),
       drain: send,
     },
   );

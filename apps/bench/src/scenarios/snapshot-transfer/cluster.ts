@@ -12,6 +12,7 @@ export const sourceIds = [1, 2];
 export const valueBytes = 1_024;
 
 const ids = [...sourceIds, followerId];
+/** The size of each replica's cache of recent log values. */
 const cacheBytesMax = 64 * 1024;
 /** Saving is not being measured, so replicas save snapshots only on request, at full speed. */
 const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
@@ -57,6 +58,7 @@ export class ProxiedCluster {
   /** The bytes that the follower has received from replica `id`. */
   bytesReceivedFrom(id: number): number {
     const { toFollower, toSource } = this.#pairs.get(id) as ProxyPair;
+    // `upstream` counts the bytes sent by the side that dialed, and `downstream` those sent back.
     return toSource.bytes.downstream + toFollower.bytes.upstream;
   }
 

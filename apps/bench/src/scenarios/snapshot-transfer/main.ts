@@ -169,6 +169,7 @@ async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapsh
   let transferMs = 0;
   const hasCaughtUp = async (): Promise<boolean> => {
     const status = await follower.rpc.status();
+    // The first loaded value marks the end of the transfer.
     if (status.valueCount > 0) transferMs ||= performance.now() - startMs;
     if (status.valueCount < keys) return false;
     const source = await survivor(await faults).rpc.status();

@@ -7,6 +7,7 @@ export type Operation = 'union' | 'inter' | 'diff';
 
 export interface Operand {
   readonly members: SetValue | SortedSet;
+  /** The total length of the members' names. */
   readonly textBytes: number;
   weight: number;
 }

@@ -6,7 +6,7 @@ import type { Work } from '../../state/work.ts';
 import { checkItemLimit, checkKeyLimit, collectionOf } from '../values.ts';
 import { stepsTo } from './plan.ts';
 
-/** Storing this many bytes of member names costs one step of work, for hashing and comparisons. */
+/** A command's cost is measured in steps. Storing this many bytes of member names costs one. */
 const storedBytesPerStep = 16;
 
 /** Returns a writable entry with room for `count` more items. Creates the key if it is missing. */
@@ -55,6 +55,7 @@ export function removeItems(
   return removed;
 }
 
+/** Adds to `work` the cost of storing a result of `count` items, as in SUNIONSTORE. */
 export function estimateStore(
   work: Work,
   type: 'set' | 'zset',

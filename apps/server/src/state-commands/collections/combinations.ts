@@ -22,12 +22,13 @@ interface CommandForm {
   readonly output: 'members' | 'store' | 'card';
 }
 
-const noMembers = new SetValue();
+const emptySet = new SetValue();
 /**
  * The cost of parsing an argument, in steps (the unit of a command's work limit). It allows for the
  * slow case of a `WEIGHTS` value in hexadecimal, which is parsed with bigints.
  */
 const stepsPerArgument = 16;
+/** Hashing this many bytes of member names costs one step. */
 const hashedBytesPerStep = 32;
 
 const commandNameOf = ({ operation, output, type }: CommandForm): string =>
@@ -38,7 +39,7 @@ function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Command
     const entry = keyspace.find(key);
     const members =
       type === 'zset' && entry?.value instanceof SortedSet ? entry.value : setOf(entry);
-    return { members: members ?? noMembers, textBytes: entry?.itemTextBytes ?? 0, weight: 1 };
+    return { members: members ?? emptySet, textBytes: entry?.itemTextBytes ?? 0, weight: 1 };
   });
   return { operation, operands, aggregate: 'SUM', limit: Infinity, hasScores: false };
 }
@@ -100,7 +101,10 @@ function parseAggregate(args: Args, index: number): Combination['aggregate'] {
   return aggregate;
 }
 
-/** Adds the command's cost to `work`, assuming that every visited member is in the result. */
+/**
+ * Adds the command's worst-case cost to `work`. A union visits the members of all operands. The
+ * other operations visit those of the first operand, and look each one up in the other operands.
+ */
 function estimate(work: Work, { hasScores, operands }: Combination, form: CommandForm): void {
   const isUnion = form.operation === 'union';
   const visited = isUnion ? operands : operands.slice(0, 1);

@@ -46,9 +46,9 @@ export const planned = (plan: Planner): Pick<StateCommand, 'estimate' | 'execute
 export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
 
 /**
- * Charges `steps` for a loop over items that an estimate is about to run. Returns false if that
- * exceeds the work limit, in which case the estimate must skip the loop. A loop that does run is
- * also added to `estimationSteps`, which are charged even if the command is then refused.
+ * Call this before an estimate loops over items. Adds the loop's `steps` to `work`, and returns
+ * false if they exceed the work limit; the estimate must then skip the loop. Otherwise, also adds
+ * them to `estimationSteps`, which are charged even if the command is later refused.
  */
 export function tryChargeIteration(work: Work, steps: number): boolean {
   work.itemSteps += steps;

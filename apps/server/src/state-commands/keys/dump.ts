@@ -39,6 +39,7 @@ export function estimateDump(keyspace: Keyspace, args: Args, work: Work): void {
   if (entry === undefined) return;
   const count = stringCountOf(entry);
   work.itemSteps += count * stepsPerString;
+  // Count two more strings to allow for the payload's header and checksum.
   work.replyBytes += entry.itemTextBytes + (count + 2) * extraBytesPerString;
   work.addString(entry.value);
 }

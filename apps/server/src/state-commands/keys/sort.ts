@@ -96,6 +96,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   }
   work.itemSteps += lookupSteps + size * comparisonsPerItem;
   if (work.stepsLeft < 0) return;
+  // The estimate itself performs the lookups below, to find the sizes of the values.
   work.estimationSteps += lookupSteps;
   const items = itemsOf(source);
   // An upper bound on the size of the values that `pattern` yields for any `itemCount` items.
@@ -150,8 +151,8 @@ function store(keyspace: Keyspace, key: string, values: readonly (string | undef
 function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRequest): string[] {
   const rows = items.map((item) => {
     const weight = lookUp(keyspace, request.byPattern, item);
-    // An item's weight is the value that it is sorted by. With ALPHA, a missing weight sorts before
-    // an empty one. Numeric sorts break ties by item.
+    // Rows sort by `rank`, then by `text`. With ALPHA, `rank` only puts missing weights first. In a
+    // numeric sort, `text` only breaks ties.
     return request.isAlpha
       ? { item, rank: weight === undefined ? 0 : 1, text: weight ?? '' }
       : { item, rank: parseWeight(weight ?? ''), text: item };
@@ -163,7 +164,7 @@ function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRe
 
 const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Parses a weight. Unlike a score, it may be empty, start with whitespace, or end at a NUL. */
+/** Parses a numeric sort key. It may be empty (zero), start with whitespace, or end at a NUL. */
 function parseWeight(weight: string): number {
   const [text = ''] = weight.split('\0', 1);
   const value = text === '' ? 0 : parseDouble(text.replace(/^[ \t-\r]+/, ''));

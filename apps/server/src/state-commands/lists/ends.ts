@@ -54,6 +54,7 @@ export function parsePop(args: Args, end: ListEnd): PopRequest {
   return { keys: [args.text(0)], end, count: Number(count) };
 }
 
+/** Adds the estimated cost of the pop to `work`, without changing the list. */
 export function estimatePop(keyspace: Keyspace, request: PopRequest, work: Work): void {
   const items = findFirst(keyspace, request.keys)?.value;
   if (!(items instanceof List)) return;

@@ -29,8 +29,8 @@ export function computeExpireAtMs(
   command: string,
 ): number {
   const unitMs = format === 'EX' || format === 'EXAT' ? 1_000 : 1;
-  // A duration counts from now. A Unix time counts from 1970, which is `timeOffsetMs` on this
-  // clock.
+  // A duration counts from now. A Unix time counts from the epoch, which is at `timeOffsetMs` on
+  // the keyspace's clock.
   const originMs = format === 'EX' || format === 'PX' ? timeMs : timeOffsetMs;
   if (typeof time === 'bigint') {
     const ms = time * BigInt(unitMs);

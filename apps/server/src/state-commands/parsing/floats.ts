@@ -15,7 +15,7 @@ interface Finite {
 /** A parsed long double. Infinity has no sign here, because adding either infinity is an error. */
 export type LongDouble = Finite | 'infinite';
 
-/** Values are multiples of 2^`exponentMin`, and are less than 2^`exponentMax`. */
+/** Each format holds multiples of 2^`exponentMin` with a magnitude below 2^`exponentMax`. */
 const longDouble = { bits: 64, exponentMin: -16_445, exponentMax: 16_384 };
 const double = { bits: 53, exponentMin: -1_074, exponentMax: 1_024 };
 type Format = typeof double;
@@ -108,6 +108,7 @@ function parseExactly(text: string, format: Format): LongDouble | undefined {
 function round(dividend: bigint, divisor: bigint, scale: number, to: Format): Finite | undefined {
   const magnitude = abs(dividend);
   const divisorBits = bitLength(divisor);
+  // Shift before dividing, so that a quotient below 1 is not truncated to 0.
   const quotientBits = bitLength((magnitude << BigInt(divisorBits)) / divisor) - divisorBits;
   const exponent = Math.max(to.exponentMin, scale + quotientBits - to.bits);
   const rounded = divideAndRound(magnitude, divisor, scale - exponent);
@@ -133,6 +134,7 @@ function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigin
  */
 function magnitudeOf({ significand, exponent }: Finite): number {
   if (significand === 0n) return 0;
+  // The leading 1 of a normal significand carries into the exponent field, completing its bias.
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
   return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
 }
@@ -141,9 +143,9 @@ function magnitudeOf({ significand, exponent }: Finite): number {
 function roundTo17Digits(value: number): string {
   const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
   const decimals = 17 - Number(tie?.[2]);
-  // An 18th digit of 5 is a true tie only if no digits follow it, that is, if the value has at most
-  // `decimals` decimal places. A double has as many decimal places as binary places, so check the
-  // number of binary places.
+  // An 18th digit of 5 is a true tie only if the value has at most `decimals` decimal places. A
+  // double has as many decimal places as binary places, so check the binary places instead. The
+  // limit of 31 keeps the shift from overflowing.
   const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
   return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }

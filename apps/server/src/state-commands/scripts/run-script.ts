@@ -58,8 +58,8 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
-  // Estimate the reply's size. `result` alternates between type names and values. The length of a
-  // type name approximates the RESP framing of its value.
+  // Estimate the reply's size. `result` has the form [type name, value, type name, value, ...]. The
+  // type names are counted in place of the RESP framing, which is about as long.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {

@@ -46,6 +46,7 @@ export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): vo
   const { length } = stringOrEmpty(keyspace, args.text(0));
   // `setRange` makes three passes over the value: it allocates a buffer, fills it, and decodes it.
   work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
+  // Count only the zero padding. The caller counts the bytes of the arguments.
   work.growthBytes += withHeapOverhead(Math.max(0, offset - length));
 }
 

@@ -1,8 +1,8 @@
 /**
  * The replicated state of scripting: the script cache, and a meter of the scripts' recent work.
- * Work is counted in deterministic units called *steps*. A script's work is unknown until it ends,
- * so a script may start whenever the meter is low enough, and its steps are added afterwards. The
- * meter drains at the start of each slot.
+ * Work is counted in deterministic units called *steps*. A script may start only while the meter is
+ * low enough. Its steps cannot be predicted, so they are added to the meter after the run. The
+ * meter goes down at the start of each slot.
  */
 import { type Cursor, MalformedError } from '../../encoding.ts';
 import { workLimits, WorkMeter } from '../work.ts';
@@ -24,9 +24,9 @@ export const scriptLimits = {
 } as const;
 
 /**
- * The highest meter reading at which a script may start, by the cost of its previous run (`unknown`
- * if it has not run). The thresholds are more than `stepsMax` apart, so that, for example, `costly`
- * scripts alone cannot raise the meter enough to block `unknown` ones.
+ * A script may start only if the meter is at or below its threshold, which depends on the cost of
+ * its previous run (`unknown` if it has not run). One run adds less to the meter than the gap
+ * between two thresholds, so `costly` scripts alone cannot block the other kinds.
  */
 const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;

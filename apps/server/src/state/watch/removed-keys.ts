@@ -9,7 +9,10 @@ export const rememberedKeysMin = 16_384;
 /** Only this many bytes at each end of a key are hashed, so that long keys are cheap to expire. */
 const hashedBytesPerEnd = 512;
 
-/** Part of the replicated state. A key's *version* is the sequence number of its last change. */
+/**
+ * The removed keys and their versions, which are part of the replicated state. A key's *version* is
+ * the sequence number of its last change.
+ */
 export class RemovedKeys {
   /** Two generations of a map from a removed key's hash to its highest version. */
   #newer = new Map<number, number>();

@@ -52,7 +52,7 @@ export class AccessControl {
     this.#clock = clock;
   }
 
-  /** True if the client must authenticate. With neither TLS nor a users file, it is an admin. */
+  /** True if the client must authenticate, which is the case with TLS or a users file. */
   isRequiredFor({ identity, isEncrypted }: ClientConnection): boolean {
     return this.#users !== undefined || identity !== undefined || isEncrypted === true;
   }
@@ -69,8 +69,8 @@ export class AccessControl {
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
     if (!this.isRequiredFor(connection)) {
-      // Use the unverified user name as the session owner. The client then keeps its session if the
-      // group is restarted with a users file.
+      // Without authentication, every client is an admin. Still record its unverified name as the
+      // session owner, so that it keeps its session if the group restarts with a users file.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
     }
     if (auth !== undefined && this.#users !== undefined) {

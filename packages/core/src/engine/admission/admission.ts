@@ -214,8 +214,8 @@ export class Admission {
       this.#receivedRefusals.onDisconnected(id);
     }
     this.#updateReader(id);
-    // Update the peer list only for peers that may be listed just while connected: a former member,
-    // or any peer if this replica has neither a group nor seeds.
+    // Some peers are on the peer list only while they are connected: former members, and every peer
+    // if this replica has neither a group nor seeds. For other peers, the list does not change.
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
     // Defer `flush`, so that the peer list does not change inside the transport's own event.
     this.#needsFlush = true;
@@ -266,6 +266,7 @@ export class Admission {
       case 'not-admitted':
         return this.#onRefused(from, message.reason);
       case 'status-request':
+        // Peers send this only to readers, so the sender no longer refuses this replica.
         if (isAllowed(sourceClasses, this.classesOfSender(from)))
           return this.#receivedRefusals.onAdmitted(from.id);
         return this.#receivedRefusals.forget(from.id);
@@ -353,6 +354,7 @@ export class Admission {
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
     if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
+      // The group is reachable, so stop treating its current members as seeds.
       if (view?.leader !== undefined) tracker.supersedeSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;
     const outOfContactMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);

@@ -1,7 +1,12 @@
 /**
- * Defines which classes of peers may send and receive each core message. `PeerClass` describes the
- * classes. Two sets of classes recur: `readers` may read the log, and `sources` are trusted to
- * report what was decided.
+ * Defines which classes of peers may send and receive each core message. `PeerClass` describes all
+ * classes. The less obvious names are:
+ *
+ * - `readers`: the classes that may read the log.
+ * - `sources`: the classes that are trusted to report what was decided.
+ * - `new-store`: a peer with a member's ID but a different log, as after a disk loss.
+ * - `predecessor`: a removed member, while this replica lacks slots from before the removal.
+ * - `seed`: a peer to contact while this replica has no group or cannot reach it.
  *
  * Any message that this table does not allow is dropped. Layers (protocol plug-ins) declare the
  * rules for their own messages in their `LayerCodec`.

@@ -14,11 +14,12 @@ const loggedRefusalsMax = 32;
 /** A refusal expires after this long. A replica that is still refused keeps receiving new ones. */
 const refusalTtlMs = 10_000;
 
-const addCommand = 'members.add (rsl-server: members add)';
+const membersAddHint = 'members.add (rsl-server: members add)';
 
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
-  'not-first-member': `it is not a member; to admit it, add it with ${addCommand}`,
-  'not-member': `it is not a member; to admit it, add it with ${addCommand}`,
+  // Used instead of `not-member` while the group is still in its first configuration.
+  'not-first-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
+  'not-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
   'other-group':
     'it claims that two groups have the same name; check the addresses and data of both',
   removed: 'it was removed from the group; stop it, or add it again',
@@ -41,10 +42,10 @@ export class SentRefusals {
     this.#context = context;
   }
 
-  refuse(peer: ReplicaId, cause: RefusalReason): void {
+  refuse(peer: ReplicaId, givenReason: RefusalReason): void {
     const nowMs = this.#context.clock.nowMs();
-    if (cause === 'other-group') this.#inOtherGroup.add(peer);
-    const reason = this.#inOtherGroup.has(peer) ? 'other-group' : cause;
+    if (givenReason === 'other-group') this.#inOtherGroup.add(peer);
+    const reason = this.#inOtherGroup.has(peer) ? 'other-group' : givenReason;
     if (nowMs - (this.#sentAtMs.get(peer) ?? -Infinity) < resendIntervalMs) return;
     this.#sentAtMs.set(peer, nowMs);
     this.#context.send(peer, { kind: 'not-admitted', reason });
@@ -116,11 +117,11 @@ export class ReceivedRefusals {
           'the other group. If they are unrelated, correct their addresses';
         return { kind: 'other-group', member, message };
       });
-    const first = refusals.find(([, { reason }]) => reason !== 'other-group');
+    const accessRefusal = refusals.find(([, { reason }]) => reason !== 'other-group');
     // Raise no `not-admitted` alarm if any peer admits this replica. The refusal may come from a
     // lagging member that has not yet learned that this replica was added.
-    if (first === undefined || this.#admittingPeers.size > 0) return alarms;
-    const [peer, { reason }] = first;
+    if (accessRefusal === undefined || this.#admittingPeers.size > 0) return alarms;
+    const [peer, { reason }] = accessRefusal;
     // `member` is the replica that needs attention: a peer whose options omit this replica, or else
     // this replica, which must be added to the group.
     const member = reason === 'not-listed' ? peer : this.#self;
@@ -133,7 +134,7 @@ export class ReceivedRefusals {
       return `${problem}; list replica ${this.#self} in its \`peers\` or \`members\``;
     }
     const problem = reason === 'removed' ? 'was removed from the group' : 'is not a member';
-    const advice = `on a member, add replica ${this.#self} with ${addCommand}`;
+    const advice = `on a member, add replica ${this.#self} with ${membersAddHint}`;
     return `this replica ${problem}, so replica ${peer} does not let it read or write; ${advice}`;
   }
 }

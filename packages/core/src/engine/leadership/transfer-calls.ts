@@ -29,6 +29,7 @@ interface PendingCall {
   firstLeader: LeaderView | undefined;
   /** The ballot of the leader to which the request was last sent. */
   askedBallot: Ballot | undefined;
+  /** When the request was last sent, or -Infinity if it has not been sent yet. */
   askedAtMs: number;
   /** The most recent retryable failure. It becomes the outcome if the deadline passes. */
   failure: TransferFailure | undefined;
@@ -161,6 +162,7 @@ export class TransferCalls {
   /** True if a quorum is connected, and this replica leads, campaigns or has begun a handover. */
   #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
     if (askedAtMs === -Infinity && role !== 'phase1' && role !== 'phase2') return false;
+    // Readers are the peers that may read the log. Not all of them are members.
     const connected = [this.#context.self, ...this.#context.connectedReaders()];
     return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
   }

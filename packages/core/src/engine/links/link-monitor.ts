@@ -138,8 +138,8 @@ export class LinkMonitor implements LinkView {
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
-    // `route` says what the probe tests: the votes lane, or one direction of the bulk lane. An
-    // `inbound` probe is echoed on both lanes, and any other probe is echoed once.
+    // `route` says what the probe tests: the votes lane, or one direction of the bulk lane as seen
+    // by the probe's sender. An `inbound` probe is echoed on both lanes, and any other probe once.
     if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }
@@ -182,6 +182,7 @@ export class LinkMonitor implements LinkView {
 
   #warnIfSlow(peer: ReplicaId, link: Link, direction: LinkDirection, nowMs: number): void {
     const { probedAtMs, waitingSinceMs } = link[direction];
+    // Compare the latest probe echoed on the votes lane with the oldest unanswered bulk probe.
     const lagMs = Math.min(link.echoedProbeSentAtMs, probedAtMs) - waitingSinceMs;
     if (lagMs < slowLagMs || nowMs - probedAtMs > slowLagMs) return;
     if (nowMs - this.#warnedAtMs < warningIntervalMs) return;

@@ -27,7 +27,7 @@ export class Compatibility {
 
   /**
    * `applicationVersion` is the state machine's version. `local` holds the capabilities that this
-   * replica advertises, which include a lower version if the `groupVersionMax` option caps it.
+   * replica advertises. The advertised version is lower if `groupVersionMax` caps it.
    */
   constructor(
     self: ReplicaId,

@@ -37,7 +37,7 @@ interface Peer {
   history: ChecksumHistory;
   /** Identifies the member's current run. A restart changes the ID and invalidates the results. */
   readonly runId: number;
-  /** The slots after `equalAfter` and up to `equalThrough` had the same effects on both sides. */
+  /** The member is known to agree with this replica in the slots `(equalAfter, equalThrough]`. */
   equalAfter: Slot;
   equalThrough: Slot;
   difference: Difference | undefined;
@@ -63,6 +63,7 @@ export class DivergenceDetector {
   /** Records a member's reply. `history` is undefined if nothing is new after `knownThrough`. */
   record(id: ReplicaId, runId: number, history: ChecksumHistory | undefined): void {
     const peer = this.#peers.get(id);
+    // Keep the earlier results, unless the member has restarted or its history now starts later.
     if (peer?.runId === runId && (history === undefined || history.from <= peer.history.from)) {
       if (history !== undefined && history.through > peer.history.through) peer.history = history;
     } else if (history === undefined) {
@@ -139,8 +140,8 @@ const divergenceOf = (
 const noFindings = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 
 function compare(local: ChecksumHistory, peer: Peer): void {
-  const isCompared = peer.equalThrough >= Math.min(local.through, peer.history.through);
-  const comparison = isCompared || peer.difference ? undefined : local.compare(peer.history);
+  const isUpToDate = peer.equalThrough >= Math.min(local.through, peer.history.through);
+  const comparison = isUpToDate || peer.difference ? undefined : local.compare(peer.history);
   if (comparison === undefined) return;
   const { after, difference, equalThrough } = comparison;
   const extendsRange = after <= peer.equalThrough;

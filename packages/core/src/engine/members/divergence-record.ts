@@ -8,11 +8,11 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 
 /**
- * Where a difference was reported:
- * - `earlier-run`: in the log, at startup.
- * - `checksums`: in a comparison of checksums with other members.
- * - `verdict`: in the final finding that a quorum disagrees, which stops this replica.
- * - A number: in the protocol plug-in (layer) with that channel ID.
+ * What reported a difference:
+ * - `earlier-run`: the log record that was read at startup.
+ * - `checksums`: a comparison of checksums with other members.
+ * - `verdict`: the conclusion that a quorum disagrees with this replica, which then stops.
+ * - A number: the protocol plug-in (layer) with that channel ID.
  */
 type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
@@ -55,6 +55,7 @@ export class DivergenceRecord {
     if (this.inherited === undefined) return;
     // The slots in `(after, slot]` are suspect. `of` is the kind of data that differed.
     const { after, of, slot } = this.inherited;
+    // The state counts as rebuilt if none of it came from suspect slots of the earlier run.
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
     // If the state was rebuilt, the peers may no longer have checksums for the suspect slots. Pass

@@ -22,7 +22,7 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // Every vote carries an application-defined payload. Before the first vote, use `reported`.
+  // Every vote carries a payload, so a missing payload means that the member has not voted yet.
   const hasVoted = follower?.payload !== undefined;
   // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');

@@ -78,7 +78,7 @@ interface Poll {
 const readingLifetimeIntervals = 10;
 /** Reads and commands are refused once a difference is undecided for this many status intervals. */
 const verdictWaitIntervals = 2;
-/** An alarm is raised if replicated time leads the clocks by this many times `clockSkewMsMax`. */
+/** Replicated time may be this many times `clockSkewMsMax` ahead of the clocks without an alarm. */
 const timeAheadFactor = 10;
 
 export class MemberMonitor implements GroupView {
@@ -369,8 +369,8 @@ export class MemberMonitor implements GroupView {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
     // A joining peer ignores requests until it has a configuration. Its first request shows that it
-    // now has one, so ask again at once. If the peer's version is too old, it will stop soon, and
-    // the leader needs its status to report why.
+    // now has one, so ask again. Do so at once: an incompatible peer stops soon, and the leader
+    // needs the peer's status to report why.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -458,7 +458,9 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
-  /** True if some member has this ID. `isMember` also checks that its log was not replaced. */
+  /**
+   * True if some member has this replica ID. Unlike `isMember`, ignores the ID of the peer's log.
+   */
   #hasMemberId(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }
@@ -513,6 +515,7 @@ export class MemberMonitor implements GroupView {
         application.progress.checksums.through >= slot &&
         this.#divergenceDetector.isConfirmed({ after, slot }, this.#quorum),
     );
+    // `review` has cleared `inherited` if the difference is resolved.
     if (record.inherited === undefined) application.setDivergence(undefined);
   }
 

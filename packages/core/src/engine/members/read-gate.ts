@@ -12,7 +12,7 @@ import type { Slot } from '../../paxos/slot.ts';
 
 export interface ReadGateOptions {
   readonly application: Pick<Application, 'onReadReady' | 'progress'>;
-  /** True if a connected peer has not sent its status yet, and the wait has not timed out. */
+  /** True while waiting, up to a timeout, for a connected peer to report its checksums. */
   readonly awaitsStatus: () => boolean;
   /** Compares the local checksums with the peers' immediately. */
   readonly compare: () => void;

@@ -34,7 +34,7 @@ export class DiskSpaceMonitor {
     this.#unappendedBytes = 0;
   }
 
-  /** True if an eighth of the reserve would remain free for promises after writing `bytes`. */
+  /** True if writing `bytes` would leave an eighth of the reserve free for Paxos promises. */
   leavesRoomForPromises(bytes: number): boolean {
     return this.#bytesFree - bytes >= this.#reserveBytes / 8;
   }

@@ -49,6 +49,7 @@ export class LogSpace {
     return this.#disk.isLow;
   }
 
+  /** True if space is not low, no alarm is raised, and no write is waiting for space. */
   get isIdle(): boolean {
     return this.#lowAtMs === undefined && !this.isLow && this.appends.rejection === undefined;
   }
@@ -80,6 +81,7 @@ export class LogSpace {
       if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
     // Do not count the values in a 1b. They are written only if this replica becomes the leader.
+    // `consume` returns true if `isLow` changed.
     if (kind !== '1b' && this.#disk.consume(bytes)) this.#notifyProtocol();
     return true;
   }

@@ -20,8 +20,9 @@ export class BundleResults implements BatchResults {
   readonly #results: BatchResults;
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
-  /** Encodes the constructor's `offset`, then each result. Undefined if no results are needed. */
+  /** Encodes the first call's index, then each result. Undefined if no results are needed. */
   readonly #tokenWriter: TokenListWriter | undefined;
+  /** The index of the current call among all calls in the slot. */
   #offset: number;
 
   /**

@@ -17,8 +17,8 @@ import type { CallFailures } from './bundle-results.ts';
 import { TokenListWriter } from './token-lists.ts';
 
 /**
- * The first calls of a burst, up to this number, are proposed individually, so that bundles form
- * only under heavy load. A burst ends in a microtask that its first call schedules.
+ * A *burst* lasts from its first call until a microtask that the call schedules. This many calls of
+ * each burst are proposed individually, so that bundles form only under heavy load.
  */
 export const singleCallsPerBurst = 16;
 /**
@@ -29,7 +29,7 @@ const bundleBytesMax = alwaysFitsBytes;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
-/** The replica methods that the bundler needs. The two below are not in the public `Replica`. */
+/** A replica, as the bundler uses it. The methods declared here are not part of the public API. */
 export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
   /** Returns how many more commands the replica would accept now, and how large one may be. */
   proposalRoom(): { readonly commands: number; readonly bytes: number };
@@ -120,6 +120,7 @@ export class CallBundler {
       tokenWriter,
       resolves: [],
       rejects: [],
+      // So far, the bundle holds only its header token.
       bytes: tokenBytesMax,
     });
   }
@@ -172,7 +173,7 @@ export class CallBundler {
     }
   }
 
-  /** Throws the error of the call at `offset`, decoding the error first if necessary. */
+  /** Throws the error of the call at `offset`. An encoded error is thrown by `decodeResult`. */
   #throwFailureAt(offset: number): unknown {
     const failure = this.failures.get(offset);
     if (failure instanceof Uint8Array) return this.codec.decodeResult(failure);

@@ -13,12 +13,13 @@ const randomAdvice = 'use `random()` from the context of a command or hook, or p
 
 /** Calls `run` with clocks and random sources disabled. `name` identifies `run` in errors. */
 export function runDeterministically<T>(name: string, run: () => T): T {
-  const outer = runningName;
+  const outerName = runningName;
   runningName = name;
   try {
-    return outer === undefined ? withPatches(currentPatches(), run) : run();
+    // In a nested call, the globals are already patched.
+    return outerName === undefined ? withPatches(currentPatches(), run) : run();
   } finally {
-    runningName = outer;
+    runningName = outerName;
   }
 }
 

@@ -12,10 +12,10 @@ import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
 
 /**
- * To detect changes, the state's entries are copied before each call to the machine. Copying spends
- * a budget, which grows by `entriesPerCall` with each call. A call copies up to `entriesPerCallMax`
- * entries while the budget lasts, and then only `entriesPerCall`. A handler's first call always
- * gets the higher limit.
+ * To detect changes, the state's *entries* (properties and collection items) are copied before each
+ * call to the machine. Up to `entriesPerCallMax` are copied while the budget lasts, and on a
+ * handler's first call. Otherwise the limit is `entriesPerCall`. Each call also adds
+ * `entriesPerCall` to the budget.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
@@ -79,7 +79,7 @@ export class MachineChecks {
     }
   }
 
-  /** Runs `read`. If it changes the state, a StateChangedError replaces its result or exception. */
+  /** Runs `read`. Throws StateChangedError if `read` changed the state, even if `read` threw. */
   runReader<T>(name: string, state: object, read: () => T): T {
     if (!this.#isPlainData) return read();
     const watch = this.#watch(name, state);

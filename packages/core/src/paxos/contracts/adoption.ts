@@ -27,7 +27,7 @@ type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state:
 
 /**
  * Returns the first slot that the adoption leaves out, or Infinity. An adoption ends early if an
- * acceptor reported decided slots without their values.
+ * acceptor reported decided slots without their values. Only then is `reportedThrough` set.
  */
 const endOf = ({ base, reportedThrough, values }: Adoption): Slot =>
   reportedThrough === undefined ? Infinity : base + values.length;

@@ -106,7 +106,8 @@ export const stateInvariants = {
     when: isLeading,
     holds: ({ proposer }) =>
       proposer.barrier >= proposer.base - 1 &&
-      // If phase 1 reported decided slots without their values, the leader cannot propose them.
+      // The barrier may exceed the last proposal if phase 1 reported decided slots without their
+      // values, because the leader cannot propose in those slots.
       (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
   'I10 nothing is dispatched after a stop': {

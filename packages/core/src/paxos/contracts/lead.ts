@@ -28,6 +28,7 @@ export const leadClauses = {
     nextSlot <= adoption.base + adoption.values.length,
   'lead-3 every adopted value up to a stop is proposed (P4, R9)': (leader) =>
     leader.nextSlot === leader.adoption.base + leader.adoption.values.length || leader.stopProposed,
+  // `reportedThrough`, the highest slot reported in phase 1, is set only if `values` ends early.
   'lead-4 the barrier is the last adopted slot (Q1)': (leader) =>
     leader.barrier ===
     ((leader.stopProposed ? undefined : leader.adoption.reportedThrough) ?? leader.nextSlot - 1),

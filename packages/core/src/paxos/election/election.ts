@@ -12,7 +12,7 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
+/** The number of consecutive campaigns after which the wait for promises stops doubling. */
 const backoffCampaignsMax = 6;
 
 export class Election {
@@ -119,6 +119,7 @@ export class Election {
     return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;
   }
 
+  /** Returns a random duration between `msMin` and twice `msMin`. */
   #randomTimeout(msMin: number): number {
     return msMin + this.#options.random.nextInt(Math.max(1, Math.floor(msMin)));
   }

@@ -2,7 +2,7 @@
  * Decides when a leader transfers its leadership, and runs one `TransferAttempt` at a time. A
  * transfer begins if:
  * - a member requests it;
- * - the leader has proposed a command with the option `last`, which ends the ballot;
+ * - the leader has proposed a command that the caller marked as the last of this ballot;
  * - the leader's log is stalled or full, or its clock is skewed;
  * - the leader cannot learn the decided slots below `base`, the first slot of its own proposals.
  */
@@ -296,11 +296,11 @@ export class LeadershipTransfer {
    */
   #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
     const { voteAheadSlotsMax } = this.#settings.limits;
-    const recentSlot = Math.max(...followers.map((f) => f.executedThrough)) - voteAheadSlotsMax;
+    const caughtUpSlot = Math.max(...followers.map((f) => f.executedThrough)) - voteAheadSlotsMax;
     const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewedMembers.includes(id));
     return followers.toSorted(
       (a, b) =>
-        Number(a.executedThrough < recentSlot) - Number(b.executedThrough < recentSlot) ||
+        Number(a.executedThrough < caughtUpSlot) - Number(b.executedThrough < caughtUpSlot) ||
         skewOf(a) - skewOf(b) ||
         Number(a.eligibility.isLogStalled) - Number(b.eligibility.isLogStalled) ||
         b.eligibility.priority - a.eligibility.priority ||

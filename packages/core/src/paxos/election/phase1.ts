@@ -100,7 +100,7 @@ export class Phase1 {
     for (const promisers of this.#promisersPerLostSlot(best)) {
       if (!this.#quorum.isMetBy(promisers)) return undefined;
     }
-    // `reportedThrough` is set only on a partial adoption: one that stops at a logged range.
+    // If a logged range cuts the values short, also return the highest slot that was reported.
     const adoption =
       end === Infinity ? this.#adopt(best, 0) : { ...this.#adopt(best, end - 1), reportedThrough };
     ensuresAll(adoptionClauses, () => this.#describeForContracts(adoption, dispatchedThrough));

@@ -29,15 +29,19 @@ export interface Eligibility {
 
 export const defaultEligibility: Eligibility = { priority: 0, canLead: true, isLogStalled: false };
 
-type Refusals = Pick<ElectionPolicy, 'canLead' | 'withholdsVotesFrom'>;
+type PolicyRestrictions = Pick<ElectionPolicy, 'canLead' | 'withholdsVotesFrom'>;
 
-export function withholdsVotes(policy: Refusals, self: ReplicaId, from: ReplicaId): boolean {
+export function withholdsVotes(
+  policy: PolicyRestrictions,
+  self: ReplicaId,
+  from: ReplicaId,
+): boolean {
   const { withholdsVotesFrom } = policy;
   return withholdsVotesFrom === 'all' ? from !== self : withholdsVotesFrom.includes(from);
 }
 
 /** True if `policy` lets the replica lead and vote for itself. A candidate needs its own vote. */
-export const canLead = (policy: Refusals, self: ReplicaId): boolean =>
+export const canLead = (policy: PolicyRestrictions, self: ReplicaId): boolean =>
   policy.canLead && !withholdsVotes(policy, self, self);
 
 /** The election settings that are in effect on one replica. */

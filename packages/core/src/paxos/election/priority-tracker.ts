@@ -58,6 +58,7 @@ export class PriorityTracker {
   onElected(): void {
     this.#lastLeader = this.#settings.self;
     this.#healthySinceMs.clear();
+    // All slots before `base`, the first slot that this leader proposes in, are decided.
     this.#samples = { older: 0, newer: this.#proposer.base - 1, atMs: -Infinity };
   }
 
@@ -110,7 +111,7 @@ export class PriorityTracker {
   ): ReplicaId | undefined {
     if (nowMs - this.#samples.atMs >= this.#timeoutMs)
       this.#samples = { older: this.#samples.newer, newer: leader.dispatchedThrough, atMs: nowMs };
-    this.#updatePeerPriorities(nowMs);
+    this.#updatePrioritiesAndExclusions(nowMs);
     const preferred = healthy.filter(
       ({ id, eligibility }) =>
         eligibility.priority > leader.priority && !this.#excludedPeers.has(id),
@@ -128,14 +129,13 @@ export class PriorityTracker {
     return chosen;
   }
 
-  #updatePeerPriorities(nowMs: number): void {
+  #updatePrioritiesAndExclusions(nowMs: number): void {
     for (const [id, history] of this.#histories) {
       const progress = this.#proposer.progressOf(id);
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
       if (silentMs >= this.#timeoutMs || progress?.eligibility.canLead === false)
         this.#excludedPeers.delete(id);
-      // A peer's priority is unknown until it has replied to a heartbeat. Heartbeat rounds start at
-      // 1.
+      // A peer's priority is unknown until it has replied to any heartbeat (round 1 or later).
       if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
       const { priority } = progress.eligibility;
       // Reset the probation period when the priority changes, so that the change takes effect soon.

@@ -23,6 +23,7 @@ export class StallDetector {
   readonly #settings: PaxosSettings;
   readonly #proposer: Proposer;
   readonly #quorum: Quorum;
+  /** The oldest undecided slot, and when its timeout started. */
   #waiting: { readonly round: number; readonly slot: Slot; readonly sinceMs: number } | undefined;
   #backoffFactor = 1;
   #resetAtMs = Infinity;

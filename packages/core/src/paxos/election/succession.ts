@@ -76,7 +76,7 @@ export class Succession {
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;
     const demotedUntilMs = this.#stallDetector.onSteppedDown(nowMs);
-    willingness.demote(demotedUntilMs);
+    willingness.demote(demotedUntilMs); // Until then, this replica ranks last as a candidate.
     const [successor] = this.#transfer.willingVoters(nowMs);
     out.add({ kind: 'stalled', slot: proposer.oldestUndecided?.[0] ?? 0 });
     if (successor) out.send(successor.id, { kind: 'timeout-now', ballot: proposer.ballot });
@@ -86,6 +86,7 @@ export class Succession {
     this.#vetoedSinceMs ??= nowMs;
     const graceMs = vetoGraceTimeouts * this.#settings.timings.electionTimeoutMsMin;
     if (nowMs - this.#vetoedSinceMs >= graceMs) return true;
+    // With no target, `offer` chooses the best voter.
     if (this.#transfer.isIdle) this.#transfer.offer(undefined, nowMs, out);
     return false;
   }

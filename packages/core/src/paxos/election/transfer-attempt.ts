@@ -27,8 +27,8 @@ export interface TransferAttemptContext {
   readonly timings: Timings;
   isDisconnected(id: ReplicaId): boolean;
   /**
-   * False if the follower's `canLead` is false, its disk is full, or the leader would not vote for
-   * it.
+   * False if the follower reports that it cannot lead or that its disk is full, or if the leader's
+   * election policy forbids voting for it.
    */
   isWilling(follower: FollowerProgress): boolean;
   /** False while the member may still be bound by a lease that it granted before a restart. */

@@ -15,6 +15,7 @@ export class CatchUpScheduler {
   #missingSlot: Slot | undefined;
   /** Limits how long to wait for the missing slot's 2a before asking for the slot. */
   readonly #graceTimer: TransferTimer;
+  /** Times out the pending request. Pauses while the reply is in transit. */
   readonly #replyTimer: TransferTimer;
   /** The last replica that returned values. It is asked again, because it probably has more. */
   #preferred: ReplicaId | undefined;
@@ -26,7 +27,7 @@ export class CatchUpScheduler {
     this.#replyTimer = new TransferTimer(links, 'inbound');
   }
 
-  /** Returns and resets the total time that replies have spent in transit on slow links. */
+  /** Returns how long the reply timer was paused for replies in transit since the last call. */
   takeTransitMs(): number {
     const { pausedMs } = this.#replyTimer;
     this.#replyTimer.pausedMs = 0;
@@ -60,7 +61,7 @@ export class CatchUpScheduler {
       return undefined;
     const next = this.#choose(sources);
     this.#asked.add(next);
-    const before = old(() => this.#pending);
+    const before = old(() => this.#pending); // Captured for `ensures` below.
     this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
     this.#replyTimer.start(nowMs);
     ensures(

@@ -15,8 +15,8 @@ export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
 /**
- * After an idle tick, this many decisions are announced to all followers immediately. Under light
- * load, there may be no further 2a to carry them.
+ * After a tick with no decisions, this many decisions are announced to all followers immediately.
+ * Under light load, there may be no further 2a to carry them.
  */
 const immediateNoticesMax = 8;
 
@@ -26,7 +26,7 @@ export class NoticeSchedule {
   #decidedThrough: Slot = 0;
   #decidedAtMs = -Infinity;
   #countSincePause = 0;
-  /** Every follower must now be told of the slots up to this one. */
+  /** Decisions up to this slot must be announced now, even to unsubscribed followers. */
   #dueThrough: Slot = 0;
 
   constructor(tickMs: number) {

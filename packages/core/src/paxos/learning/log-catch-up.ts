@@ -69,6 +69,7 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
+    // Time that replies spend in transit must not count as a stall in catching up.
     this.#context.proposer.onLearningDelayed(this.#scheduler.takeTransitMs(), nowMs);
   }
 
@@ -78,7 +79,8 @@ export class LogCatchUp {
 
   /**
    * Called while the disk is full. If the backlog is waiting for a missing slot, asks for a
-   * snapshot, which supplies that slot without using log space.
+   * snapshot, which supplies that slot without using log space. The effect's `peer` is the replica
+   * that lacks the slot, not the source of the snapshot.
    */
   onDiskFull(out: Outbox): void {
     const { backlog, dispatchedThrough } = this.#context.learner;

@@ -4,8 +4,8 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
 /**
- * Each entry has a memory overhead, so the number of values is limited too: to one value per
- * `bytesPerValueAllowed` of the byte limit, but to no fewer than `valuesAlwaysAllowed`.
+ * Each entry has a memory overhead, so the number of values is limited too. The cache may hold one
+ * value per 256 bytes of its byte limit, or 1,024 values if that is more.
  */
 const bytesPerValueAllowed = 256;
 const valuesAlwaysAllowed = 1_024;

@@ -89,8 +89,8 @@ export class ElectionHold {
     const candidate = this.#candidate;
     if (candidate === undefined) return false;
     const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
-    // After `waitMsMax`, keep waiting only if data is still moving (`isCongested`), because
-    // `links.isInTransit` stays true forever on a connection that drops everything.
+    // `links.isInTransit` stays true forever on a connection that drops everything. After
+    // `waitMsMax`, also require `isCongested`, which means that data is slow but still moving.
     const waitMsMax = congestionTimeoutsMax * this.#settings.timings.electionTimeoutMsMin;
     const isInTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
       links.isInTransit(peer, direction, sentAtMs) &&

@@ -39,9 +39,8 @@ export class TransferTimer {
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // Pause by moving the start time forward, but not on the first true result of `isInTransit`.
-    // That call probes the connection and returns true until the probe is answered, so its first
-    // result is no evidence of a slow transfer.
+    // Pause by moving the start time forward. Skip this the first time, when `isInTransit` may be
+    // true only because the peer has not yet been asked whether the message has arrived.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

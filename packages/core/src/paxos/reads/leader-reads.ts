@@ -121,8 +121,8 @@ export class LeaderReads {
   takeConfirmedRound(): Omit<Round, 'number'> | undefined {
     const running = this.#runningRound;
     if (running === undefined) return undefined;
-    const lastRoundOf = (m: ReplicaId): number =>
-      m === this.#self ? this.#round : (this.#lastRepliedRound.get(m) ?? -1);
+    const lastRoundOf = (id: ReplicaId): number =>
+      id === this.#self ? this.#round : (this.#lastRepliedRound.get(id) ?? -1);
     if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;
     ensures(
       () => this.#countReplies(running.number) >= this.#quorum.size,
@@ -133,9 +133,11 @@ export class LeaderReads {
   }
 
   #countReplies(round: number): number {
-    const others = this.#quorum.voters.filter((m) => m !== this.#self);
+    const others = this.#quorum.voters.filter((id) => id !== this.#self);
     const selfCount = this.#quorum.voters.length - others.length; // 1 if this leader is a voter.
-    return selfCount + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
+    return (
+      selfCount + others.filter((id) => (this.#lastRepliedRound.get(id) ?? -1) >= round).length
+    );
   }
 
   /** True if `id` has replied to heartbeat `round` or a later one. */
@@ -149,8 +151,8 @@ export class LeaderReads {
 
   /** When this leader last had contact with a quorum, or Infinity if it is the only voter. */
   quorumContactMs(): number {
-    const contactOf = (m: ReplicaId): number =>
-      m === this.#self ? Infinity : this.lastContactMs(m);
+    const contactOf = (id: ReplicaId): number =>
+      id === this.#self ? Infinity : this.lastContactMs(id);
     return this.#quorum.highestReached(contactOf);
   }
 

@@ -14,7 +14,7 @@ export interface LeaseGrantorOptions {
   readonly self: ReplicaId;
   /** Only leases shorter than the election timeout are granted, so they cannot delay elections. */
   readonly timings: Pick<Timings, 'electionTimeoutMsMin'>;
-  /** The duration of the longest lease granted before this start, or 0 if there was none. */
+  /** The duration of the longest lease granted before the restart, or 0 if there was none. */
   readonly leaseMs: number;
   readonly nowMs: number;
 }

@@ -10,7 +10,7 @@ export interface ResourceUsage {
   readonly limits: Limits;
   /** The size of the values that were appended to the log but are not durable yet. */
   readonly unwrittenBytes: number;
-  /** The most bytes that are queued for any one peer. */
+  /** The number of bytes queued for the peer with the largest backlog. */
   readonly longestQueueBytes: number;
 }
 

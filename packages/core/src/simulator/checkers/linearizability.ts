@@ -205,7 +205,10 @@ class Search<State, Input, Output> {
         continue;
       }
       this.#listOf(move).take(move.index);
-      if (move.isRead !== true && (this.#checkVisited(move.state) || this.#isDeadEnd(move.state))) {
+      if (
+        move.isRead !== true &&
+        (this.#testAndSetVisited(move.state) || this.#isDeadEnd(move.state))
+      ) {
         this.#listOf(move).putBack(move.index);
       } else path.push(this.#nodeAfter(move, move.state));
     }
@@ -242,10 +245,10 @@ class Search<State, Input, Output> {
    * remaining operation ended before it started.
    */
   *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
-    let endMs = Number.POSITIVE_INFINITY;
+    let earliestEndMs = Number.POSITIVE_INFINITY;
     for (const [index, operation] of this.#known.entries()) {
-      if (operation.startMs > endMs) return;
-      endMs = Math.min(endMs, operation.endMs ?? endMs);
+      if (operation.startMs > earliestEndMs) return;
+      earliestEndMs = Math.min(earliestEndMs, operation.endMs ?? earliestEndMs);
       yield [index, operation];
     }
   }
@@ -256,12 +259,12 @@ class Search<State, Input, Output> {
    */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);
-    const endMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
+    const earliestEndMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
     const triedInputs = new Set<unknown>();
     const useful: Move<State>[] = [];
     const others: Move<State>[] = [];
     for (const [index, operation] of this.#unknown.entries()) {
-      if (operation.startMs > endMs) break;
+      if (operation.startMs > earliestEndMs) break;
       // Unknown operations have no end time, so those with equal inputs are interchangeable.
       if (triedInputs.has(this.#inputKeys[index])) continue;
       triedInputs.add(this.#inputKeys[index]);
@@ -302,7 +305,7 @@ class Search<State, Input, Output> {
   }
 
   /** Records this pair of state and linearized operations. Returns true if it was seen before. */
-  #checkVisited(state: State): boolean {
+  #testAndSetVisited(state: State): boolean {
     const taken = `${this.#known.takenKey()} ${this.#unknown.takenKey()}`;
     const states = this.#visited.get(taken);
     const key = this.#keyOf(state);

@@ -5,10 +5,7 @@ import { check } from './check.ts';
 export class ReadChecker {
   /** The highest slot that any client has seen, in an acknowledgement or a read. */
   highestObservedSlot: Slot = 0;
-  /**
-   * The highest slot in which a command was acknowledged. This slot never holds a no-op, whereas
-   * `highestObservedSlot` may.
-   */
+  /** The highest slot in which a command was acknowledged. Reads do not raise it. */
   highestAcknowledgedSlot: Slot = 0;
   readCount = 0;
 

@@ -22,7 +22,7 @@ export interface SnapshotCounts {
   readonly loads: number;
   readonly truncations: number;
   readonly quarantined: number;
-  /** Counts the injected disk faults that took effect, keyed by `<fault> in a <operation>`. */
+  /** Counts the injected disk faults that took effect, under keys such as `failure in a save`. */
   readonly faultHits: Readonly<Record<string, number>>;
 }
 
@@ -133,9 +133,9 @@ export class SnapshotChecker {
 }
 
 /**
- * Keeps injected faults from destroying a replica's state by accident: if no intact snapshot covers
- * the truncated slots, undoes the corruption of the latest snapshot. Does nothing if the loss is
- * intended, as with the `snapshotLoss` fault.
+ * Undoes the injected corruption of the latest snapshot if no intact snapshot covers the truncated
+ * slots. The replica could otherwise lose its state. Does nothing if that loss is intended, as with
+ * the `snapshotLoss` fault.
  */
 function ensureIntactSnapshot(
   { snapshotDisk }: SimProcess,

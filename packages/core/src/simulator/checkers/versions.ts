@@ -19,8 +19,8 @@ export class VersionChecker {
   }
 
   /**
-   * Returns the highest version that every voter has supported at some time. Earlier starts are
-   * included because a voter may be downgraded after it has reported its version.
+   * Returns the highest version that every voter has supported at some time. Past support counts,
+   * because a voter may be downgraded after it has reported its version.
    */
   versionMaxOf({ voters }: Quorum): number {
     return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));

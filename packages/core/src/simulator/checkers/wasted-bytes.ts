@@ -17,7 +17,7 @@ interface LinkUsage {
 }
 
 const sentToDistinctRatioMax = 1.5;
-/** Resends allowed on top of the ratio, as a sender needs time to notice that a link is slow. */
+/** Extra frames allowed beyond the ratio. A sender may resend before it notices a slow link. */
 const extraResendsMax = 2;
 /** The offsets of two fields in a frame's *head*, the part before the values. */
 const headChecksumOffset = 4;
@@ -28,7 +28,7 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals over all links for the whole run. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
-  /** For each link, the receiver's count of dropped frames when the limit was last exceeded. */
+  /** For each link, the receiver's count of dropped frames when drops last excused resends. */
   readonly #lastDropCounts = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 

@@ -71,9 +71,10 @@ export class BandwidthFaults {
   }
 
   /**
-   * Estimates how long one replica would need to send all outstanding data at half its bandwidth.
-   * That data consists of the queued frames, a copy of each pending command for every peer, and the
-   * slots that each replica has not executed. Future frames, such as resends, are not included.
+   * Estimates how long one replica would need to send all outstanding data. To leave a margin,
+   * assumes half of the bandwidth. The data consists of the queued frames, a copy of each pending
+   * command for every peer, and the slots that each replica has not executed. Future frames, such
+   * as resends, are not included.
    */
   outstandingTransferMs(): number {
     const links = this.#links;

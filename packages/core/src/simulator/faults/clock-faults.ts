@@ -108,7 +108,8 @@ export class ClockFaults {
    * Makes the machine's wall clock wrong by `errorMs`.
    *
    * A replica with leases uses its wall clock to detect that its machine was suspended, and setting
-   * the clock back could hide a suspension. Where that is possible, the process is crashed as well.
+   * the clock back could hide a suspension. In runs with leases and suspensions (the `clockJump`
+   * fault), setting the clock back therefore also crashes the process.
    */
   #setClockError(process: SimProcess, errorMs: number): void {
     const { clocks, faultProfile } = this.#context;

@@ -1,4 +1,7 @@
-/** Injects faults into log disks. `lossBudget` limits how many replicas may lose data. */
+/**
+ * Injects faults into log disks. The context's `lossBudget` limits how many replicas may lose data.
+ * `victim.kill(n)` crashes a replica, and lets its first `n` pending appends survive.
+ */
 import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import { MemoryDisk } from '../../testing/memory-disk.ts';

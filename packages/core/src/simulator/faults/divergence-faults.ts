@@ -34,8 +34,8 @@ export interface DivergenceFaultsOptions {
 /** What happened in the round in which replicas were made to diverge. */
 export interface DivergenceCounts {
   /**
-   * The number of replicas whose first deviation was a wrong result. The next two fields count the
-   * same for a wrong error and a wrong decided value.
+   * `results`, `errors` and `values` count the replicas whose first deviation was a wrong result, a
+   * wrong error and a wrong decided value, respectively.
    */
   readonly results: number;
   readonly errors: number;
@@ -62,7 +62,7 @@ export class DivergenceFaults {
   /** For each deviation, the replicas that have had it at some time. */
   readonly #replicasByDeviation = new Map<string, Set<ReplicaId>>();
   readonly #firstDeviationKinds = new Map<ReplicaId, Deviation['kind']>();
-  /** The replicas that stopped with RSL_DIVERGED after the faults. They are not restarted. */
+  /** The replicas that stopped with RSL_DIVERGED after fault injection ended. They stay down. */
   readonly stopped = new Set<SimProcess>();
   /** True once the divergence round has started. */
   hasStarted = false;
@@ -182,7 +182,7 @@ export class DivergenceFaults {
       faultContext.crash(victim, 20);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Give each victim a different command, by replacing the 0 in `copy` with another digit.
+      // Give each victim a different command. `copy` stays one digit, so the length is unchanged.
       const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));

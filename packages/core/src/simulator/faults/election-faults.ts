@@ -40,7 +40,7 @@ export class ElectionFaults {
   readonly #onFailure: (error: unknown) => void;
   readonly #vetoes = new Map<SimProcess, Refusal>();
   readonly #evictions = new Map<SimProcess, Refusal>();
-  /** The processes whose `canLead` hook returns false, with their `startCount` when that began. */
+  /** Maps each process whose `canLead` hook returns false to its `startCount` at the veto. */
   readonly #hookVetoes = new Map<SimProcess, number>();
   readonly #changedTimeouts = new Set<SimProcess>();
   #messageLoss: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
@@ -133,8 +133,8 @@ export class ElectionFaults {
   }
 
   /**
-   * Makes a random subset of the replicas withhold their votes from one member. The subset may
-   * include that member.
+   * Makes a random subset of the replicas withhold their votes from one member. If the subset
+   * includes that member, it withholds its own vote and so cannot campaign.
    */
   #evict(): void {
     const random = this.#random;

@@ -128,8 +128,10 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
     membershipKinds,
   ].flat();
   insufficientKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
-  const hasEvents = kinds.some((kind) => profile[kind] > 0 && !insufficientKinds.includes(kind));
-  return hasEvents ? profile : { ...profile, crash: 2 };
+  const hasFrequentEvents = kinds.some(
+    (kind) => profile[kind] > 0 && !insufficientKinds.includes(kind),
+  );
+  return hasFrequentEvents ? profile : { ...profile, crash: 2 };
 }
 
 /**

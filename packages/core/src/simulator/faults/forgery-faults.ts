@@ -106,9 +106,9 @@ export class ForgeryFaults {
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // Do not replay `store-version`, a replica's report about its own storage, as a removed member.
-    // Replicas trust that report by design: a false one can harm only the member that it describes,
-    // and only if that member is added again.
+    // An attacker that poses as a removed member does not replay `store-version`, a replica's
+    // report about its own storage. Replicas trust that report by design: a false one can harm only
+    // the member that it describes, and only if that member is added again.
     const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
@@ -205,7 +205,8 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
     const end = message.fromSlot + message.values.length;
     return check(end <= latest.firstSlot, () => `${problem}, with slots up to ${end - 1}`);
   }
-  // A message of a protocol extension must be small, unless it announces the latest configuration.
+  // Any other frame must belong to a protocol extension, whose channel is above `channels.clients`.
+  // The frame must also be small, unless it announces the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
   const isSmall = bytes.length <= controlFrameBytesMax;
   check(frame.channel > channels.clients && (isSmall || isAnnouncement), () => problem);

@@ -83,7 +83,10 @@ export class LossBudget {
     return nowMs() < untilMs && [...configurations()].length === configurationCount;
   }
 
-  /** Records that configuration `number` has caught up, so earlier ones are no longer needed. */
+  /**
+   * Records that the members of configuration `number` have all slots of earlier configurations,
+   * which are therefore no longer needed.
+   */
   markCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }

@@ -37,10 +37,7 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/**
- * The percent chance that `onNewConfiguration` destroys a replica is this value times the level (0
- * to 3) of the `replicaLoss` fault.
- */
+/** The chance that `onNewConfiguration` destroys a replica, per level of `replicaLoss` (0 to 3). */
 const immediateLossPercent = 20;
 /** The delay before a replica is destroyed: just long enough to announce a new configuration. */
 const announceMs = 0.15;
@@ -100,8 +97,8 @@ export class MembershipFaults {
 
   /**
    * Deactivates a replica that has retired. If it has since been added again, it stays active and
-   * is restarted. Returns false if `configuration` did not remove the replica, which indicates a
-   * bug.
+   * is restarted. Returns false if the retirement is a bug: `configuration` did not remove the
+   * replica.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;

@@ -184,7 +184,9 @@ export class NetworkFaults {
     this.#blockedUntilMs.set(directionKey(from, to), this.#context.world.nowMs + forMs);
   }
 
-  /** Drops connections that are blocked both ways, and restores unblocked ones after `forMs`. */
+  /**
+   * Drops connections that are blocked both ways. After `forMs`, restores any that are unblocked.
+   */
   #updateConnections(forMs: number): void {
     const { network, world } = this.#context;
     network.updateConnections();

@@ -1,4 +1,4 @@
-/** Injects crashes, restarts, pauses and clock faults. */
+/** Injects crashes, restarts, pauses and clock faults. Durations are in milliseconds. */
 import type { CrashPoint, SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
@@ -65,8 +65,7 @@ export class ProcessFaults {
   /**
    * Makes the victim's monotonic clock or wall clock jump. If leases are enabled:
    *
-   * - The machine is suspended in place of a monotonic clock jump, which leases assume cannot
-   *   happen.
+   * - Leases assume that the monotonic clock never jumps, so the machine is suspended instead.
    * - A paused or suspended victim is skipped. A replica detects a suspension from its wall clock,
    *   and setting that clock back could hide the suspension.
    */

@@ -63,9 +63,9 @@ export class UpgradeFaults {
   handleIncompatible(process: SimProcess, { message }: Error): boolean {
     const { decisions, versions } = this.#checkers;
     if (!message.includes('application version')) return false;
-    // The stop was justified only if the group could have a higher version than this replica. Do
-    // not compare with `versions.version`, which is stale if this replica was the first to reach
-    // the slot that raises the version.
+    // The stop was justified only if the group could have a higher version than this replica.
+    // `versions.version` cannot show that: it reflects only executed slots, and this replica may
+    // have stopped at a version change that no replica has executed yet.
     const possibleVersions = decisions.configurations.map((m) =>
       versions.versionMaxOf(new Quorum(m)),
     );
@@ -80,7 +80,7 @@ export class UpgradeFaults {
   async recover(runUntil: RunUntil): Promise<void> {
     const { processes } = this.#context;
     const { decisions, versions } = this.#checkers;
-    // The version can rise no further once it has reached the version of any one voter.
+    // The voter with the lowest version caps the group's version, so wait to reach that voter's.
     await runUntil("the group's version to rise", () =>
       decisions
         .quorumAt(Infinity)

@@ -32,8 +32,7 @@ const groupSizes: readonly GroupSizes[] = [
   // Just enough for the commands that the simulator itself proposes.
   { commandBytesMax: 128, scale: 1 },
   { commandBytesMax: 1_000, scale: 1 },
-  // Larger than the space that a frame reserves for headers, so that this spare space cannot hide a
-  // miscalculated size.
+  // Too large to fit in a frame's spare header space, which could otherwise hide a size bug.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
   scaledDown(4 * KiB, defaultPrimaryLimits.commandBytesMax),
   scaledDown(4 * KiB, highestLimits.commandBytesMax / 4),

@@ -36,7 +36,7 @@ const timeoutMs = 2 ** 31 - 1;
 export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const { faultContext, bandwidth, wastedBytes, clients, random, runUntil } = options;
   const { allProcesses } = faultContext;
-  const droppedBefore = allProcesses.map(droppedFramesOf);
+  const droppedBefore = allProcesses.map(logFullDropsOf);
   // Let the slots in flight finish first. An earlier fault may have lost the messages for one of
   // them, and the leader could then legitimately resend all later slots.
   const lastSlotInFlight = Math.max(0, ...faultContext.leaders().map(({ disk }) => disk.lastSlot));
@@ -55,7 +55,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = true;
   laggard?.kill();
   bandwidth.slowDownTo((count * bytes * followers.length * 1_000) / burstMs);
-  wastedBytes.start((id) => droppedFramesOf(allProcesses[id - 1]) - (droppedBefore[id - 1] ?? 0));
+  wastedBytes.start((id) => logFullDropsOf(allProcesses[id - 1]) - (droppedBefore[id - 1] ?? 0));
   let pendingCount = 0;
   const workload: Workload = async (turn) => {
     pendingCount += 1;
@@ -81,7 +81,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
 
-const droppedFramesOf = (process: SimProcess | undefined): number =>
+const logFullDropsOf = (process: SimProcess | undefined): number =>
   process?.replica?.status().counters['framesDroppedLogFull'] ?? 0;
 
 const isFollower = ({ replica }: SimProcess): boolean => replica?.status().state === 'follower';

@@ -20,7 +20,7 @@ export interface ResourceOptions {
   /**
    * Sets the configurable limits to extreme values, and proposes bursts of commands with sizes
    * around `commandBytesMax`. Needs the default state machine and workload. By default, enabled for
-   * a fifth of such runs, unless they set or change limits themselves.
+   * a fifth of such runs, but never with the `limits` option or the `limitsChange` fault.
    */
   readonly boundaryLimits?: boolean;
   /**

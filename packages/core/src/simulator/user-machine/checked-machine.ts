@@ -38,6 +38,7 @@ export class CheckedMachine implements StateMachine, Subject {
     this.#onFinding = onFinding;
   }
 
+  /** True once the state has been migrated to the machine's latest version. */
   get isMigrated(): boolean {
     return this.#stateVersion === this.version;
   }

@@ -35,7 +35,7 @@ function generate(
     throw new Finding('test', `The ${kind} generator threw ${showError(cause)}`, { cause });
   }
   const names = namesOf(instance, kind);
-  // Returning a promise is an error, which is thrown below. Avoid an unhandled rejection too.
+  // The check below throws if the generator is async. Keep its rejection from going unhandled.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
   if (typeof call?.name !== 'string' || hasOtherKey)

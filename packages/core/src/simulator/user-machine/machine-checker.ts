@@ -87,7 +87,10 @@ export class MachineChecker {
     }
   }
 
-  /** Runs and checks a step on one replica. Returns the step's record and results. */
+  /**
+   * Runs and checks a step on one replica. `live` is false during log replay. Returns the step's
+   * record and results.
+   */
   takeStep(subject: Subject, key: string, step: Step, live: boolean): [StepRecord, Result[]] {
     const isFirstRun = !this.#records.has(key);
     const record = this.#records.get(key) ?? { step };
@@ -173,19 +176,19 @@ export class MachineChecker {
 
   /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Avoid a call named `invariant`, which the check of the production build would mistake for a
-    // leftover development assertion.
+    // Rename the option, because the production build must contain no call to `invariant`, which is
+    // also the name of a development-only assertion.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
-    const failed = `The invariant failed on replica ${replica} ${when}`;
+    const prefix = `The invariant failed on replica ${replica} ${when}`;
     let verdict: unknown;
     try {
       verdict = checkState(instance.state);
     } catch (cause) {
-      throw new Finding('invariant', `${failed}: ${showError(cause)}`, { cause });
+      throw new Finding('invariant', `${prefix}: ${showError(cause)}`, { cause });
     }
     if (verdict === false)
-      throw new Finding('invariant', `${failed}: it returned false for ${show(instance.state)}`);
+      throw new Finding('invariant', `${prefix}: it returned false for ${show(instance.state)}`);
     if (verdict instanceof Promise) {
       verdict.catch(() => {});
       throw new Finding('test', 'The invariant returned a promise, but it must be synchronous.');
