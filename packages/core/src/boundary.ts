@@ -74,7 +74,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
-  /** True if a local call, a stream or a remote client may be waiting for a slot to execute. */
+  /** True if a call, a stream or one of the state machine's own clients may await another slot. */
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;

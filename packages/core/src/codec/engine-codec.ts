@@ -161,7 +161,8 @@ const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
  *
  * - `votes`: both the probe and its echo use the votes lane.
  * - `outbound`: only the probe uses the bulk lane.
- * - `inbound`: only the echo uses the bulk lane.
+ * - `inbound`: only the echo uses the bulk lane. The peer also sends a second echo, with the route
+ *   `votes`, on the votes lane.
  */
 export type ProbeRoute = (typeof probeRoutes)[number];
 

@@ -111,9 +111,8 @@ export class Batcher {
     const { clock, execution, group, proposals } = this.#options;
     let { view } = protocol;
     const { leader, role, ballot } = view; // The role 'phase2' means that this replica leads.
-    // A batch is skipped if a batch from a higher ballot has already executed. Commands that were
-    // sent in a lower ballot than the highest executed one can therefore never execute. Resend
-    // them.
+    // A batch is skipped if a batch from a higher ballot has already executed. Commands that are
+    // still pending in a lower ballot can therefore never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
     // will resend them, so proposing these copies could execute a command twice.

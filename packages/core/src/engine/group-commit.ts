@@ -29,8 +29,8 @@ interface Write {
 /** Added to the size of each record, so that the byte limits also bound the number of records. */
 const recordOverheadBytes = 128;
 /**
- * Limits the number of appends in flight, because empty appends escape the byte limit. Each reply
- * to a heartbeat waits for one, so they pile up on a slow disk.
+ * Limits the number of appends in flight, because empty appends escape the byte limit. The 2b that
+ * answers a heartbeat waits for one, so they pile up on a slow disk.
  */
 const appendsInFlightMax = 4_096;
 

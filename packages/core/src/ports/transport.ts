@@ -50,10 +50,13 @@ export interface TransportEvents {
 }
 
 /**
- * Carries frames between processes for any number of groups. It may lose, delay, duplicate or
- * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that does
- * not serve the group or has an unexpected ID. It also refuses a peer if a process with the same
- * `id`, but a different `store` or `instance`, is already connected.
+ * Carries frames between processes for any number of groups. It may lose, delay or duplicate
+ * frames, but never corrupts, truncates, merges or invents one. Frames on the same `Lane` stay in
+ * order, but may overtake frames on the other lane.
+ *
+ * The transport refuses a peer that does not serve the group or has an unexpected ID. It also
+ * refuses a peer if a process with the same `id`, but a different `store` or `instance`, is already
+ * connected.
  *
  * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of
  * that group, even if another group admits it. A guest causes `peer` and `frame` events too, but:

@@ -25,7 +25,7 @@ export type Instruction =
     }
   /**
    * Simulates a corrupt decided value. The command is proposed with `copy: 0`. A fault injector
-   * later corrupts it in one replica's log, by setting `copy` to that replica's ID.
+   * later corrupts it in one replica's log, by setting `copy` to a digit derived from its ID.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
