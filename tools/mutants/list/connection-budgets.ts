@@ -14,7 +14,7 @@ const log = inFile(
     {
       name: 'skips the directory sync of a new segment that lacked a descriptor',
       rule: 'bounds',
-      find: 'task.file)) return files.syncDirectory(path.dirname(task.file));',
+      find: 'task.file))\n        return files.syncDirectory(path.dirname(task.file));',
       replace: 'task.file)) return;',
     },
   ],
