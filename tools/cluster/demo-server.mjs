@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { findForgery } from '@rsl/admin';
+import { findRequestForgery } from '@rsl/admin';
 import { loadDescription } from './demo-load.mjs';
 
 export const defaultDashboardPort = 8400;
@@ -47,7 +47,7 @@ export class DemoServer {
 
   async #respond(request) {
     // The replicas cannot check this, because they never see the browser's headers.
-    const forgery = findForgery(request);
+    const forgery = findRequestForgery(request);
     if (forgery !== undefined) return reply(403, forgery);
     if (!URL.canParse(request.url, 'http://localhost')) return reply(400, 'The URL is not valid.');
     const { pathname, search } = new URL(request.url, 'http://localhost');

@@ -99,7 +99,7 @@ async function read(turn: ClientTurn, input: KeyInput): Promise<KeyOutput> {
 function bundleOf({ name, key, value }: KeyInput): Uint8Array {
   const operands = name === 'GET' || name === 'DEL' || name === 'INCR' ? [key] : [key, value];
   const args = new Args();
-  args.clear(Buffer.from(operands.join(''), 'latin1'));
+  args.resetTo(Buffer.from(operands.join(''), 'latin1'));
   let offset = 0;
   for (const operand of operands) {
     args.add(offset, offset + operand.length);

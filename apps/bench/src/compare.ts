@@ -48,7 +48,8 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
 
 export function interpolatedMedian(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
-  return mean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
+  const middle = (sorted.length - 1) / 2;
+  return mean(sorted.slice(Math.floor(middle), Math.ceil(middle) + 1));
 }
 
 export async function measureExternalProgram(program: readonly string[]): Promise<ComparisonStats> {

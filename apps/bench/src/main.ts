@@ -23,7 +23,7 @@ else {
     runTls,
     explain,
     compare: compareWith,
-    scenario,
+    runScenario,
   });
   await program.parseAsync().catch(reportError);
 }
@@ -73,7 +73,7 @@ async function runTls(options: RunOptions, isJson: boolean, ratioMin: number): P
 async function explain(options: RunOptions, output: ExplainOutputOptions): Promise<void> {
   const { traceWorkload } = await import('./run.ts');
   const { computeBreakdown, formatChromeTrace } = await import('./tracing/explain.ts');
-  const { overhead, trace } = await traceWorkload(options, output.overheadPairs);
+  const { overhead, trace } = await traceWorkload(options, output.overheadSamplePairs);
   const breakdown = computeBreakdown(trace, overhead);
   printBreakdown(breakdown);
   if (output.traceFile !== undefined) {
@@ -90,7 +90,7 @@ async function compareWith(options: CompareOptions, isJson: boolean): Promise<vo
   if (comparison.errors > 0) process.exitCode = 1;
 }
 
-async function scenario(run: () => Promise<Verdict>): Promise<void> {
+async function runScenario(run: () => Promise<Verdict>): Promise<void> {
   try {
     process.exitCode = exitCodeOf(await run());
   } catch (error) {

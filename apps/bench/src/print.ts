@@ -17,7 +17,7 @@ export function printSummary(summary: WorkloadSummary): void {
   if (leader !== undefined) printLeaderMetrics(leader);
   const rate = commandsPerSecond.toLocaleString('en');
   console.log(`${rate} commands/s, p50 ${p50Us} µs, p99 ${p99Us} µs; ${errors} errors`);
-  if (summary.baselineRatio === undefined) console.log('no baseline for an existing group');
+  if (summary.baselineRatio === undefined) console.log('external group: baseline not measured');
   else console.log(`throughput relative to the baseline (no consensus): ${summary.baselineRatio}`);
   if (firstError !== undefined) console.log(`first error: ${firstError}`);
 }

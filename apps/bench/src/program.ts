@@ -55,7 +55,7 @@ export interface ExplainOutputOptions {
   readonly json: boolean;
   readonly traceFile: string | undefined;
   /** How many pairs of samples (one traced, one not) to take to measure the cost of tracing. */
-  readonly overheadPairs: number | undefined;
+  readonly overheadSamplePairs: number | undefined;
 }
 
 export interface CliActions {
@@ -64,16 +64,18 @@ export interface CliActions {
   runTls(this: void, options: RunOptions, json: boolean, ratioMin: number): Promise<void>;
   explain(this: void, options: RunOptions, output: ExplainOutputOptions): Promise<void>;
   compare(this: void, options: CompareOptions, json: boolean): Promise<void>;
-  readonly scenario: RunScenario;
+  readonly runScenario: RunScenario;
 }
 
 export function createProgram(actions: CliActions): Command {
-  const { compare, explain, run, runTls, runTyped, scenario } = actions;
+  const { compare, explain, run, runScenario, runTls, runTyped } = actions;
   const bench = new Command('rsl-bench')
     .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
   addWorkloadOptions(bench)
-    .addOption(choiceOption('--api <kind>', 'the interface to measure', ['bytes', 'typed']))
+    .addOption(
+      choiceOption('--api <kind>', 'raw bytes, or defineMachine calls', ['bytes', 'typed']),
+    )
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
@@ -110,8 +112,8 @@ export function createProgram(actions: CliActions): Command {
       if (flags.overhead !== undefined && flags.rate !== undefined) {
         reject('--overhead with --rate');
       }
-      const { overhead: overheadPairs, json = false, trace: traceFile } = flags;
-      return explain(toRunOptions(flags, command), { overheadPairs, json, traceFile });
+      const { overhead: overheadSamplePairs, json = false, trace: traceFile } = flags;
+      return explain(toRunOptions(flags, command), { overheadSamplePairs, json, traceFile });
     });
   addWorkloadOptions(bench.command('compare'))
     .description('Measures a group and another benchmark program in turn, and compares them.')
@@ -122,7 +124,7 @@ export function createProgram(actions: CliActions): Command {
       const { directory, workload } = toRunOptions(flags, command);
       return compare({ directory, program, rounds: flags.rounds, workload }, flags.json === true);
     });
-  addScenarios(bench, scenario);
+  addScenarios(bench, runScenario);
   return bench;
 }
 
@@ -192,9 +194,8 @@ const localOnlyOptions = [
 function toRunOptions(flags: Flags, command: Command): RunOptions {
   const { directory, inFlight, isolation, log, payload: payloadBytes, rate, reads } = flags;
   const { clients, runs = 1 } = flags;
-  // `server` describes the running rsl-server group to measure, if `--group` was given.
-  const server = externalGroupOf(flags, runs);
-  const replicas = server?.addresses.length ?? Number(flags.replicas);
+  const externalGroup = externalGroupOf(flags, runs);
+  const replicas = externalGroup?.addresses.length ?? Number(flags.replicas);
   // For reads that any replica can serve, open at least one session per replica.
   const sessionsMin = reads === undefined || reads === 'linearizable' ? 1 : replicas;
   const workload = {
@@ -214,7 +215,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
     sessions: flags.sessions ?? Math.max(sessionsMin, sessionsFor(inFlight / clients)),
     warmUpMs: 1_000 * flags.warmUp,
     measureMs: Math.round(1_000 * flags.seconds),
-    ...(server === undefined ? {} : { server }),
+    ...(externalGroup === undefined ? {} : { server: externalGroup }),
   };
   const problem = checkTransport(flags) ?? checkWorkload(workload);
   if (problem !== undefined) command.error(`error: ${problem}`);
@@ -237,6 +238,8 @@ const typedApiOptions = new Set([
   'json',
 ]);
 
+const typedApiDefaultInFlight = 1_000;
+
 function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
   const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
   const reject = (flag: string) => command.error(`error: --api typed does not support ${flag}`);
@@ -248,14 +251,15 @@ function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
   // With `--api typed`, the client opens only one session, so the per-session limit applies.
   const { sessionWindowMax } = sessionLimits;
   if (flags.inFlight > sessionWindowMax) reject(`--in-flight above ${sessionWindowMax}`);
-  const inFlight = isGiven('inFlight') ? flags.inFlight : 1_000;
+  const inFlight = isGiven('inFlight') ? flags.inFlight : typedApiDefaultInFlight;
   return toRunOptions({ ...flags, inFlight, sessions: 1 }, command);
 }
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
+  const runsMax = runs + 1; // `--profile` adds a run.
   // The keys written must outlive all runs, so their TTL is twice the expected time plus a minute.
-  const ttlMs = 60_000 + Math.ceil(2 * 1_000 * (flags.warmUp + (runs + 1) * flags.seconds));
+  const ttlMs = 60_000 + Math.ceil(2 * 1_000 * (flags.warmUp + runsMax * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
 }
 

@@ -49,10 +49,13 @@ async function checkGroupStarts(workload: Workload, tempDir: string): Promise<vo
   }
 }
 
-/** Traces one run. With `overheadPairs`, also compares that many traced and untraced samples. */
+/**
+ * Traces one run. If `overheadSamplePairs` is set, also measures the cost of tracing from that
+ * many pairs of throughput samples, one traced and one untraced.
+ */
 export function traceWorkload(
   { directory, workload }: RunOptions,
-  overheadPairs: number | undefined,
+  overheadSamplePairs: number | undefined,
 ): Promise<{ readonly trace: GroupTrace; readonly overhead: TracingOverhead | undefined }> {
   return withTempDir(directory, async (tempDir) => {
     const group = new LocalGroup({ ...workload, isTraced: true });
@@ -61,7 +64,9 @@ export function traceWorkload(
       await sleep(workload.warmUpMs);
       const trace = await group.trace();
       const sample = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
-      const overhead = overheadPairs ? await measureOverhead(overheadPairs, sample) : undefined;
+      const overhead = overheadSamplePairs
+        ? await measureOverhead(overheadSamplePairs, sample)
+        : undefined;
       await group.finish();
       return { trace, overhead };
     } finally {

@@ -19,8 +19,9 @@ export interface RunStats extends PerformanceStats {
   readonly offeredPerSecond: number;
   /** The average number of CPU cores that all client processes together kept busy. */
   readonly clientCores: number;
-  /** `cores` (average busy cores) and `memoryMiB` have one entry per replica, leader first. */
+  /** The average number of CPU cores that each replica kept busy, leader first. */
   readonly cores: readonly number[];
+  /** The memory use of each replica, leader first. */
   readonly memoryMiB: readonly number[];
   readonly completedPer100Ms: readonly number[];
 }

@@ -71,7 +71,7 @@ export interface Measurement {
   readonly completed: number;
   readonly errors: number;
   readonly firstError: string | undefined;
-  /** Commands scheduled per second, whether or not they completed. Zero without `--rate`. */
+  /** Commands scheduled per second, whether or not they completed. Zero for closed-loop load. */
   readonly offeredPerSecond?: number;
   readonly completedPer100Ms: readonly number[];
   /** A serialized `LatencyHistogram`. */

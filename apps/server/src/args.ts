@@ -14,7 +14,7 @@ export class Args {
   #spans = new Int32Array(2 * initialCapacity);
 
   /** Removes all arguments. Arguments added afterwards are ranges of `bytes`. */
-  clear(bytes: Buffer): void {
+  resetTo(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;
     // Free the memory that a command with many arguments has left behind.

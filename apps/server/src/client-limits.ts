@@ -14,12 +14,13 @@ export const defaultClientLimits = {
    * A surplus connection is refused unless it sends an admin or `RSL.*` command within this time.
    */
   surplusMsMax: 250,
-  surplusMax: 32, // The maximum number of surplus connections still in that grace period.
+  /** The maximum number of surplus connections that have not yet sent such a command. */
+  surplusConnectionsMax: 32,
   /**
    * The maximum number of surplus connections that stay open because they sent an admin or `RSL.*`
    * command. At the limit, a new connection evicts an old one.
    */
-  operatorsMax: 8,
+  operatorConnectionsMax: 8,
   /**
    * The maximum number of *guests*: connections that have not authenticated. At the limit, a new
    * guest evicts an old one.
@@ -30,7 +31,7 @@ export const defaultClientLimits = {
   /** The total size and number of the commands that a guest may send. */
   guestBytesMax: 4 * KiB,
   guestCommandsMax: 128,
-  /** The maximum size of a command or transaction. Watched keys may total a quarter of this. */
+  /** The maximum size of a command or transaction. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,
   /** The maximum length of a command in the inline (telnet) syntax. */
@@ -40,10 +41,8 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. If
-   * more than 8 connections are busy, they share 8 times these limits equally. A connection
-   * executes one bundle at a time, so parsing further ahead gains nothing, and is wasted if the
-   * client gives up.
+   * The server stops reading from a connection whose unanswered commands reach either limit. The
+   * limits shrink if more than 8 connections are busy: with 16, each connection gets half.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,

@@ -6,7 +6,10 @@
 
 /** Tests `text` against `glob`. Backtracks only to the last `*`, so the time is O(glob × text). */
 export function matchesGlob(glob: string, text: string): boolean {
-  let [globIndex, textIndex, globIndexAfterStar, starMatchEnd] = [0, 0, -1, 0];
+  let globIndex = 0;
+  let textIndex = 0;
+  let globIndexAfterStar = -1;
+  let starMatchEnd = 0;
   while (textIndex < text.length) {
     if (glob[globIndex] === '*') {
       globIndexAfterStar = ++globIndex;

@@ -13,7 +13,7 @@ import {
 import type { Refusal } from './bundle/bundle-budget.ts';
 import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
-import { estimateNext, isFastById } from './bundle/estimate.ts';
+import { estimateNextCommands, isFastCommandById } from './bundle/estimate.ts';
 import { BundleExecutor } from './bundle/execute.ts';
 import { enterCommand } from './bundle/framing.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
@@ -36,9 +36,8 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
 const resultBytesMax = 64 * 1024 * 1024;
 
 /**
- * Queries have a budget of *steps* (units of work), which regains this many steps per millisecond
- * while no query runs. That is about a millisecond of work, so costly queries use at most about
- * half of the CPU time.
+ * Each millisecond without a query allows this many more *steps* (units of work) for queries.
+ * 10,000 steps take about a millisecond, so costly queries use at most about half of the CPU time.
  */
 const queryStepsPerIdleMs = 10_000;
 
@@ -56,7 +55,7 @@ export class KeyValueMachine implements StateMachine {
     if (this.#isLive) this.refusals[refusal]++;
   });
   readonly #capacityBytes: number;
-  /** Rate-limits the work of queries, which cannot be deferred to a later event loop turn. */
+  /** Rate-limits the work of `query`. */
   readonly #queryMeter = new WorkMeter();
   #lastQueryEndMs = 0;
   /** Limits the work of a single `read`. Limiting the rate of reads is up to the caller. */
@@ -121,8 +120,8 @@ export class KeyValueMachine implements StateMachine {
       const isWanted = results.isWanted(i);
       this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
       this.#checkCapacity(keyspace.usedBytes);
-      // Executing the bundle can make `isWanted` false: for a costly bundle, replicas compare a
-      // short summary instead of the replies.
+      // Check `isWanted` again. If the replies were wanted only for comparison between replicas,
+      // the executor may have supplied a short summary instead.
       results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
     this.#isLive = true;
@@ -141,16 +140,16 @@ export class KeyValueMachine implements StateMachine {
     const id = enterCommand(cursor);
     cursor.offset = offset;
     cursor.end = end;
-    if (isFastById[id] === true) return 0;
+    if (isFastCommandById[id] === true) return 0;
     const work = this.#readWork.reset(0);
-    estimateNext(cursor, 1, this.keyspace, work);
+    estimateNextCommands(cursor, 1, this.keyspace, work);
     return work.steps > workLimits.stepsMax ? 0 : work.itemSteps;
   }
 
-  /** Executes the next command of a read-only bundle. */
+  /** Executes the next command of a read-only bundle from a Redis connection. */
   read(cursor: Cursor, reply: ReplySink): void {
     this.#readMeter.steps = 0;
-    this.#executor.executeRead(cursor, reply, this.#readMeter);
+    this.#executor.executeOneRead(cursor, reply, this.#readMeter);
   }
 
   /** Executes a read-only bundle from @rsl/core/client, and returns its RESP-encoded replies. */
@@ -160,7 +159,7 @@ export class KeyValueMachine implements StateMachine {
     if (!isReadOnlyBundle(cursor)) throw new Error('a query must be read-only; propose it instead');
     const writer = this.#queryWriter;
     writer.version = version;
-    cursor.offset = 1;
+    cursor.offset = 1; // Rewind to just after the RESP version.
     const idleMs = performance.now() - this.#lastQueryEndMs;
     this.#queryMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));
     try {
@@ -177,7 +176,8 @@ export class KeyValueMachine implements StateMachine {
 
   wakeAtMs(): number | undefined {
     const { nextExpiryMs = Infinity, pubsub, timeOffsetMs } = this.keyspace;
-    const firstMs = Math.min(nextExpiryMs, pubsub.counts.nextExpiryMs - timeOffsetMs);
+    const subscriptionExpiryMs = pubsub.counts.nextExpiryMs - timeOffsetMs;
+    const firstMs = Math.min(nextExpiryMs, subscriptionExpiryMs);
     return firstMs === Infinity ? undefined : firstMs;
   }
 
@@ -194,7 +194,7 @@ export class KeyValueMachine implements StateMachine {
       keyspace.keyObserver?.onLoaded();
     } catch (error) {
       if (error instanceof MalformedError)
-        error.message += '; check that the snapshot is not that of another application';
+        error.message += '; check whether another application wrote the snapshot';
       throw error;
     }
     this.#isOwnData = true;

@@ -90,7 +90,7 @@ export function parseStateCommand(words: readonly (string | number)[]): [id: num
     throw new Error(`${name} is not a state command`);
   }
   const args = new Args();
-  args.clear(Buffer.from(rest.join(''), 'latin1'));
+  args.resetTo(Buffer.from(rest.join(''), 'latin1'));
   let start = 0;
   for (const word of rest) args.add(start, (start += word.length));
   return [command.id, args];

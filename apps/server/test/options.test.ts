@@ -129,7 +129,7 @@ test.each([
   [['--log-bytes', '1'], 'an integer from 33554432 to 1099511627776'],
   [['--tls-ca', 'ca.crt'], '--tls-cert: required by the other --tls options'],
   [['--tls-client-certs', 'required'], '--tls-cert: required by the other --tls options'],
-  [[...tlsArgs, '--tls-client-certs', 'optional'], 'optional requires --users-file'],
+  [[...tlsArgs, '--tls-client-certs', 'optional'], '"optional" requires --users-file'],
   [['--users-file', 'users', '--client', '0.0.0.0:1'], 'other machines, but TLS is off'],
   [
     [...tlsArgs, '--tls-mode', 'dial-tls', '--client', '0.0.0.0:1'],

@@ -48,7 +48,11 @@ test('refuses a client that would take a reserved descriptor, until there is roo
 });
 
 test('an operator gets into a full server, but cannot use the data', async () => {
-  const { tested } = await start({ connectionsMax: 1, surplusMsMax: 60_000, surplusMax: 1 });
+  const { tested } = await start({
+    connectionsMax: 1,
+    surplusMsMax: 60_000,
+    surplusConnectionsMax: 1,
+  });
   await (await tested.client()).call('PING');
   const operator = await tested.client();
   expect(await operator.call('RSL.STATUS')).toContain('"group"');

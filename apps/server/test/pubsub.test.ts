@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { encodeServerBundle } from '../src/bundle/server-bundle.ts';
 import type { ClientLimits } from '../src/client-limits.ts';
 import { subscriptionLimits } from '../src/state/pubsub/subscription-counts.ts';
-import { eventFlagsCommand, registerCommand } from '../src/state-commands/pubsub.ts';
+import { eventFlagsCommand, subscriberCountsCommand } from '../src/state-commands/pubsub.ts';
 import { Cluster } from './cluster.ts';
 import { bundleOf, Database } from './database.ts';
 import { RealRedis } from './real-redis.ts';
@@ -23,7 +23,9 @@ async function start(limits: Partial<ClientLimits> = {}) {
 }
 
 const register = (database: Database, words: string): string =>
-  String(database.replica.executeNow(encodeServerBundle(registerCommand, words.split(' '))));
+  String(
+    database.replica.executeNow(encodeServerBundle(subscriberCountsCommand, words.split(' '))),
+  );
 
 /** Returns the bytes that a subscriber receives, and the replies of a second client. */
 async function recordSession(port: number, version: number): Promise<unknown[]> {

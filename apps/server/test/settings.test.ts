@@ -96,7 +96,7 @@ test.for([
 ] as const)('`%s` does not inherit --%s', async ([line, flag, variable]) => {
   const shared = { [variableOf('', flag)]: 'true', RSL_MEMBERS_FORCE: 'true' };
   expect(await parse(line, host, shared)).toMatchObject({ [flag]: false });
-  expect(await parse(line, `${host}${flag}: true`)).toContain('must be set for one command');
+  expect(await parse(line, `${host}${flag}: true`)).toContain('must be set per command');
   expect(await parse(line, host, { [variable]: 'true' })).toMatchObject({ [flag]: true });
 });
 
@@ -140,8 +140,8 @@ test('warns of misspelt variables, but not of those that Kubernetes sets', () =>
     RSL_CLIENT_PORT_6379_TCP_ADDR: '10.0.0.1',
   });
   expect(unknownVariableWarnings(flagsByScope).toSorted()).toEqual([
-    'ignoring RSL_TLS_CRT: no flag has this variable; did you mean RSL_TLS_CERT?',
-    'ignoring RSL_YES: --yes must be set for one command, as in RSL_RECOVER_YES',
+    'ignoring RSL_TLS_CRT: it matches no flag; did you mean RSL_TLS_CERT?',
+    'ignoring RSL_YES: --yes must be set per command, as in RSL_RECOVER_YES',
   ]);
 });
 

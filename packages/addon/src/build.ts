@@ -8,7 +8,10 @@ import { type NativePackage, resolveNativePackage } from './native-package.ts';
 export { type CompileOptions, compile } from './compile.ts';
 export { type NativePackage, readNativePackage } from './native-package.ts';
 
-/** Runs the build command of package `name`. `moduleUrl` is the caller's `import.meta.url`. */
+/**
+ * Implements the build command of package `name`: compiles its addon and prints the outcome.
+ * `moduleUrl` is the caller's `import.meta.url`.
+ */
 export function runBuildCommand(name: string, moduleUrl: string): void {
   try {
     const addon = resolveNativePackage(name, moduleUrl);

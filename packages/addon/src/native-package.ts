@@ -47,7 +47,9 @@ export function readNativePackage(folder: string): NativePackage {
   const text = readFileSync(path.join(folder, 'package.json'), 'utf8');
   const { name, bin = {}, native = {} } = JSON.parse(text) as Manifest;
   const headers = native.headers ?? {};
-  const buildScript = path.join(folder, bin[buildBinNameOf(name)] ?? 'missing');
+  const buildBin = bin[buildBinNameOf(name)];
+  const buildScript = path.join(folder, buildBin ?? '');
+  const hasBuildScript = buildBin !== undefined && existsSync(buildScript);
   return {
     name,
     folder,
@@ -55,7 +57,7 @@ export function readNativePackage(folder: string): NativePackage {
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
     // If the build script does not exist, as in an unbuilt checkout, fall back to `npm run build`.
-    buildCommandLine: existsSync(buildScript) ? `node ${buildScript}` : 'npm run build',
+    buildCommandLine: hasBuildScript ? `node ${buildScript}` : 'npm run build',
   };
 }
 

@@ -1,7 +1,7 @@
 /** `adminHandler`: assembles the monitor, the metrics and the routes of one replica. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { InvalidOptionError } from '@rsl/core';
-import { checkSameCore, checkOptionNames, resolveLogger } from '@rsl/core/internal';
+import { checkNoDuplicateCore, checkOptionNames, resolveLogger } from '@rsl/core/internal';
 import * as v from 'valibot';
 import type { AdminHandler, AdminOptions, AdminTarget } from './api.ts';
 import { Actions } from './http/actions.ts';
@@ -31,7 +31,7 @@ const monitors = new WeakMap<object, GroupMonitor>();
 export function adminHandler(target: AdminTarget, options: AdminOptions = {}): AdminHandler {
   checkArguments(target, options);
   const { replica } = target;
-  checkSameCore({ replica });
+  checkNoDuplicateCore({ replica });
   const logger = resolveLogger(options.logger, replica.status().group, replica.id);
   const monitor = monitors.get(replica) ?? new GroupMonitor(target, options.version, logger);
   monitors.set(replica, monitor);

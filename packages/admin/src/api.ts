@@ -65,6 +65,6 @@ export interface AdminHandler {
    * into yours. `/metrics` also serves process metrics, which are not in this registry.
    */
   readonly registry: Registry;
-  /** Resolves with the document that `/status` serves. Takes about 1 s if there is no quorum. */
+  /** Resolves with the document that `/status` serves. Waits up to about 1 s to reach a quorum. */
   overview(): Promise<GroupOverview>;
 }

@@ -7,4 +7,4 @@ export type * from './overview.ts';
 export { adminHandler } from './admin-handler.ts';
 export type * from './api.ts';
 // Detects cross-site request forgery and DNS rebinding.
-export { findForgery } from './http/forgery.ts';
+export { findRequestForgery } from './http/forgery.ts';

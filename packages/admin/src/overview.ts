@@ -161,7 +161,7 @@ export interface ActionBodies {
   readonly 'transfer-leadership': { readonly to?: number | undefined };
   /** Saves a snapshot on the member that receives the request. */
   readonly 'save-snapshot': Record<never, never>;
-  /** Responds once the new member has caught up, or after a minute. */
+  /** Responds once the new member has caught up. Times out after a minute. */
   readonly 'add-member': {
     readonly id: number;
     readonly address: string;

@@ -53,6 +53,8 @@ const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as con
 const hourMs = 3_600_000;
 const yearMs = 365 * 24 * hourMs;
 const loopbackHosts = ['localhost', '127.0.0.1', '::1'];
+/** Marks an extension that a verifier must not ignore. */
+const critical = true;
 
 /** Creates a CA that can sign certificates for members and clients, but not for other CAs. */
 export async function createAuthority(
@@ -67,9 +69,8 @@ export async function createAuthority(
     signingAlgorithm: algorithm,
     keys,
     extensions: [
-      // The arguments are: is a CA, maximum path length, is critical.
-      new x509.BasicConstraintsExtension(true, 0, true),
-      new x509.KeyUsagesExtension(usages, true),
+      new x509.BasicConstraintsExtension(/* ca */ true, /* pathLength */ 0, critical),
+      new x509.KeyUsagesExtension(usages, critical),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });
@@ -116,8 +117,8 @@ export async function issueCertificate(
     publicKey: keys.publicKey,
     signingKey,
     extensions: [
-      new x509.BasicConstraintsExtension(false, undefined, true),
-      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+      new x509.BasicConstraintsExtension(/* ca */ false, /* pathLength */ undefined, critical),
+      new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, critical),
       new x509.ExtendedKeyUsageExtension(
         request.isServer ? [serverAuth, clientAuth] : [clientAuth],
       ),
@@ -135,7 +136,7 @@ const encodeGroup = (group: string | undefined): string =>
   group === undefined ? '*' : encodeURIComponent(group).replaceAll('*', '%2A');
 
 const generateKeys = (): Promise<webcrypto.CryptoKeyPair> =>
-  webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  webcrypto.subtle.generateKey(algorithm, /* extractable */ true, ['sign', 'verify']);
 
 function importSigningKey({ cert, key }: KeyAndCertificate): Promise<webcrypto.CryptoKey> {
   const certificate = new X509Certificate(cert);
@@ -147,7 +148,7 @@ function importSigningKey({ cert, key }: KeyAndCertificate): Promise<webcrypto.C
   if (privateKey.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
     throw new Error(`the CA ${name} has no P-256 key; sign with the tool that created the CA`);
   const der = privateKey.export({ type: 'pkcs8', format: 'der' });
-  return webcrypto.subtle.importKey('pkcs8', der, algorithm, false, ['sign']);
+  return webcrypto.subtle.importKey('pkcs8', der, algorithm, /* extractable */ false, ['sign']);
 }
 
 function withDefaults({ notBefore, notAfter }: Validity, durationMs: number): Required<Validity> {

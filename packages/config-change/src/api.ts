@@ -56,8 +56,8 @@ export interface ChangeResult {
    * The members that still lack slots of earlier configurations; usually none. Until they catch up,
    * do not shut down removed members, which may hold the missing slots.
    *
-   * If a change removes a member, the call waits until every member has caught up or the timeout
-   * expires. Otherwise the call waits only for the members that are up.
+   * Before it resolves, `change` waits for members to catch up, until the timeout at most. It waits
+   * for members that are down only if the change removes a member.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -85,10 +85,7 @@ export interface GroupStatus {
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /**
-   * The change in progress. A follower may see its start up to 2 s late, and its end up to 4 s
-   * late.
-   */
+  /** The change in progress. On a follower, this field may be up to 4 s out of date. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

@@ -202,7 +202,6 @@ export class ChangeService implements ApplicationLayer {
 
 function noGroupError(): IllegalChangeError {
   const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
-  // This rule requires a change to build on the newest configuration. This replica has none.
   return new IllegalChangeError('follows-the-newest', reason);
 }
 

@@ -1,6 +1,6 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, workerModuleOf } from '@rsl/core/internal';
+import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
   coreUrl,
   type ApplicationLayer,
@@ -23,8 +23,8 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
   /**
-   * Called on a removed replica, which stops `lingerMs` later. Use it to send clients to other
-   * replicas.
+   * Called when this replica has been removed from the group, `lingerMs` before it stops. Use it to
+   * send clients to other replicas.
    */
   readonly onRetired?: () => void;
 }
@@ -35,8 +35,8 @@ export interface ConfigChange extends Layer {
    * Applies `edit` to the latest configuration. Can be called on any member. Commands pause only
    * for about one round trip, when the new configuration takes over.
    *
-   * A replica to be added must be running and reachable, and may have an empty log. This call gives
-   * the new replica access to the group's log, and the replica catches up before it votes.
+   * A replica to be added must be running and reachable, and may have an empty log. It is allowed
+   * to fetch the group's data as soon as the change begins, and catches up before it votes.
    *
    * Resolves once every member has all slots that precede the new configuration, so that removed
    * members can be shut down; see `ChangeResult.waitingFor` for exceptions. Rejects with:
@@ -108,7 +108,7 @@ class ConfigChangeLayer implements ConfigChange {
   #service: ChangeService | undefined;
 
   constructor(retireOptions: RetireOptions, options: ChangeEngineOptions) {
-    const module = workerModuleOf('./remote.js', import.meta.url).href;
+    const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#retireOptions = retireOptions;
     this.engine = {
       ...configChangeWorkerEntry(options),

@@ -49,8 +49,9 @@ export type ConfigMessage =
    */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
-   * Asks which slots are decided. Non-members send it because they get no heartbeats. Members reply
-   * with `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
+   * Asks which slots are decided. Replicas that are joining or were removed send it, because they
+   * get no heartbeats. Members reply with `leader-info`, and the leader sends `leader-info` again
+   * whenever more slots are decided.
    */
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /**
@@ -111,7 +112,7 @@ export type ChangeNotification =
       readonly requestId: ChangeRequestId;
       readonly lagging: readonly LaggingMember[];
     }
-  /** This replica is a member again, which cancels any shutdown that `retired` had scheduled. */
+  /** This replica was removed and then added again. Any pending shutdown is canceled. */
   | { readonly kind: 'rejoined' }
   /** This replica was removed, and no member depends on its log any more. */
   | { readonly kind: 'retired'; readonly membership: Membership };

@@ -19,7 +19,7 @@ const pass = (ms: number): Promise<void> => {
   return until(`${ms} ms`, () => clock.nowMs() >= endMs);
 };
 
-test('an uninvited replica cannot read or write, says so, and catches up once added', async () => {
+test('an uninvited replica cannot read or write until it is added to the group', async () => {
   const warnings: string[] = [];
   const warn: Logger['warn'] = (_, message) => void warnings.push(String(message));
   const logger: Logger = { ...silentLogger, warn };

@@ -1,6 +1,6 @@
 /** Violates the contracts of `ConfigurationChain` and `MembershipChange`. Titles quote them. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import { instantLinks, emptyRestoredState, createStopValue } from '@rsl/core/internal';
+import { zeroDelayLinks, emptyRestoredState, createStopValue } from '@rsl/core/internal';
 import {
   type Effect,
   type LayerContext,
@@ -27,7 +27,7 @@ const layerContext: LayerContext = {
   isNewStore: true,
   limits,
   timings,
-  links: () => instantLinks,
+  links: () => zeroDelayLinks,
   randomInt,
   ...allCompatible,
 };

@@ -33,10 +33,9 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
   /**
-   * The replicas to ask for the group's configuration (membership). This replica trusts their
-   * answers as long as it has no configuration or cannot reach the members that it knows. A new
-   * replica with no `peers` trusts the first group that contacts it. This list never changes the
-   * membership.
+   * The replicas to ask for the group's configuration (membership) if this replica has none, or
+   * cannot reach the members that it knows. Their answers are trusted. A new replica with no
+   * `peers` trusts the first group that contacts it. This list never changes the membership.
    *
    * If a member is unreachable at the address stored in the configuration, the replica also tries
    * the address listed here, so a group can restart after its addresses have changed. To store the
@@ -50,12 +49,11 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /**
    * Up to 1,024 slots whose commands are not executed. This is a last resort for a command that
    * crashes every replica. List only slots that no replica has executed, and list them on every
-   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
+   * replica. Skipped commands fail with RSL_SLOT_SKIPPED. If the replica's snapshot shows that a
+   * listed slot was executed, startup fails with RSL_INVALID_OPTION.
    *
-   * The replica records the slots in its log, so it still skips them after a restart without this
-   * option. However, such a restart forgets any slot more than `slotsInFlightMax` past the end of
-   * the log, in case the number was mistyped. If the replica's snapshot shows that a listed slot
-   * was executed, startup fails with RSL_INVALID_OPTION.
+   * Once the replica has skipped a slot, it also skips that slot after a restart without this
+   * option. See docs/guide/operations.md, which also explains how to correct a wrong slot number.
    */
   readonly skip?: readonly Slot[];
   /** Slots to stop skipping, to correct a mistake in an earlier `skip` option. */
@@ -100,9 +98,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 export interface LeaseOptions {
   /**
    * How long a member refuses to help elect another leader after granting a lease. Must be at most
-   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. A
-   * member grants no lease if its own election timeout is shorter than this duration. Reads may
-   * then need a quorum round trip.
+   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. If
+   * the members' election timeouts differ, stay below the shortest, or some members grant no lease.
    */
   readonly durationMs: number;
   /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
@@ -220,9 +217,9 @@ export interface PeerReport {
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
-   * - `diverged`: `member` differs from a quorum in its results or state. A replica also raises
-   *   this alarm about itself if the replicas differ and no quorum agrees on one state. It then
-   *   rejects reads and new commands with RSL_DIVERGED.
+   * - `diverged`: `member` differs from a quorum in its results or state. If no quorum agrees
+   *   on one state, a replica raises this alarm about itself, and rejects reads and new commands
+   *   with RSL_DIVERGED.
    * - `clock-skew`: `member` and a quorum disagree on the time by more than `clockSkewMsMax`.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
    *   machine sees) follows one of the slower clocks.
@@ -230,8 +227,8 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different `layers`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
-   * - `unknown-members`: untrusted replicas claim to be this replica's group; see `peers`.
-   * - `log-full`: this replica's log has less free space than its reserve for elections.
+   * - `unknown-members`: an untrusted peer reports an unknown configuration; see `peers`.
+   * - `log-full`: this replica's log has less free space than `logReserveBytes`.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
@@ -263,8 +260,9 @@ export interface ReplicaStatus {
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
    *   members that its log has not been replaced by an older copy.
-   * - `non-voter`: replicates without voting. Either the configuration has no voter with this
-   *   replica's `store`, or the replica has lost its state and is fetching a copy from its peers.
+   * - `non-voter`: replicates without voting, because no voter has this replica's `store`. A voter
+   *   that has lost its state also reports `non-voter` until it has fetched a snapshot. It still
+   *   votes meanwhile, but cannot lead.
    * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
@@ -279,8 +277,8 @@ export interface ReplicaStatus {
   /** The leader's `leaderCookie`, if it has one. Undefined until this replica is a member. */
   readonly leaderCookie: string | undefined;
   /**
-   * Set while there is no leader because members are vetoed from leading or are withholding their
-   * votes; see `ElectionControls`. The text lists those members.
+   * Set while there is no leader because `ElectionControls` keep some members from leading or from
+   * voting. The text lists those members.
    */
   readonly noLeaderReason: string | undefined;
   /** This replica's election settings, including the values that its election hooks returned. */
@@ -398,10 +396,12 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. If a
- * listener throws or rejects, its error is logged. For the events `error` and `stopped`, it
- * becomes an uncaught exception instead. Each `leading` is followed by at most one `recovered` with
- * the same ballot and then, unless the replica stops, by `following`.
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. Each
+ * `leading` is followed by at most one `recovered` with the same ballot and then, unless the
+ * replica stops, by `following`.
+ *
+ * An `error` or `stopped` listener that throws or rejects causes an uncaught exception. Failures of
+ * other listeners are only logged.
  */
 export interface ReplicaEvents {
   /** This replica became leader. It may not have executed all earlier slots yet. */
@@ -511,8 +511,8 @@ export interface SessionRelay {
   lookUp(session: SessionId): SessionLookup;
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and validates each command with
-   * the codec's `admitCommand` or `decodeCommand`. `role` is the client's role. It defaults to
-   * `admin`, and is checked against `StateMachine.commandRole`.
+   * the codec. `role` is the client's role. It defaults to `admin`, and is checked against
+   * `StateMachine.commandRole`.
    *
    * Throws only if `range` or `timeoutMs` is invalid. `results` receives all other errors, possibly
    * before this method returns. A rejected command does not affect the other commands. The outcome
@@ -536,9 +536,9 @@ export interface ExecutedSlot<C = Uint8Array> {
   /** Replicated time in Unix milliseconds. Only `resetTime` makes it decrease. */
   readonly timeMs: number;
   /**
-   * The commands in execution order; a resent command appears only where it was executed. Empty if
-   * the slot only advanced time or updated sessions, is listed in `skip`, or was ignored because it
-   * came from a deposed leader. If the commands are raw bytes, you may keep but not modify them.
+   * The commands in execution order; a resent command appears only where it was executed. May be
+   * empty, for example if the slot only advanced time or is listed in `skip`. If the commands are
+   * raw bytes, you may keep but not modify them.
    */
   readonly commands: readonly C[];
 }
@@ -608,9 +608,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * For an existing group, resolves with `already-bootstrapped`. However, if the group still has
    * its first configuration and `members` contradicts it, rejects with RSL_ALREADY_BOOTSTRAPPED.
    *
-   * A replica with an empty log learns whether the group exists from the other replicas in
-   * `members` and `peers`, if any are listed. If they have all lost their logs too, they may create
-   * a second group, even though members that were added later still have the data. To prevent this,
+   * A replica with an empty log asks the replicas in `members` and `peers` whether the group
+   * exists. Suppose that only 1, 2 and 3 are listed, and 4 was added later. If 1, 2 and 3 all lose
+   * their logs, they may create a second group, even though 4 still has the data. To prevent this,
    * list at least one member that is unlikely to lose its log together with this replica.
    */
   bootstrap(
@@ -647,10 +647,10 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    */
   setLeaderCookie(cookie: string | undefined): void;
   /**
-   * Sets an application-defined number from 0 to 2^64 − 1, such as this member's load. The leader
-   * shows the number in this member's `health`. The number is 0 after each start. A voter sends it
-   * with every vote and heartbeat reply, and an observer sends it every `statusIntervalMs`. Throws
-   * RSL_INVALID_OPTION for an invalid number.
+   * Sets an application-defined number, such as this member's load, which the leader shows in this
+   * member's `health`. A voter sends it with every vote and heartbeat reply, and an observer sends
+   * it every `statusIntervalMs`. It is 0 after each start. Throws RSL_INVALID_OPTION unless
+   * `payload` is an integer from 0 to 2^64 − 1.
    */
   setVotePayload(payload: bigint | number): void;
   /**

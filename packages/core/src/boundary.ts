@@ -29,7 +29,7 @@ export interface ExecutionProgress {
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
-  /** `nextExpiryInMs` is the time until the next client session expires, if any is open. */
+  /** The time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
   readonly settings: GroupSettings;
   /** The running checksums of executed slots. They may lag somewhat behind `executedThrough`. */
@@ -55,7 +55,7 @@ export interface CommandSource {
    * Requeues the commands that were sent in lower ballots. This is safe once a batch created in
    * `ballot` has executed, because batches from lower ballots are ignored from then on.
    */
-  requeueFromOlderBallots(ballot: Ballot): void;
+  abandonOlderBallots(ballot: Ballot): void;
 }
 
 /** Receives a call when this replica becomes the leader and when it stops leading. */
@@ -74,7 +74,7 @@ export interface Application {
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
   readonly isIdle: boolean; // True if no command or read is pending.
-  /** True if a call, a stream or one of the state machine's own clients may await another slot. */
+  /** True if a caller or client of this replica may be waiting for another slot to execute. */
   readonly awaitsDecisions: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
@@ -83,7 +83,7 @@ export interface Application {
   /** Called when a snapshot of `slot` has been installed. Execution continues at the next slot. */
   onSnapshotInstalled(slot: Slot): void;
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
-  takeRead(): ReadId | undefined;
+  takeReadRequest(): ReadId | undefined;
   onReadReady(read: ReadId): void;
   /**
    * Fails reads and new commands with `error`, because this replica's state may differ from its
@@ -99,8 +99,8 @@ export interface Application {
 }
 
 /**
- * A call of `transferLeadership`, or of `campaign`, which seeks leadership for this replica. `to`
- * is the intended leader, or undefined if the current leader may choose.
+ * A call of `transferLeadership` or `campaign`. `to` is the intended leader, or undefined if the
+ * current leader may choose.
  */
 export interface TransferCall {
   /** A positive number that no other pending call has. */
@@ -134,11 +134,11 @@ export interface EngineCalls {
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
-   * Resolves when a leader asks this replica to take over. The engine holds back the leader's
-   * request so that the caller can first update the election policy. The request proceeds when
-   * `awaitHandover` is called again, or after one heartbeat interval.
+   * Resolves when a leader asks this replica to take over. The engine holds back the request, so
+   * that the caller can first get a fresh answer from the application's `canLead` hook. The request
+   * proceeds when this method is called again, or after one heartbeat interval.
    */
-  awaitHandover(): Promise<void>;
+  awaitTakeoverRequest(): Promise<void>;
 }
 
 /** The engine, as seen by the application. */
@@ -146,7 +146,7 @@ export interface Engine {
   /** Signals that a command or read is waiting. */
   wake(): void;
   /** True if this replica is the leader and is low on disk space. */
-  readonly refusesCommands: boolean;
+  readonly isBlockedByFullLog: boolean;
   /** Runs one of the `EngineCalls`. Rejects with RSL_CLOSED if the engine stops first. */
   call<Name extends keyof EngineCalls>(
     name: Name,

@@ -56,7 +56,7 @@ export interface LeadershipMessage extends DiagnosticSource {
   readonly leader: ReplicaId | undefined;
   /** Undefined while following. */
   readonly ballot: Ballot | undefined;
-  /** The text that the leader published with `leaderCookie`, if any. Set only while following. */
+  /** The leader's `leaderCookie` (application-defined text), if any. Set only while following. */
   readonly cookie?: string | undefined;
 }
 
@@ -78,11 +78,11 @@ export interface StopMessage extends DiagnosticSource {
 
 export const commandChannel = tracingChannel<unknown, CommandMessage>('rsl:command');
 export const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
-export const slotChannel = channel('rsl:slot');
-const leadershipChannel = channel('rsl:leadership');
-const membershipChannel = channel('rsl:membership');
-const alarmChannel = channel('rsl:alarm');
-const stopChannel = channel('rsl:stop');
+export const slotDiagnostics = channel('rsl:slot');
+const leadershipDiagnostics = channel('rsl:leadership');
+const membershipDiagnostics = channel('rsl:membership');
+const alarmDiagnostics = channel('rsl:alarm');
+const stopDiagnostics = channel('rsl:stop');
 
 export const trace = <M extends object, T>(
   tracing: TracingChannel<unknown, M>,
@@ -114,23 +114,22 @@ export class ReplicaDiagnostics implements EventObserver {
   }
 
   prepare({ kind, payload }: ReportedEvent): (() => void) | undefined {
-    const leader = this.#source.replica;
     switch (kind) {
       case 'leading':
       case 'recovered':
-        return this.#createPublisher(leadershipChannel, [
-          { state: kind, leader, ballot: payload.ballot },
+        return this.#createPublisher(leadershipDiagnostics, [
+          { state: kind, leader: this.#source.replica, ballot: payload.ballot },
         ]);
       case 'following':
-        return this.#createPublisher(leadershipChannel, [
+        return this.#createPublisher(leadershipDiagnostics, [
           { state: kind, ...payload, ballot: undefined },
         ]);
       case 'configuration':
-        return this.#createPublisher(membershipChannel, [payload]);
+        return this.#createPublisher(membershipDiagnostics, [payload]);
       case 'alarms':
-        return this.#createPublisher(alarmChannel, this.#updateAlarms(payload));
+        return this.#createPublisher(alarmDiagnostics, this.#updateAlarms(payload));
       case 'stopped':
-        return this.#createPublisher(stopChannel, [payload]);
+        return this.#createPublisher(stopDiagnostics, [payload]);
       default:
         return undefined;
     }
@@ -152,12 +151,11 @@ export class ReplicaDiagnostics implements EventObserver {
     const previous = this.#alarms[side];
     const otherAlarms = this.#alarms[side === 'engine' ? 'application' : 'engine'];
     this.#alarms[side] = alarms;
+    const raised = without(alarms, [...previous, ...otherAlarms]);
+    const cleared = without(previous, [...alarms, ...otherAlarms]);
     return [
-      ...without(alarms, [...previous, ...otherAlarms]).map((alarm) => ({ alarm, isActive: true })),
-      ...without(previous, [...alarms, ...otherAlarms]).map((alarm) => ({
-        alarm,
-        isActive: false,
-      })),
+      ...raised.map((alarm) => ({ alarm, isActive: true })),
+      ...cleared.map((alarm) => ({ alarm, isActive: false })),
     ];
   }
 }

@@ -1,7 +1,7 @@
 /** The options and methods of a replica that control who leads; see docs/guide/leadership.md. */
 import type { ReplicaId } from './paxos/membership.ts';
 
-/** A member that leads or could lead, with its `leaderCookie`. */
+/** A member that leads or could lead. `cookie` is the text from its `leaderCookie` option. */
 export interface LeaderCandidate {
   readonly id: ReplicaId;
   readonly cookie: string | undefined;

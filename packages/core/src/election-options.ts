@@ -6,7 +6,7 @@ import type { Timings } from './limits.ts';
 import { type ElectionPolicy, priorityMax } from './paxos/election/policy.ts';
 import type { ReplicaId } from './paxos/membership.ts';
 
-const withheldIdsMax = 1_024;
+const replicaIdsMax = 1_024;
 const timeoutMsMax = 2 ** 31;
 
 const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
@@ -36,17 +36,12 @@ export function checkPriority(priority: number): number {
   throw new InvalidOptionError('priority', `${reason}, got ${String(priority)}`);
 }
 
-export function checkFlag(name: string, value: unknown): boolean {
-  if (typeof value === 'boolean') return value;
-  throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
-}
-
 /** Validates the argument of `withholdVotes`. Copies a list, in case the caller modifies it. */
-export function checkWithheld(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
+export function checkWithholdVotesFrom(from: unknown): ElectionPolicy['withholdsVotesFrom'] {
   if (from === 'all') return from;
-  const isList = Array.isArray(from) && from.length <= withheldIdsMax;
+  const isList = Array.isArray(from) && from.length <= replicaIdsMax;
   if (isList && from.every((id) => isIntegerIn(id, 1, 65_535))) return [...(from as ReplicaId[])];
-  const reason = `expected 'all' or an array of at most ${withheldIdsMax} replica IDs (1 to 65535)`;
+  const reason = `expected 'all' or an array of at most ${replicaIdsMax} replica IDs (1 to 65535)`;
   throw new InvalidOptionError('from', reason);
 }
 

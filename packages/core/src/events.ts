@@ -11,8 +11,8 @@ import type { Logger } from './ports/logger.ts';
 
 /**
  * The events reported by the two sides of a replica: the engine, which runs the protocol, and the
- * application, which runs the state machine. Neither side reports `error`, which is emitted when a
- * `stopped` event carries a failure.
+ * application, which runs the state machine. `error` is omitted because `ReplicaEmitter` derives it
+ * from `stopped`.
  */
 export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
   /** All active alarms of one side. Published through `node:diagnostics_channel` only. */
@@ -27,8 +27,8 @@ export type EmitEvent = <E extends EventName>(event: E, payload: EventPayload<E>
 export type ReportedEvent = { [E in EventName]: { kind: E; payload: EventPayload<E> } }[EventName];
 
 /**
- * Sees each event as it is reported. `prepare` may return a function, which is called later to
- * publish the event.
+ * Publishes events through `node:diagnostics_channel`. `prepare` runs as soon as an event is
+ * reported. The function that it returns, if any, runs later and does the publishing.
  */
 export interface EventObserver {
   prepare(event: ReportedEvent): (() => void) | undefined;
@@ -151,7 +151,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
     const closing = this.close();
     this.#ended.abort(error ?? new ClosedError('the replica was closed'));
     if (error !== undefined && !isRemoval(error)) {
-      // A `stopped` listener also counts as handling the error. `errorMonitor` still sees it.
+      // The error ends the process only if there is no `error` listener and no `stopped` listener.
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
       else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
       else runListeners(() => this.#untyped.emit(errorMonitor, error));

@@ -7,7 +7,7 @@ const MiB = 1024 * KiB;
 export const frameOverheadBytes = 64 * KiB;
 
 /** Every replica can replicate a command of this size, even if its `commandBytesMax` is lower. */
-export const alwaysFitsBytes = frameOverheadBytes / 2 - KiB;
+export const alwaysFitsBytes = 31 * KiB;
 
 /** The limits that the `limits` option can set. Each is an integer from 1 to its stated maximum. */
 export interface PrimaryLimits {
@@ -23,8 +23,8 @@ export interface PrimaryLimits {
   /** Pipeline depth: slots that are proposed and not yet decided. Default: 64, at most 4,096. */
   readonly slotsInFlightMax: number;
   /**
-   * The number of commands pending on this replica. A command is pending until it and all older
-   * commands have finished. Default: 262,144, at most 2^23.
+   * The number of commands pending on this replica. A finished command still counts until all older
+   * commands have finished too. Default: 262,144, at most 2^23.
    */
   readonly pendingCommandsMax: number;
   /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */
@@ -62,7 +62,7 @@ export interface DerivedLimits {
   readonly sendQueueBytesMax: number;
   /** The bytes of commands that other replicas forwarded and the leader has not yet proposed. */
   readonly forwardedBytesMax: number;
-  /** Frames of forwarded commands that the leader has not yet acknowledged. */
+  /** How many frames of commands a follower may forward before the leader acknowledges any. */
   readonly forwardsInFlightMax: number;
   /** The size of the values in one 1b or catch-up reply. Further values need another request. */
   readonly replyValueBytesMax: number;
@@ -108,8 +108,7 @@ export const defaultPrimaryLimits: PrimaryLimits = {
 
 /** The highest value of each primary limit. */
 export const highestLimits: PrimaryLimits = {
-  // A Paxos value is at most `commandBytesMax + batchBytesMax`. One log append must be able to hold
-  // the largest value plus `logQueueBytesMax`.
+  // A Paxos value is at most the sum of these two limits, and must fit in one log append.
   commandBytesMax: 16 * MiB,
   batchBytesMax: 16 * MiB,
   // A batch stores its number of segments (runs of commands from one replica) in 16 bits. In the
@@ -139,7 +138,7 @@ const slotOverheadBytes = 256;
  */
 const pipelineBytesMax = 16 * MiB;
 
-/** Adds the derived limits. The result is consistent for all primary limits in their ranges. */
+/** Returns `primary` together with the limits that are derived from it. */
 export function deriveLimits(primary: PrimaryLimits): Limits {
   const { slotsInFlightMax } = primary;
   const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;

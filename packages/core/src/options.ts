@@ -34,6 +34,8 @@ export const optionValueMax = 2 ** 31;
 /** The bounds of `lease.drift`, the maximum rate error of a clock, as a fraction. */
 const driftMin = 0.00001;
 const driftMax = 0.25;
+/** Lower channel numbers are reserved for the core's own messages. */
+const layerChannelMin = 16;
 /** The maximum length of the `skip` option, which lists slots that must not be executed. */
 export const skippedSlotsMax = 1_024;
 
@@ -43,7 +45,7 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
 }
 
-/** The versions and layers (protocol plug-ins) that a replica supports and reports to its peers. */
+/** What a replica tells its peers about itself: mainly its versions and layers (plug-ins). */
 export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
@@ -111,7 +113,7 @@ export function checkCallOptions(options: unknown, known: object = callOptionNam
   if (options !== noOptions) checkOptionNames(options, known);
 }
 
-/** Checks the options of `propose`. Returns undefined if the command may share its slot. */
+/** Validates the options of `propose`. Returns undefined unless `exclusive` or `last` is set. */
 export function placementFor(options: ProposeOptions): Placement | undefined {
   if (options === noOptions) return undefined;
   checkOptionNames(options, proposeOptionNames);
@@ -122,8 +124,8 @@ export function placementFor(options: ProposeOptions): Placement | undefined {
   return exclusive ? 'exclusive' : undefined;
 }
 
-export function checkBoolean(name: string, value: unknown): void {
-  if (typeof value === 'boolean') return;
+export function checkBoolean(name: string, value: unknown): boolean {
+  if (typeof value === 'boolean') return value;
   throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
 }
 
@@ -169,7 +171,7 @@ function checkStateMachine(machine: object): void {
   const missing = ['execute', 'save', 'load'].filter((name) => !hasMethod(name));
   if (missing.length === 0) return;
   const advice = hasMethod('create')
-    ? 'this is a definition, so pass machine.create()'
+    ? 'got a machine definition instead of an instance, so pass machine.create()'
     : 'spreading an instance, as in { ...machine }, drops its methods, so pass the instance itself';
   throw new InvalidOptionError('stateMachine', `has no method ${missing.join(', ')}; ${advice}`);
 }
@@ -187,8 +189,7 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */
 export function resolveLeaderCookie(cookie: unknown): string | undefined {
-  // A round trip through UTF-8 replaces unpaired surrogates, so that the leader shows the same text
-  // as its followers.
+  // Encode and decode the text, so that the leader holds exactly what its followers will receive.
   return encodeText('leaderCookie', cookie, leaderCookieBytesMax)?.toString();
 }
 
@@ -228,7 +229,7 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
 /** Checks the order of the layers, and that each has its own channel number for its messages. */
 function checkLayers(layers: readonly Layer[]): void {
   for (const [index, { channel, isLast = false, name }] of layers.entries()) {
-    checkInteger('layers.channel', channel, 16, 255);
+    checkInteger('layers.channel', channel, layerChannelMin, 255);
     const later = layers.slice(index + 1);
     if (later.some((other) => other.channel === channel)) {
       throw new InvalidOptionError(
@@ -291,8 +292,8 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   const merged: Record<string, number> = { ...defaults };
   for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
-    // An option may be 0, which means "off", only if its default is 0.
-    checkInteger(`${prefix}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
+    const isOffByDefault = defaults[name] === 0;
+    checkInteger(`${prefix}.${name}`, value, isOffByDefault ? 0 : 1, max);
     merged[name] = value;
   }
   return merged as { readonly [K in keyof T]: number };
@@ -371,7 +372,7 @@ export function checkLease(lease: LeaseOptions, timings: Timings): void {
   const durationMsMin = leaseMsMin(drift, timings);
   const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
   if (durationMsMin > durationMsMax) {
-    const reason = `at ${drift}, a ${durationMsMax} ms lease would expire between heartbeats`;
+    const reason = `${drift} is too high: a ${durationMsMax} ms lease would expire before renewal`;
     throw new InvalidOptionError('lease.drift', reason);
   }
   checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);

@@ -23,7 +23,7 @@ export type { LinkDirection, LinkView } from './paxos/links/link-view.ts';
 export type {
   LogRecord,
   LogMigration,
-  RecordedDifference,
+  RecordedDivergence,
   StoreVersion,
   LogRecordKind,
 } from './paxos/log-record.ts';
@@ -58,8 +58,8 @@ export {
   type PeerClass,
   type PeerClasses,
   type MessageAccess,
-  sourceClasses,
-  readerClasses,
+  trustedSourceClasses,
+  logReaderClasses,
   type ExtraPeer,
 } from './paxos/peer-class.ts';
 export type {

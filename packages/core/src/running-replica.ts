@@ -66,8 +66,8 @@ const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, tt
 const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
 const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, signal: true };
 
-/** A replica's two halves: `application` runs the state machine, and `engine` runs the protocol. */
-export interface ReplicaSides {
+/** `application` runs the state machine, and `engine` runs the protocol. */
+export interface ReplicaParts {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId; // The random ID of the replica's log.
@@ -75,7 +75,7 @@ export interface ReplicaSides {
   readonly close: () => Promise<void>;
 }
 
-export interface RunningReplicaContext<C, R> extends ReplicaSides {
+export interface RunningReplicaContext<C, R> extends ReplicaParts {
   readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
   readonly limits: Limits;
@@ -88,7 +88,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
 }
 
 export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
-  readonly coreUrl = coreUrl;
+  readonly coreUrl = coreUrl; // Used to detect a second installed copy of @rsl/core.
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;
@@ -99,7 +99,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly #votePayload: VotePayloadSender;
-  readonly relay: SessionRelay;
+  readonly relay: SessionRelay; // Opens sessions and proposes commands on behalf of clients.
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
@@ -174,11 +174,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkCallOptions(options);
     const { application } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    // Even a local read fails on a stopped replica, because its state may have diverged.
     application.throwIfClosed();
     application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
-    // A local read waits for the snapshot to finish loading. A barrier at slot 0 does just that.
+    // A snapshot is loading. A barrier at slot 0 waits only for that load to finish.
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
@@ -341,8 +340,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, close, engine } = this.#context;
     this.#election.close();
     const { ballot, state } = engine.status();
-    // Hand over leadership. A candidate that has begun phase 1 also hands over, because it has
-    // deposed the previous leader.
+    // Hand over leadership. A candidate in phase 1 has already deposed the previous leader, so it
+    // first tries to win the election, and then hands over.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
       const handover = engine.call('handOver');
       application.beginClosing();

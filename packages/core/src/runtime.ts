@@ -1,5 +1,5 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
-import { checkSameCore, coreUrl } from './errors/duplicate-core.ts';
+import { checkNoDuplicateCore, coreUrl } from './errors/duplicate-core.ts';
 import type { CloseOptions, Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
@@ -80,7 +80,7 @@ export class Runtime<T extends Transport = Transport> {
 
   static async open<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
     checkOptionNames(options, optionNames);
-    checkSameCore({ transport: options.transport });
+    checkNoDuplicateCore({ transport: options.transport });
     const { transport, clock = systemClock, random = systemRandom } = options;
     if (typeof transport !== 'object' || transport === null) {
       throw new InvalidOptionError('transport', 'is required');

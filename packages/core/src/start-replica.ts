@@ -2,7 +2,7 @@
  * Assembles and starts the two sides of a replica: the application, which runs the state machine,
  * and the engine, which runs the protocol, log and transport, optionally on a worker thread.
  */
-import { checkSameCore } from './errors/duplicate-core.ts';
+import { checkNoDuplicateCore } from './errors/duplicate-core.ts';
 import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
 import { ReplicaEventQueue } from './events.ts';
@@ -27,7 +27,7 @@ import { replicaOptionNames, type ResolvedOptions, resolveOptions } from './opti
 import { resolveLogger } from './ports/stderr-logger.ts';
 import type { OpenContext } from './ports/factory.ts';
 import { rawCodec } from './raw-codec.ts';
-import { type ReplicaSides, RunningReplica } from './running-replica.ts';
+import { type ReplicaParts, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
 import { ReplicaDiagnostics } from './diagnostics.ts';
 import { checkOptionNames } from './suggest.ts';
@@ -42,12 +42,13 @@ export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   checkOptionNames(options, replicaOptionNames);
-  checkSameCore({ ...options });
-  if (options.runtime !== undefined) return options.runtime.addReplica(options, startWithIsolation);
-  return startWithIsolation(options);
+  checkNoDuplicateCore({ ...options });
+  if (options.runtime !== undefined)
+    return options.runtime.addReplica(options, startThreadOrInline);
+  return startThreadOrInline(options);
 }
 
-const startWithIsolation = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
+const startThreadOrInline = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
   startReplicaWith(options.isolation === 'thread' ? startThread : startInline, options);
 
 /** Creates and connects the application and the engine. */
@@ -56,14 +57,14 @@ type StartSides = <C, R>(
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
-) => Promise<ReplicaSides>;
+) => Promise<ReplicaParts>;
 
 export async function startReplicaWith<C, R>(
   start: StartSides,
   options: ReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
-  for (const layer of options.layers ?? []) checkSameCore({ [layer.name]: layer.engine });
+  for (const layer of options.layers ?? []) checkNoDuplicateCore({ [layer.name]: layer.engine });
   const { limits } = resolved;
   const { group, self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
@@ -74,8 +75,8 @@ export async function startReplicaWith<C, R>(
     return (await layer?.findSnapshotSlot?.(context, id)) ?? 0;
   };
   const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
-  const source = { group, replica: self };
-  const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
+  const diagnosticsSource = { group, replica: self };
+  const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(diagnosticsSource));
   const sides = await start(options, resolved, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
   const { policy, timings } = resolved;
@@ -87,7 +88,7 @@ export async function startReplicaWith<C, R>(
     codec,
     clock,
     logger,
-    source,
+    source: diagnosticsSource,
   });
 }
 
@@ -97,11 +98,11 @@ async function startInline<C, R>(
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
-): Promise<ReplicaSides> {
+): Promise<ReplicaParts> {
   const { self, limits, clock, logger } = context;
-  const { timings, skips, support, policy } = resolved;
+  const { timings, skips: skipOptions, support, policy } = resolved;
   const { layers = [], stateMachine, lease, peers = [] } = options;
-  const resources = await openEngineResources({ ...options, layers }, context, skips);
+  const resources = await openEngineResources({ ...options, layers }, context, skipOptions);
   let applicationLayers: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
     await applicationLayers?.close();
@@ -117,7 +118,7 @@ async function startInline<C, R>(
       runId,
       limits,
       skip: new Set(recovered.skippedSlots),
-      difference: recovered.difference,
+      recordedDivergence: recovered.recordedDivergence,
       truncatesLog: resolved.support.truncatesLog,
       clock,
       logger,
@@ -161,7 +162,7 @@ function restoreState(
   stateMachine: StateMachine,
   clock: Clock,
 ): Promise<Slot> {
-  const source = layers.isEmpty ? undefined : layers;
+  const snapshots = layers.isEmpty ? undefined : layers;
   const reader = metrics.measureReads(log);
-  return restoreStateMachine(reader, restored, stateMachine, progress, source, skipPlan, clock);
+  return restoreStateMachine(reader, restored, stateMachine, progress, snapshots, skipPlan, clock);
 }

@@ -8,10 +8,10 @@ export function suggestName(name: string, known: readonly string[]): string {
   const lowerCase = known.map((candidate) => candidate.toLowerCase());
   const given = name.slice(0, 64).toLowerCase();
   const nearest = closest(given, lowerCase);
-  const index =
-    distance(given, nearest) <= Math.ceil(given.length / 3)
-      ? lowerCase.indexOf(nearest)
-      : lowerCase.findIndex((candidate) => given.length > 2 && candidate.startsWith(given));
+  const isLikelyTypo = distance(given, nearest) <= Math.ceil(given.length / 3);
+  const index = isLikelyTypo
+    ? lowerCase.indexOf(nearest)
+    : lowerCase.findIndex((candidate) => given.length > 2 && candidate.startsWith(given));
   return index < 0 ? `expected one of ${known.join(', ')}` : `did you mean ${known[index]}?`;
 }
 

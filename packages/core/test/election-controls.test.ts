@@ -40,7 +40,7 @@ const lease = { durationMs: 200, drift: 0.01 };
 const quiescent = { timings: { quiesceAfterMs: 300 } };
 
 describe('priority', () => {
-  test('the highest one leads, also after a restart and a change', async () => {
+  test('the highest priority leads, also after a restart or setPriority', async () => {
     await start({ lease, election: (id) => ({ priority: id }) });
     await untilLeader(3);
     await cluster.stop(3);
@@ -94,7 +94,7 @@ describe('canLead', () => {
     expect(cluster.replica(1).status().noLeaderReason).toBeUndefined();
   });
 
-  test('a transfer sees what the hook says now', async () => {
+  test('a leadership transfer uses the current result of canLead', async () => {
     let isVetoed = false;
     await startLed({ lease, election: (id) => ({ canLead: () => id !== 2 || !isVetoed }) });
     isVetoed = true;
@@ -173,7 +173,7 @@ describe('withheld votes', () => {
     await untilLeader(2);
   });
 
-  test('a group in which all withhold says so, and recovers', async () => {
+  test('status explains why there is no leader until votes are restored', async () => {
     await startLed();
     for (const replica of othersOf(0)) await replica.withholdVotes('all');
     await pass(2_000);

@@ -244,7 +244,7 @@ describe('exclusive and last commands', () => {
     await client.close();
   });
 
-  test.for([1, 3])('a last command ends the term of a leader of %i', async (replicas) => {
+  test.for([1, 3])('a last command ends the term in a group of %i', async (replicas) => {
     const { cluster, leader, second } = await setUp({ replicas });
     const origin = replicas === 1 ? leader : second;
     const from = (await leader.barrier('linearizable')) + 1;

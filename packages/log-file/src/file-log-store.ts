@@ -31,8 +31,8 @@ const modeDescriptions = {
 const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
-    // If any values are corrupt ("lost"), search the log for intact copies of them.
-    if (state.lost.size > 0) await findIntactCopies(state);
+    const hasCorruptValues = state.lost.size > 0;
+    if (hasCorruptValues) await findIntactCopies(state);
   },
 };
 
@@ -41,7 +41,7 @@ export class FileLogStore implements LogStore {
   readonly #state: LogState;
   readonly #reader: LogReader;
   readonly #positionAtOpen: number;
-  /** Whether the log's files are copies of the original files. */
+  /** Whether the log appears to have been copied, for example from a backup. */
   #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
 
@@ -50,7 +50,7 @@ export class FileLogStore implements LogStore {
     this.#state = components.state;
     this.#reader = new LogReader(components.state);
     this.#positionAtOpen = components.state.position;
-    this.#copyStatus = components.copied;
+    this.#copyStatus = components.copyStatus;
   }
 
   static open(
@@ -89,7 +89,7 @@ export class FileLogStore implements LogStore {
     requires(() => Number.isSafeInteger(before), 'file-9 a truncation point is an integer');
     if (before <= this.#state.firstSlot) return;
     this.#state.firstSlot = before;
-    this.#components.appender.onTruncate();
+    this.#components.appender.scheduleTruncationWrite();
   }
 
   /**
@@ -105,7 +105,7 @@ export class FileLogStore implements LogStore {
       appender.changeStoreId(plan, (error) => {
         if (error !== undefined) return reject(error);
         this.#copyStatus = 'no';
-        // Rewrite the marker of how far the log is durable, because it includes the store ID.
+        // The end marker file still contains the old store ID, so rewrite it.
         this.#components.endMarker.schedule();
         resolve(this.#state.store);
       });
@@ -132,11 +132,11 @@ export class FileLogStore implements LogStore {
   }
 
   /** Leaves `bytes` of disk space free for snapshots, if the log is on `volume`. */
-  leaveFree(volume: string, bytes: number): void {
+  leaveSpaceForSnapshots(volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume || this.#closing !== undefined) return;
     pool.setHeadroom(bytes);
-    appender.onSpaceAvailable();
+    appender.retryBackgroundWork();
   }
 
   close(): Promise<void> {

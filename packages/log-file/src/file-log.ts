@@ -1,7 +1,7 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
 import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
-import { workerModuleOf } from '@rsl/core/internal';
+import { resolveWorkerModule } from '@rsl/core/internal';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
@@ -26,7 +26,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Factor
     },
     location: resolve(directory),
     remote: {
-      module: workerModuleOf('./remote.js', import.meta.url).href,
+      module: resolveWorkerModule('./remote.js', import.meta.url).href,
       name: 'remoteFileLog',
       options: { directory, options: { ...options } } satisfies FileLogArguments,
     },

@@ -36,23 +36,24 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default.
-   * Exceeding the limit pauses all groups of a `sharedFileLog`, but stops a `fileLog`. A `fileLog`
-   * therefore refuses to open unless the limit fits the replica's log queue plus its largest value.
-   * That sum never exceeds 97 MiB.
+   *
+   * - A `sharedFileLog` fails appends beyond the limit with `RSL_STORAGE_FULL`, but stays usable.
+   * - A `fileLog` fails permanently beyond the limit. To prevent that, it refuses to open if the
+   *   replica could queue more bytes than the limit allows. The error states the limit needed.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
   /**
-   * After this much idle time, the log writes a marker to prove that its last write was synced. If
-   * that write is damaged later, recovery then knows that it is corrupt, and was not merely
-   * interrupted by a crash. 1 to 60,000 ms. Defaults to 100.
+   * After this much idle time, the log writes a marker to prove that its last write was synced.
+   * Without the marker, damage to that write would look like a write interrupted by a crash. 1 to
+   * 60,000 ms. Defaults to 100.
    */
   readonly syncMarkerDelayMs?: number;
   /**
    * Declares that the files were moved rather than copied, so the replica keeps its store ID (its
-   * identity as an acceptor) and can still vote. Unsafe if a replica has voted with the original
-   * files or another copy since the move. Defaults to false.
+   * identity as an acceptor) and can still vote. Unsafe if the files are out of date, that is, if
+   * the replica has since voted using the original files or another copy. Defaults to false.
    */
   readonly moved?: boolean;
 }
@@ -126,7 +127,7 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-export function checkReserveFits(limits: Limits, options: ResolvedOptions): void {
+export function checkElectionReserveFits(limits: Limits, options: ResolvedOptions): void {
   const { segmentBytes, storeBytesMax } = options;
   // Require `logReserveBytes`, which is kept free for elections, plus the same amount for commands.
   // Add one segment, because the oldest segment may hold mostly truncated slots.
@@ -142,7 +143,7 @@ export function checkReserveFits(limits: Limits, options: ResolvedOptions): void
  * full log queue plus one value, which may be as large as `frameBytesMax`.
  */
 export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
-  checkReserveFits(limits, options);
+  checkElectionReserveFits(limits, options);
   const { waitingBytesMax } = options;
   const bytesMin = limits.logQueueBytesMax + limits.frameBytesMax;
   if (waitingBytesMax >= bytesMin) return;

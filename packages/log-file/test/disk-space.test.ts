@@ -361,9 +361,9 @@ describe('a small file system', () => {
     const volume = String(fs.statSync(mountPoint).dev);
     const before = log.info().bytesFree;
     expect(before).toBeGreaterThan(14 * MiB);
-    log.leaveFree('another volume', 3 * MiB);
+    log.leaveSpaceForSnapshots('another volume', 3 * MiB);
     expect(log.info().bytesFree).toBe(before);
-    log.leaveFree(volume, 2 * MiB);
+    log.leaveSpaceForSnapshots(volume, 2 * MiB);
     expect(log.info().bytesFree).toBe(before - 2 * MiB);
     await log.close();
   });
@@ -371,7 +371,7 @@ describe('a small file system', () => {
   test('deletes spares to make room for a large append', async ({ skip }) => {
     const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
     const { log } = await openAndRecover(mountPoint, { sync: 'inline' });
-    log.leaveFree(String(fs.statSync(mountPoint).dev), 2 * MiB);
+    log.leaveSpaceForSnapshots(String(fs.statSync(mountPoint).dev), 2 * MiB);
     // This append is larger than a segment, and fits only if spares are deleted.
     await eventually(() => log.info().bytesUsed >= 12 * MiB);
     await append(log, [vote(1, 1, 6 * MiB)]);
@@ -388,7 +388,7 @@ describe('a small file system', () => {
     expect(() => fs.writeFileSync(path.join(mountPoint, 'other'), new Uint8Array(MiB))).toThrow();
     const log = await openFileLog(mountPoint, options, undefined, context);
     await log.recover(() => {});
-    log.leaveFree(String(fs.statSync(mountPoint).dev), 32 * KiB);
+    log.leaveSpaceForSnapshots(String(fs.statSync(mountPoint).dev), 32 * KiB);
     await eventually(() => fs.statfsSync(mountPoint).bavail > 0);
     await append(log, [vote(1, 1, 40_000)]);
     await log.close();
@@ -401,10 +401,10 @@ describe('a small file system', () => {
     const log = await openFileLog(mountPoint, { sync: 'inline' }, undefined, context);
     await eventually(() => log.info().bytesUsed === 2 * MiB);
     const volume = String(fs.statSync(mountPoint).dev);
-    log.leaveFree(volume, 12 * MiB);
+    log.leaveSpaceForSnapshots(volume, 12 * MiB);
     const before = log.info().bytesFree;
     fs.writeFileSync(path.join(mountPoint, 'draft'), new Uint8Array(4 * MiB));
-    log.leaveFree(volume, 8 * MiB);
+    log.leaveSpaceForSnapshots(volume, 8 * MiB);
     expect(log.info().bytesFree).toBe(before);
     await log.close();
   });
@@ -425,7 +425,7 @@ describe('a small file system', () => {
       fs.writeFileSync(path.join(mountPoint, `other-${i}`), '');
     const log = await open(4 * MiB);
     await log.recover(() => {});
-    log.leaveFree(String(fs.statSync(mountPoint).dev), MiB);
+    log.leaveSpaceForSnapshots(String(fs.statSync(mountPoint).dev), MiB);
     await eventually(() => {
       nowMs += 1_000;
       return log.info().bytesFree > 5 * MiB && fs.statfsSync(mountPoint).ffree === 1;

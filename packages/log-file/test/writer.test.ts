@@ -131,7 +131,7 @@ describe('a writer thread that exits', () => {
     await reopened.log.close();
   });
 
-  test('during a rotation fails the append that needs the new segment', async () => {
+  test('fails the append if the writer exits during a segment rotation', async () => {
     const { log, setGate, waitForWrite } = await openGatedLog();
     await append(log, [vote(2, 1, 200_000)]);
     // The next append does not fit, so the spare must become the active segment.

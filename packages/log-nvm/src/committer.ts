@@ -30,16 +30,16 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /**
-   * If set, this entry is not an append: it replaces the identity record, which holds the store ID
-   * and the end marker (see below). The function is called once all earlier commits have finished.
+   * If set, this entry is not an append. It replaces the log's identity record, which holds the
+   * store ID. The function is called once all earlier commits have finished.
    */
   readonly buildIdentity?: () => NvmIdentity;
 }
 
 /**
- * The end marker is written once the log has had no appends for this long. The marker is a copy of
- * the latest metadata, kept outside the ring so that the log can be repaired if it loses its last
- * records.
+ * After this long without appends, an *end marker* is added to the identity record, which is
+ * outside the ring. The marker holds the tail's position and the latest metadata. Recovery needs
+ * both if the last records in the ring are unreadable.
  */
 const endMarkerIdleMs = 100;
 
@@ -160,22 +160,23 @@ export class Committer {
     const [first] = this.#pending;
     if (first?.buildIdentity !== undefined) return this.#replaceIdentity(first.buildIdentity);
     const count = this.#countAppendsThatFit();
-    const newHead = this.#state.findFurthestHead();
+    const newHead = this.#state.findHeadAfterTruncation();
+    const canAdvanceHead = newHead.from > this.#state.head;
     if (count === 0 && first !== undefined) {
       // The ring is full. A commit cannot write into space that it frees itself, so first advance
       // the head in a commit without appends.
-      if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
+      if (canAdvanceHead && this.#commit(0, newHead)) return;
       return this.#complete(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
     const bytes = this.#encodeAppends(count);
     const isHalfFull = this.#state.tail + bytes - this.#state.head > this.#state.ringBytes / 2;
-    const shouldFreeSpace = isHalfFull && newHead.from > this.#state.head;
+    const shouldFreeSpace = isHalfFull && canAdvanceHead;
     if (bytes === 0 && !shouldFreeSpace && this.#durableFirstSlot === this.#state.firstSlot)
-      this.#complete(count);
+      return this.#complete(count);
     // When the head advances past metadata records, such as a promise, they move to the fixed-size
     // metadata area. If they do not fit there, commit without advancing the head.
-    else if (!shouldFreeSpace || !this.#commit(count, newHead, bytes))
-      this.#commit(count, undefined, bytes);
+    const isStarted = shouldFreeSpace && this.#commit(count, newHead, bytes);
+    if (!isStarted) this.#commit(count, undefined, bytes);
   }
 
   /** Returns how many pending appends fit into the next commit. */
@@ -224,8 +225,10 @@ export class Committer {
     const { from, metadata } = this.#state.currentHead();
     const isNewStore = identity.store !== this.#state.identity.store;
     const newHead = { from, metadata: isNewStore ? withoutPromise(metadata) : metadata };
-    const isStarted = this.#commit(1, newHead, 0, identity);
-    if (!isStarted) this.#complete(1, metadataAreaFullError(this.#path, metadataBytesMax));
+    const entryCount = 1;
+    const appendedBytes = 0;
+    const isStarted = this.#commit(entryCount, newHead, appendedBytes, identity);
+    if (!isStarted) this.#complete(entryCount, metadataAreaFullError(this.#path, metadataBytesMax));
   }
 
   /**

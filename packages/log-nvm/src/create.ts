@@ -19,7 +19,7 @@ export async function createLog(
   try {
     return await createViaTempFile(file, ringBytes, openNative, (log, tempPath) => {
       const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(tempPath));
-      // The log ID is a separate random 64-bit number, unrelated to the store ID above.
+      // The log ID is unrelated to the store ID. `generateStoreId` only supplies 64 random bits.
       const logId = BigInt(`0x${generateStoreId(random)}`);
       initializeLog(log, tempPath, ringBytes, logId, 0);
       writeMetadataArea(log, tempPath, { identity, records: [] }, { head: 0, firstSlot: 1 });

@@ -3,9 +3,13 @@ import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol'
 import type { FileId } from '@rsl/storage';
 import type { Successor } from '@rsl/storage/inspect';
 
-/** Records where the log ends, and the state to restore if the log loses its newest records. */
+/**
+ * Notes where the log ends. If records before that point go missing, the marker reveals the loss
+ * and supplies a backup of the metadata.
+ */
 export interface EndMarker {
   readonly position: number;
+  /** Upper bounds on the slots and ballots of the log's votes. */
   readonly votes: VoteBounds;
   /** The promise and the other metadata records, encoded as in the log and then as base64. */
   readonly records: string;

@@ -1,6 +1,6 @@
 /**
  * Stores a replica's promises and votes on non-volatile memory. An append is made durable by CPU
- * instructions (cache line flushes and two fences), without a write or sync system call.
+ * instructions (cache line flushes and fences), without a write or sync system call.
  *
  * ```ts
  * import { startReplica } from '@rsl/core';

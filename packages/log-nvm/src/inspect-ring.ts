@@ -9,7 +9,7 @@ import type { InspectedRecord, InspectLogOptions, LogReport } from '@rsl/storage
 import { type LostSlots, StoreSummary } from '@rsl/storage/inspect';
 import { type MetadataArea, readMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';
-import { ballotOf, isSlotRecord, type RecordHeader, readRecord, valueAt } from './record.ts';
+import { ballotOf, isSlotRecord, type RecordHeader, readRecord, storedValueOf } from './record.ts';
 import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
 import { fileIdOfPath } from './temp-file.ts';
 
@@ -29,7 +29,7 @@ class RingInspector {
   readonly #path: string;
   readonly #log: NativeLog;
   readonly #options: InspectLogOptions;
-  readonly #area: MetadataArea;
+  readonly #metadata: MetadataArea;
   readonly #summary: StoreSummary;
   readonly #damage = new DamageList();
   #batch: InspectedRecord[] = [];
@@ -41,10 +41,10 @@ class RingInspector {
     this.#path = path;
     this.#log = log;
     this.#options = options;
-    this.#area = readMetadataArea(log, path);
-    const { identity } = this.#area;
+    this.#metadata = readMetadataArea(log, path);
+    const { identity } = this.#metadata;
     const { firstSlot, tail: position } = log.readState();
-    // The result `files` means that the inode or birth time has changed, so this file is a copy.
+    // The status `files` means that this is a copy of the file in which the log was created.
     const copied = compareFileIds(identity.origin, fileIdOfPath(path)) === 'files';
     this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
     this.#summary.lostTail = identity.lostTail;
@@ -53,11 +53,11 @@ class RingInspector {
   async run(): Promise<LogReport> {
     const { head, tail } = this.#log.readState();
     const onRecord = this.#onRecord.bind(this);
-    for (const record of this.#area.records) this.#addMetadata(record, head);
+    for (const record of this.#metadata.records) this.#addMetadata(record, head);
     await this.#flush(head);
-    for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#area.identity.gaps)) {
+    for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#metadata.identity.gaps)) {
       if (gap !== undefined) {
-        // The records in this range were lost. Visit the metadata that was restored in their place.
+        // The records in this range were lost. Visit the saved copy of the metadata instead.
         forEachRestoredRecord(gap, onRecord);
         await this.#flush(from);
         continue;
@@ -83,7 +83,7 @@ class RingInspector {
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
     // Skip promises from before the store ID last changed, which made the replica a new acceptor.
-    const { lifeFrom: idChangePosition } = this.#area.identity;
+    const { lifeFrom: idChangePosition } = this.#metadata.identity;
     if (record.kind !== 'promise' || position >= idChangePosition)
       this.#addMetadata(record, position);
   }
@@ -96,7 +96,8 @@ class RingInspector {
 
   #addValue(memory: ByteView, header: RecordHeader, position: number): void {
     const { checksum, isValueCorrupt, length: bytes, slot } = header;
-    const { formerThrough: decidedAtIdChange, lifeFrom: idChangePosition } = this.#area.identity;
+    const { formerThrough: decidedAtIdChange, lifeFrom: idChangePosition } =
+      this.#metadata.identity;
     const ballot = ballotOf(memory, header);
     // A vote cast before the store ID changed implies no promise. It remains valid only if its slot
     // was decided by then.
@@ -106,12 +107,12 @@ class RingInspector {
     if (isValueCorrupt)
       this.#damage.add(this.#path, position, `the value of slot ${slot} fails its checksum`);
     const kind = ballot === undefined ? 'decided' : 'vote';
-    const value = isValueCorrupt ? undefined : valueAt(memory, header);
+    const value = isValueCorrupt ? undefined : storedValueOf(memory, header);
     this.#add({ kind, slot, ballot, bytes, checksum, value }, position);
   }
 
   #add(record: InspectedRecord['record'], offset: number): void {
-    this.#batch.push({ record, offset, group: this.#area.identity.group, copied: false });
+    this.#batch.push({ record, offset, group: this.#metadata.identity.group, copied: false });
   }
 
   /**
@@ -127,7 +128,7 @@ class RingInspector {
   }
 
   #toReport(tail: number): LogReport {
-    const { group, replica, store, successor } = this.#area.identity;
+    const { group, replica, store, successor } = this.#metadata.identity;
     const [file, offset] = [this.#path, this.#unreadableFrom];
     const problem = `the log has lost its tail: it was durable through position ${tail}`;
     const tailDamage = offset === undefined ? [] : [{ file, offset, problem, isAtTail: true }];

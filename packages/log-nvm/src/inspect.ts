@@ -17,11 +17,11 @@ export interface LockedNvmLog {
   /** Opens the decided slots for `replay`. They can be read until the lock is released. */
   openDecidedLog(options?: DecidedLogOptions): Promise<DecidedLog>;
   /**
-   * Opens the log for disaster recovery, treating its last votes as decided. This is safe only if
-   * the group has permanently lost its majority.
+   * Opens the log for disaster recovery. Votes that directly follow the decided slots are treated
+   * as decided too. This is safe only if the group has permanently lost its majority.
    */
   openSurvivorLog(options?: SurvivorLogOptions): Promise<SurvivorLog>;
-  /** Throws RSL_WRONG_STORE if the log belongs to another group or replica, or was abandoned. */
+  /** Throws RSL_WRONG_STORE if the log has a different owner, or `abandon` was called on it. */
   checkLogOwner(owner: { readonly group: string; readonly self: ReplicaId }): void;
   /** Permanently marks the log as replaced by a new group, so that no replica can open it. */
   abandon(successor: Successor): void;

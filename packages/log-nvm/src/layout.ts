@@ -7,16 +7,16 @@ export const layout = {
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // The file has two headers, and the 8-byte *commit word* says which one is current. The
-  // superblock and the commit word each have two copies, A and B. Every header and copy has its own
-  // page, so that a media error affects only one of them.
+  // The *superblock* holds the log's ID and sizes. A *header* holds its head and tail. Commits
+  // alternate between headers 0 and 1, and the *commit word* says which is current. A and B are
+  // redundant copies. Each item below has its own page, so a media error affects only one.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
   header1At: 0x3000,
   commitWordBAt: 0x4000,
   superblockBAt: 0x5000,
-  /** The start of the two metadata areas, whose contents are retained when the log is truncated. */
+  /** The start of the metadata, which is retained when the log is truncated. */
   retainedAt: 0x6000,
 
   /** The size of a CPU cache line. Every record in the ring buffer is aligned to it. */

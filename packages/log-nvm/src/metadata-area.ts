@@ -15,7 +15,7 @@ import {
   readRecord,
   recordBytesOf,
   readRecordHeader,
-  valueAt,
+  storedValueOf,
   writePackedRecords,
   writeKindAndValue,
 } from './record.ts';
@@ -31,8 +31,8 @@ export function encodeMetadataArea(
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
   writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
-  // If the contents are too large, omit `identity.end`, the record of where the log ends. This is
-  // safe: a log that then loses its last records fails to open instead of being repaired.
+  // If the area is too large, omit `identity.end`. That field helps to repair a log that
+  // has lost its last records. Without the field, such a log refuses to open, which is safe.
   if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
     return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;
@@ -71,7 +71,7 @@ function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
   if (bytes.length === 0) return undefined;
   const identityHeader = readRecordHeader(memory, 0);
   if (identityHeader.kind !== identityKind) return undefined;
-  const identity = decodeIdentity(valueAt(memory, identityHeader));
+  const identity = decodeIdentity(storedValueOf(memory, identityHeader));
   const records: LogRecord[] = [];
   for (let offset = recordBytesOf(identityHeader.length); offset < bytes.length; ) {
     const header = readRecordHeader(memory, offset);

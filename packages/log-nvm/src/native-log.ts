@@ -15,7 +15,7 @@ export interface NativeLog {
   open(): NativeStatus;
   /** Returns the log's bounds as of the last commit. */
   readState(): CommittedState;
-  /** Returns the metadata area, which is retained across truncations, or undefined if corrupt. */
+  /** Returns the metadata area, or undefined if it is corrupt. */
   readRetainedArea(): Uint8Array | undefined;
   /**
    * Atomically appends `records` and sets `head`, `firstSlot` and, if given, `metadata`. With

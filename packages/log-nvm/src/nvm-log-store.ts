@@ -19,6 +19,8 @@ import { ballotOf, isSlotRecord, packRecords, readRecord } from './record.ts';
 import type { RingState } from './ring-state.ts';
 import { scanRing } from './scan.ts';
 
+const unknownPosition = 0;
+
 export class NvmLogStore implements LogStore {
   readonly #path: string;
   readonly #context: OpenContext;
@@ -55,7 +57,8 @@ export class NvmLogStore implements LogStore {
   ): Promise<NvmLogStore> {
     const opened = await openLog(path, options, context, openNative);
     const log = new NvmLogStore(path, options, context, opened);
-    if (opened.native.flushInstruction === '') {
+    const usesMsync = opened.native.flushInstruction === '';
+    if (usesMsync) {
       context.logger.warn({ path, mode: log.#mode }, 'no persistent memory; using slower msync');
     }
     return log;
@@ -77,7 +80,7 @@ export class NvmLogStore implements LogStore {
       const ballot = ballotOf(memory, header);
       const hasSlot = isSlotRecord(header);
       if (hasSlot && header.slot < state.firstSlot) return;
-      if (hasSlot && !state.isValueValid(position, header.slot, ballot)) return;
+      if (hasSlot && !state.isValueInEffect(position, header.slot, ballot)) return;
       if (header.isValueCorrupt) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(header.slot, ballot, position);
@@ -104,7 +107,7 @@ export class NvmLogStore implements LogStore {
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
       // If the slot's latest value is corrupt, fail rather than return an older vote.
-      if (lostValues.isDamaged(slot)) throw this.#corruptValueError(slot, 0);
+      if (lostValues.isDamaged(slot)) throw this.#corruptValueError(slot, unknownPosition);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;
       bytes += entry.length;
@@ -149,7 +152,7 @@ export class NvmLogStore implements LogStore {
   info(): LogInfo {
     const { identity, firstSlot, lastSlot, tail, lostValues, ringBytes } = this.#state;
     // Exclude truncated records, even if the ring's head has not yet advanced past them.
-    const bytesUsed = tail - this.#state.findFurthestHead().from;
+    const bytesUsed = tail - this.#state.findHeadAfterTruncation().from;
     return {
       store: identity.store,
       created: this.#created,

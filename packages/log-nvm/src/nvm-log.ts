@@ -3,7 +3,7 @@ import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
-import { workerModuleOf } from '@rsl/core/internal';
+import { resolveWorkerModule } from '@rsl/core/internal';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -30,7 +30,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     open: (context) => NvmLogStore.open(path, resolved, context),
     location: resolve(path),
     remote: {
-      module: workerModuleOf('./remote.js', import.meta.url).href,
+      module: resolveWorkerModule('./remote.js', import.meta.url).href,
       name: 'remoteNvmLog',
       options: { path, options: { ...options } } satisfies NvmLogArguments,
     },

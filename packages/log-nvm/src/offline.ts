@@ -36,8 +36,8 @@ export interface VerifyNvmLogOptions {
 const optionNames: OptionNames<VerifyNvmLogOptions> = { visit: true };
 
 /**
- * Reads the whole log and reports any damage. No records are changed. However, the file has two
- * copies of each control structure, and opening the file repairs a copy that is out of date.
+ * Reads the whole log and reports any damage. No records are changed, but opening the file may
+ * repair its internal bookkeeping.
  *
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
  * headers or metadata area are corrupt.
@@ -82,14 +82,15 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
     const grownLog = await createViaTempFile(path, bytes, openFile, (newLog, temp) => {
-      initializeLog(newLog, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
+      const logId = randomBytes(8).readBigUInt64LE();
+      initializeLog(newLog, temp, bytes, logId, state.head);
       for (const { from, to, gap } of splitAtGaps(state, area.identity.gaps)) {
         const chunks = gap === undefined ? readChunks(log, from, to) : paddingChunks(from, to);
         copyRecords(path, chunks, newLog, state);
       }
-      // `origin` identifies the file in which the log was created. If the log is now in another
-      // file (the result 'files'), it is a copy. A copy keeps its old `origin` so that it stays
-      // detectable, because another replica may be voting with the original.
+      // `origin` identifies the file in which the log was created. A log that was copied from that
+      // file must still look like a copy after growing, because another replica may be voting with
+      // the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
@@ -99,7 +100,7 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
   });
 }
 
-const openFile = (path: string): NativeLog => openNativeLog(path, false);
+const openFile = (path: string): NativeLog => openNativeLog(path, /* assumePersistent */ false);
 
 /** Yields padding records for a lost range, so that later records keep their positions. */
 function* paddingChunks(from: number, to: number): Generator<RingChunk> {
@@ -126,8 +127,10 @@ function copyRecords(
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
-    // Commit with a `firstSlot` of 1 and no metadata. `growNvmLog` sets both after the copy.
-    const status = target.commit(memory.bytes, bytes, head, 1, undefined, 0);
+    // `growNvmLog` sets the real first slot and the metadata after the copy.
+    const firstSlot = 1;
+    const noMetadata = undefined;
+    const status = target.commit(memory.bytes, bytes, head, firstSlot, noMetadata, 0);
     if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
   }
 }

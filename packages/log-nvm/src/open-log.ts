@@ -80,12 +80,13 @@ async function recoverState(
     );
   }
   const state = await readOrRepairRing(path, native, context);
-  const origin = fileIdOfPath(path);
-  const copied = compareFileIds(state.identity.origin, origin);
+  const fileId = fileIdOfPath(path);
+  const copied = compareFileIds(state.identity.origin, fileId);
   if (copied === 'no' && moved) warnNotMoved(context.logger, path);
-  if (copied === 'no' || !moved) return { state, copied };
+  const wasOnlyMoved = copied !== 'no' && moved;
+  if (!wasOnlyMoved) return { state, copied };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
-  state.identity = { ...state.identity, origin };
+  state.identity = { ...state.identity, origin: fileId };
   const { records } = readMetadataArea(native, path); // A repair may have replaced them.
   writeMetadataArea(native, path, { records, identity: state.identity }, state);
   return { state, copied: 'no' };
@@ -115,9 +116,9 @@ async function readOrRepairRing(
 
 /**
  * Repairs a ring that is unreadable from position `from` to its tail, and returns whether it did.
- * The repair durably replaces the unreadable range with the records in the *end marker*, a separate
- * copy of the promise and other metadata. It is possible only if nothing was appended after the
- * marker was written.
+ * The range is recorded as a gap, which later scans skip. The promise and the other metadata are
+ * restored from the *end marker*, which is written when the log is idle or closes. The repair is
+ * possible only if nothing was appended after that.
  */
 function repairLostTail(
   path: string,
@@ -127,16 +128,16 @@ function repairLostTail(
   { logger }: OpenContext,
 ): boolean {
   const committed = native.readState();
-  const { end, gaps = [] } = area.identity;
-  if (end?.position !== committed.tail) return false;
-  const gap = { from, to: end.position, records: end.records };
+  const { end: endMarker, gaps = [] } = area.identity;
+  if (endMarker?.position !== committed.tail) return false;
+  const gap = { from, to: endMarker.position, records: endMarker.records };
   // A later valid record shows that this is corruption within the log, and not a lost tail.
-  for (const { memory } of readChunks(native, gap.from + layout.lineBytes, gap.to))
-    if (memory !== undefined) return false;
+  for (const { memory: validRecords } of readChunks(native, gap.from + layout.lineBytes, gap.to))
+    if (validRecords !== undefined) return false;
   const fields = { path, position: gap.from, durablePosition: gap.to };
   logger.warn(fields, 'the log has lost its tail; check the device');
   const earlierGaps = gaps.filter(({ to }) => to <= gap.from);
-  const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: end.votes };
+  const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: endMarker.votes };
   writeMetadataArea(native, path, { ...area, identity }, committed);
   return true;
 }

@@ -169,7 +169,7 @@ const readBallot = (view: DataView, at: number): Ballot => ({
 export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = header;
-  const bytes = valueAt(memory, header);
+  const bytes = storedValueOf(memory, header);
   const kind = kinds[header.kind - 1];
   switch (kind) {
     case 'promise':
@@ -209,5 +209,5 @@ export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | 
   }
 }
 
-export const valueAt = ({ bytes }: ByteView, { at, length }: RecordHeader): Uint8Array =>
+export const storedValueOf = ({ bytes }: ByteView, { at, length }: RecordHeader): Uint8Array =>
   bytes.subarray(at + lineBytes, at + lineBytes + length);

@@ -2,8 +2,7 @@
  * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit.
  *
  * The log has a random *store ID*, which identifies the replica as an acceptor. Changing the ID
- * discards the promise and the undecided votes. Records at or after the byte position
- * `identity.lifeFrom` were written under the current ID.
+ * discards the promise and the undecided votes.
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
@@ -73,9 +72,14 @@ export class RingState {
    * cast under an earlier store ID applies only if its slot was already known to be decided when
    * the ID changed.
    */
-  isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
-    const { lifeFrom: idChangePosition, formerThrough: decidedAtIdChange } = this.identity;
-    return ballot === undefined || position >= idChangePosition || slot <= decidedAtIdChange;
+  isValueInEffect(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
+    const { formerThrough: decidedAtIdChange } = this.identity;
+    return ballot === undefined || this.#hasCurrentStoreId(position) || slot <= decidedAtIdChange;
+  }
+
+  /** True if the record at `position` was written under the current store ID. */
+  #hasCurrentStoreId(position: number): boolean {
+    return position >= this.identity.lifeFrom;
   }
 
   /** Updates the state with one record from the ring. Returns false if the record is malformed. */
@@ -88,7 +92,7 @@ export class RingState {
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return false;
     // A promise made under an earlier store ID is not binding.
-    if (record.kind !== 'promise' || position >= this.identity.lifeFrom)
+    if (record.kind !== 'promise' || this.#hasCurrentStoreId(position))
       this.#metadata.apply(record);
     return true;
   }
@@ -96,11 +100,11 @@ export class RingState {
   #applyValue(span: Span, memory: ByteView, header: RecordHeader, position: number): void {
     const { slot, length, checksum, isValueCorrupt } = header;
     const ballot = ballotOf(memory, header);
-    if (!this.isValueValid(position, slot, ballot)) return;
+    if (!this.isValueInEffect(position, slot, ballot)) return;
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-      if (position >= this.identity.lifeFrom) this.#metadata.raisePromise(ballot);
+      if (this.#hasCurrentStoreId(position)) this.#metadata.raisePromise(ballot);
       this.#votes.addVote(slot, ballot);
     }
     span.maxSlot = Math.max(span.maxSlot, slot);
@@ -119,8 +123,8 @@ export class RingState {
   }
 
   /**
-   * Records that the value at `position` is corrupt. If the slot also has an intact record, reports
-   * that record to `lostValues`, which decides whether it makes up for the loss.
+   * Records that the value at `position` is corrupt. Also tells `lostValues` if the slot has an
+   * intact record elsewhere, which may be able to replace the corrupt one.
    */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
@@ -149,7 +153,7 @@ export class RingState {
   }
 
   /** Returns how far the head can advance without discarding `firstSlot` or any later slot. */
-  findFurthestHead(): RingHead {
+  findHeadAfterTruncation(): RingHead {
     const firstNeededSpan = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
     return firstNeededSpan ?? { from: this.tail, metadata: this.#metadata.records() };
   }
@@ -172,8 +176,9 @@ export class RingState {
   }
 
   /**
-   * True if the end marker is up to date, or if nothing was ever appended. The end marker is a copy
-   * of the metadata, used to repair the log if it loses its last records.
+   * True if nothing was appended since the last end marker. An end marker records the position of
+   * the tail and the metadata at that point, so that a log that loses its last records can be
+   * repaired.
    */
   get isEndMarked(): boolean {
     return this.tail === (this.identity.end?.position ?? 0);
@@ -181,8 +186,8 @@ export class RingState {
 
   /** Returns the identity record with an end marker for the current tail. */
   identityWithEndMarker(): NvmIdentity {
-    // Omit `decided-through`. If the log lost a slot's decided value but kept an older vote for
-    // that slot, restoring `decided-through` could make the older vote look decided.
+    // Omit `decided-through`. Suppose that slot 7 has a vote for A, followed by the decided value
+    // B. If the log lost B, restoring "decided through slot 7" would make A look decided.
     const packed = packRecords(
       this.#metadata.records().filter(({ kind }) => kind !== 'decided-through'),
     );
@@ -190,6 +195,7 @@ export class RingState {
     writePackedRecords(byteViewOf(bytes), 0, packed);
     const records = Buffer.from(bytes).toString('base64');
     const end = { position: this.tail, votes: this.#votes.bounds, records };
+    // Forget the gaps (ranges of lost records) that the head has passed.
     return { ...this.identity, end, gaps: this.identity.gaps?.filter(({ to }) => to > this.head) };
   }
 
@@ -198,14 +204,14 @@ export class RingState {
    * `identity` is durable.
    */
   applyIdentity(identity: NvmIdentity): void {
-    const { formerThrough } = identity;
+    const { formerThrough: decidedAtIdChange } = identity;
     this.identity = identity;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, formerThrough);
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedAtIdChange);
     this.#votes.clear();
     this.#metadata.clearPromise();
     for (const span of this.#spans) span.metadata = withoutPromise(span.metadata);
-    this.#index.dropVotesAbove(formerThrough, () => {});
-    this.lostValues.dropVotesAbove(formerThrough);
+    this.#index.dropVotesAbove(decidedAtIdChange, () => {});
+    this.lostValues.dropVotesAbove(decidedAtIdChange);
   }
 }
 

@@ -27,10 +27,10 @@ export function* readChunks(log: NativeLog, from: number, to: number): Generator
       memory = byteViewOf(new Uint8Array(-bytes));
       continue;
     }
-    const chunk =
-      bytes > 0
-        ? { memory, bytes, position }
-        : { memory: undefined, bytes: layout.lineBytes, position };
+    const isIntact = bytes > 0;
+    const chunk = isIntact
+      ? { memory, bytes, position }
+      : { memory: undefined, bytes: layout.lineBytes, position };
     yield chunk;
     position += chunk.bytes;
   }
@@ -81,8 +81,8 @@ export function scanRing(
 /**
  * Visits the metadata records, such as the promise, that replace a gap's lost records.
  *
- * They are reported at the end of the gap. Recovery discards any promise that precedes a change of
- * the log's ID, and such a change may lie within the gap.
+ * `visit` receives the gap's last position. With an earlier position, the promise could appear to
+ * predate a `changeStoreId` call, and recovery would discard it.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,

@@ -20,8 +20,9 @@ export async function createViaTempFile(
 ): Promise<NativeLog> {
   const temp = `${file}.${randomUUID()}.new`;
   try {
-    // The file holds the headers (up to `retainedAt`), two metadata areas and the ring of records.
-    await writeZeros(temp, layout.retainedAt + 2 * metadataBytesMax + ringBytes);
+    // The file holds the headers, two metadata areas and the ring of records.
+    const headersBytes = layout.retainedAt;
+    await writeZeros(temp, headersBytes + 2 * metadataBytesMax + ringBytes);
     const log = openNative(temp);
     try {
       finish(log, temp);

@@ -85,8 +85,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * to every node at every start. The first start creates a group of these members, once all are
    * up. After that, the list only tells a node where to listen and where to find the group.
    *
-   * If addresses change, restart the nodes with a corrected list. They need no quorum to find each
-   * other. Each node then stores its own new address in the group's configuration.
+   * If some or all addresses change, restart the nodes with a corrected list. Each node then stores
+   * its new address in the group's configuration.
    */
   readonly members: MemberAddresses;
   /**
@@ -99,9 +99,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
   readonly listen?: string;
   /**
-   * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`.
-   * This option is rejected if `transport` or `clients` is a custom factory. In that case, set TLS
-   * on whichever of the two is not custom: `transport: { tls }` or `clients: { tls }`.
+   * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. Not
+   * allowed if `transport` or `clients` is a custom factory. With a custom transport, use
+   * `clients: { tls }` instead. With a custom client listener, use `transport: { tls }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */
@@ -120,8 +120,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly renewsLostStores?: boolean;
   /**
-   * Enables the development checks of a machine from `defineMachine`, which are slow. Defaults to
-   * true in the development build (`node -C development`), and to false otherwise.
+   * Looks for mistakes in a machine from `defineMachine`, such as a command that reads the clock.
+   * The checks are slow. Defaults to true under `node -C development`, and to false otherwise.
    */
   readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
@@ -133,9 +133,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** Options for serving clients over TCP, a custom listener, or `false` to serve no clients. */
   readonly clients?: Omit<TcpListenerOptions, 'allowPlaintext'> | Factory<ClientListener> | false;
   /**
-   * The contents of a users file, or the result of `createUsers`. Clients then need either a
-   * password or a certificate that specifies a role. If neither `users` nor `tls` is set, every
-   * client is an admin.
+   * The contents of a users file, or the result of `createUsers`. With this option, a client must
+   * send a password, or present a certificate that contains its role. If neither `users` nor `tls`
+   * is set, every client is an admin.
    */
   readonly users?: string | Uint8Array | Users;
   /** Options for snapshots, or the result of `snapshots()`. */

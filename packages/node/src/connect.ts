@@ -17,7 +17,7 @@ import {
   machineCalls,
   machineCodec,
 } from '@rsl/core/client';
-import { checkSameCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
+import { checkNoDuplicateCore, checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   type AddressResolver,
   type TcpClientOptions,
@@ -26,7 +26,7 @@ import {
   tcpConnector,
 } from '@rsl/transport-tcp';
 import { describe, isRecord, parseHostPort } from './addresses.ts';
-import { controlTls } from './network.ts';
+import { combineTlsControls } from './network.ts';
 import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
 
 /** Options for `connect`. Only `addresses` is required. */
@@ -42,8 +42,9 @@ export interface ConnectOptions<M extends Machine = Machine>
    */
   readonly machine?: M;
   /**
-   * TLS options, as in `{ key, cert, ca }`. With TLS, the client connects only to members of
-   * `group`. A client that authenticates with a password needs only `{ ca }`.
+   * TLS options, as in `{ key, cert, ca }`. The client accepts only a node whose certificate
+   * belongs to a member of `group`. A client that authenticates with a password needs only
+   * `{ ca }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a node's address to the address to connect to. By default, the address is used as is. */
@@ -61,7 +62,7 @@ export interface RslClient<M extends Machine = Machine> extends TlsControl {
   readonly commands: Commands<M>;
   /** One function for each query. It runs on the connected node, and is linearizable by default. */
   readonly queries: Queries<M>;
-  /** The underlying client, for everything else, such as `watch` and `seenThrough`. */
+  /** The underlying client, which has the less common operations. */
   readonly client: Client<Invocation, unknown>;
   /** Fetches the status of the connected node. */
   status(options?: CallOptions): Promise<ReplicaStatus>;
@@ -97,7 +98,7 @@ const optionNames: OptionNames<ConnectOptions> = {
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);
-  checkSameCore({ ...options }); // Refuses objects from another installed copy of `@rsl/core`.
+  checkNoDuplicateCore({ ...options });
   const { classes, group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
@@ -107,7 +108,7 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
   const { connector, tlsControls } = resolveConnector({ ...rest, resolve, tls }, transport);
   const client = connectClient({ ...rest, group, codec, connector });
   return {
-    ...controlTls(tlsControls),
+    ...combineTlsControls(tlsControls),
     ...machineCalls<M>(client),
     client,
     status: (callOptions) => client.status(callOptions),
@@ -130,6 +131,7 @@ function resolveConnector(
   if (isCustomConnector) return { connector: transport as ClientConnector, tlsControls: [] };
   if (!isRecord(transport))
     throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
+  // Parse the addresses only to validate them.
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
   const options = { ...(transport as TcpClientOptions), ...(logger && { logger }), resolve, tls };
   const connector = withOptionPrefix('transport', () => tcpConnector(options));

@@ -41,6 +41,7 @@ const safeMessageCodes = new Set([
   'RSL_STORE_ROLLBACK',
 ]);
 
+const defaultKeep = 5;
 const causesMax = 4;
 const stackFramesMax = 50;
 const processSections = [
@@ -73,7 +74,7 @@ export class FailureReporter {
 
   /** Validates the `reports` option, without any I/O. Throws RSL_INVALID_OPTION. */
   constructor({ dataDir, id, reports = {} }: NodeOptions, group: string, logger: Logger) {
-    const { directory = dataDir && join(dataDir, 'reports'), keep = 5 } =
+    const { directory = dataDir && join(dataDir, 'reports'), keep = defaultKeep } =
       checkReportOptions(reports);
     this.#directory = reports === false || directory === undefined ? undefined : resolve(directory);
     this.#keep = keep;
@@ -101,7 +102,7 @@ export class FailureReporter {
       const report = {
         time,
         ...this.#source,
-        error: describeError(error, true, causesMax),
+        error: describeError(error),
         ...(replica && describeReplica(replica)),
         process: describeProcess(),
       };
@@ -130,7 +131,7 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
       `expected an object or false, got ${describe(reports)}`,
     );
   checkOptionNames(reports, { directory: true, keep: true }, 'reports.');
-  const { directory, keep = 1 } = reports; // The 1 only lets an omitted `keep` pass the check.
+  const { directory, keep = defaultKeep } = reports;
   if (directory !== undefined && (typeof directory !== 'string' || directory === ''))
     throw new InvalidOptionError(
       'reports.directory',
@@ -144,7 +145,7 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
  * Describes an error and its causes, omitting messages that may contain application data. If an
  * error's message is omitted, the messages of all its causes are omitted too.
  */
-function describeError(error: unknown, mayIncludeMessage: boolean, causesLeft: number): object {
+function describeError(error: unknown, mayIncludeMessage = true, causesLeft = causesMax): object {
   if (!(error instanceof Error)) return { type: typeof error };
   const { cause, message, name } = error;
   const isRslError = error instanceof RslError;

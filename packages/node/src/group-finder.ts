@@ -40,9 +40,8 @@ export class GroupFinder {
 
   start(): void {
     const { bootstrap, members } = this.#options;
-    // By default, only the first member creates the group, because each node agrees to only one
-    // initial member list in its lifetime. Competing lists, such as one from a fourth node that
-    // starts early, could prevent the group from ever forming.
+    // By default, only the first member creates the group. Each node agrees to only one initial
+    // member list in its lifetime, so competing lists could prevent the group from ever forming.
     if (bootstrap ?? members[0]?.id === this.#replica.id)
       this.#runInBackground(this.#createGroup());
     this.#runInBackground(this.#reportWhileWaiting());
@@ -80,8 +79,8 @@ export class GroupFinder {
         return;
       } catch (error) {
         if (!(error instanceof RslError)) throw error;
-        // A refusal is normal if the group already exists. This node learns of the group once the
-        // members accept it as a peer.
+        // Retry even after a refusal, which is normal if the group already exists. The loop ends
+        // once this node learns of that group.
         this.#refusal = error.code === 'RSL_BOOTSTRAP_INCOMPLETE' ? undefined : error;
       }
       await this.#sleep(retryDelayMs);

@@ -4,6 +4,9 @@ import type { NodeOptions } from './api.ts';
 import type { Network } from './network.ts';
 import { hasMethod } from './options.ts';
 
+const isCustom = (listenerOrTransport: unknown): boolean => hasMethod(listenerOrTransport, 'open');
+const isPlainStateMachine = (machine: unknown): boolean => hasMethod(machine, 'execute');
+
 export function warnOfIgnoredOptions(
   options: NodeOptions,
   network: Pick<Network, 'clients'>,
@@ -17,15 +20,9 @@ export function warnOfIgnoredOptions(
     if (Object.keys(options.clients ?? {}).length > 0)
       warn('clients', `${reason}, because it has no client address`);
   }
-  // A machine with `execute` is a plain state machine, not a definition from `defineMachine`.
-  if (options.checks !== undefined && hasMethod(options.machine, 'execute'))
+  if (options.checks !== undefined && isPlainStateMachine(options.machine))
     warn('checks', 'it applies only to a definition from defineMachine');
-  // An option with an `open` method is a custom listener or transport.
-  const hasDefaultListener = network.clients !== undefined && !hasMethod(options.clients, 'open');
-  if (
-    options.allowPlaintext === true &&
-    hasMethod(options.transport, 'open') &&
-    !hasDefaultListener
-  )
+  const hasDefaultListener = network.clients !== undefined && !isCustom(options.clients);
+  if (options.allowPlaintext === true && isCustom(options.transport) && !hasDefaultListener)
     warn('allowPlaintext', 'it does not apply to a custom `transport` or `clients`');
 }

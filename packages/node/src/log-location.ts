@@ -8,7 +8,7 @@ import { type Factory, type OpenContext, StorageError } from '@rsl/core';
 import { createOpenContext } from '@rsl/core/internal';
 import type { LogStore } from '@rsl/core/protocol';
 
-const defaultLocation = 'log';
+const defaultLocation = 'log'; // Relative to `dataDir`.
 const unknownLocation = 'a custom store';
 
 const locationFileOf = (dataDir: string): string => resolve(dataDir, 'log-location');
@@ -66,7 +66,7 @@ async function isEmpty(factory: Factory<LogStore>, context: OpenContext): Promis
   }
 }
 
-/** Records the location of `log`. Writes nothing if the node has only ever used the default log. */
+/** Records the location of `log`, unless `readLocation` already returns that location. */
 export function recordLogLocation(dataDir: string, log: Factory<LogStore>): void {
   const location = locationOf(dataDir, log);
   const file = locationFileOf(dataDir);

@@ -47,8 +47,8 @@ export interface MembersChangeResult {
   readonly configuration: number;
   /**
    * The members that have not caught up, usually because they are down. Keep any removed nodes
-   * running until these members have caught up. A change that removes a member first waits, up to
-   * its timeout, for this list to become empty.
+   * running until these members have caught up. If the change removes a member, the call waits
+   * until this list is empty or the timeout expires.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -127,9 +127,9 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
     const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
     const deadlineMs = performance.now() + timeoutMs;
     const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - performance.now()));
-    for (let barrierMs = timeoutMs; ; barrierMs = remainingMs()) {
+    for (let barrierTimeoutMs = timeoutMs; ; barrierTimeoutMs = remainingMs()) {
       // The barrier waits for the group to exist, and for this node to learn of earlier changes.
-      await replica.barrier('linearizable', { timeoutMs: barrierMs });
+      await replica.barrier('linearizable', { timeoutMs: barrierTimeoutMs });
       try {
         return await applyEdit(replica, layer, edit, { ...rest, timeoutMs: remainingMs() });
       } catch (error) {
@@ -155,16 +155,14 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
   };
 }
 
-/**
- * True if another change probably caused `error`, so that a retry may succeed. The other change may
- * be one that has just timed out, which the leader drops shortly afterwards.
- *
- * `from-member` means that this node is not a member. It is included because a non-member whose
- * `barrier` call succeeds is usually being added or renewed by another change.
- */
+/** True if another change probably caused `error`, so that a retry may succeed. */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&
-  ['one-at-a-time', 'follows-the-newest', 'from-member'].includes(error.rule);
+  [
+    'one-at-a-time', // Another change is in progress.
+    'follows-the-newest', // Another change took effect first.
+    'from-member', // This node is not a member, but another change may be adding it.
+  ].includes(error.rule);
 
 function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   checkOptionNames(change, changeNames);
@@ -197,8 +195,9 @@ async function applyEdit(
   edit: MembersEdit,
   options: ChangeCallOptions,
 ): Promise<MembersChangeResult> {
-  const { add: additions = [], ...others } = edit;
-  const isOnlyAdding = additions.length > 0 && Object.values(others).flat().length === 0;
+  const { add: additions = [], move = [] } = edit;
+  const changeCount = Object.values(edit).flat().length;
+  const isOnlyAdding = additions.length > 0 && additions.length === changeCount;
   const findNotYetAdded = (): typeof additions => {
     const kept = replica.status().members.filter(({ id }) => !edit.remove?.includes(id));
     return additions.filter(({ addresses, id, role }) => {
@@ -206,8 +205,7 @@ async function applyEdit(
       return !member || member.role !== role || !haveSameAddresses(member.addresses, addresses);
     });
   };
-  const { move = [] } = edit;
-  const isOnlyMoving = move.length > 0 && Object.values(edit).flat().length === move.length;
+  const isOnlyMoving = move.length > 0 && move.length === changeCount;
   const isMoved = ({ addresses, id }: PeerAddress): boolean =>
     replica.status().members.some((m) => m.id === id && haveSameAddresses(m.addresses, addresses));
   const isDone = (): boolean =>

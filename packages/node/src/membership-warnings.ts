@@ -21,8 +21,7 @@ export function logMembershipProblems(
     const member = members.find(({ id }) => id === self);
     if (member === undefined) {
       if (wasMember) return; // The node was removed, and will stop.
-      // This is not a warning, because a membership change may be adding this node. If the group
-      // refuses the node instead, the replica raises an alarm.
+      // Log at `info` level, because this is normal while the node is being added.
       return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;
@@ -38,7 +37,7 @@ export function logMembershipProblems(
       logger.warn(
         { event: 'non-voter', store, memberStore: member.store },
         'the data of this member was lost or copied, so it does not vote until it is renewed; if ' +
-          `the leader does not do that, renew member ${self} with node.members.renew() or ` +
+          `that does not happen automatically, renew member ${self} with node.members.renew() or ` +
           '`rsl-server members renew`',
       );
     }
@@ -81,7 +80,7 @@ export async function warnOfMemberListMismatch(
   logger.warn(
     { event: 'ignored-option', option: 'members' },
     `the list of members has the IDs ${idsOf(listed)}, but the stored members are ` +
-      `${idsOf(replica.status().members)}; the list cannot change them, so correct it, or ` +
-      'use node.members or `rsl-server members`',
+      `${idsOf(replica.status().members)}; correct the list, or change the membership ` +
+      'with node.members or `rsl-server members`',
   );
 }

@@ -80,6 +80,7 @@ export function resolveNetwork(options: NodeOptions, ownMember: PeerAddress | un
  * custom factory.
  */
 function resolveTls(options: NodeOptions): TlsOptions | undefined {
+  // The network has two sides: `transport` serves peers, and `clients` serves clients.
   const sides = ['transport', 'clients'] as const;
   const customSide = sides.find((side) => hasMethod(options[side], 'open'));
   const builtInSide = customSide === 'transport' ? 'clients' : 'transport';
@@ -105,10 +106,10 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
 }
 
 /** Combines `controls` into one `TlsControl`. The list is empty if TLS is not in use. */
-export function controlTls(controls: readonly TlsControl[]): TlsControl {
+export function combineTlsControls(controls: readonly TlsControl[]): TlsControl {
   return {
     async reloadTls(changes) {
-      const problem = 'was not set at the start, so it cannot be reloaded; restart with it';
+      const problem = 'was not set at startup, so it cannot be reloaded; restart to enable TLS';
       if (controls.length === 0) throw new InvalidOptionError('tls', problem);
       // All have the same TLS options, so either all of them accept the changes or none does.
       await Promise.all(controls.map((control) => control.reloadTls(changes)));
@@ -131,9 +132,10 @@ function resolveTcpOptions(
     if (Object.hasOwn(given, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to startNode`);
   }
-  const delayMsMax = Math.max(reconnectDelayMsMax, Number(given.reconnectDelayMsMin) || 0);
+  // The default maximum must not be below the user's minimum.
+  const defaultMsMax = Math.max(reconnectDelayMsMax, Number(given.reconnectDelayMsMin) || 0);
   return {
-    reconnectDelayMsMax: delayMsMax,
+    reconnectDelayMsMax: defaultMsMax,
     ...given,
     listen,
     resolve: options.resolve,

@@ -11,6 +11,7 @@ import type { NodeEvents } from './api.ts';
 type EventName = keyof NodeEvents;
 /** `EventEmitter.once` wraps the user's function, and stores it in the wrapper's `listener`. */
 type Listener = Parameters<EventEmitter['on']>[1] & { readonly listener?: object };
+const unwrapOnce = (wrapper: Listener): object => wrapper.listener ?? wrapper;
 
 interface Condition {
   readonly args: unknown[];
@@ -53,8 +54,8 @@ export class NodeEventEmitter extends EventEmitter {
 
   /**
    * Subscribes to the replica's `error` and `stopped` events only while the node has a listener for
-   * them. A failure that nobody listens for must end the process, and the replica would mistake a
-   * permanent subscription for a user's listener.
+   * them. A failed replica ends the process only if neither event has a listener, so subscribing
+   * permanently would hide unhandled failures.
    */
   #updateShutdownSubscriptions(): this {
     for (const event of ['error', 'stopped'] as const) {
@@ -128,7 +129,7 @@ export class NodeEventEmitter extends EventEmitter {
     this.#updateShutdownSubscriptions();
     const condition = this.#conditions.get(event);
     if (condition === undefined || condition.isEmitting) return this;
-    if (condition.notified.has(listener.listener ?? listener)) return this;
+    if (condition.notified.has(unwrapOnce(listener))) return this;
     condition.late.add(listener);
     // Use `setImmediate`, because with a microtask, a loop around `await once(node, 'leading')`
     // could block all I/O.
@@ -141,7 +142,7 @@ export class NodeEventEmitter extends EventEmitter {
       for (const listener of condition.late) {
         condition.late.delete(listener);
         if (condition.signal?.aborted || !this.rawListeners(event).includes(listener)) continue;
-        condition.notified.add(listener.listener ?? listener);
+        condition.notified.add(unwrapOnce(listener));
         condition.isEmitting = true;
         try {
           this.#call(event, listener, condition.args);

@@ -15,7 +15,7 @@ import type { NodeOptions, SharedReplicaOptions } from './api.ts';
 /** The default group name for `startNode` and `connect`. */
 export const defaultGroup = 'default';
 
-const sharedOptionNames: OptionNames<SharedReplicaOptions> = {
+const forwardedOptionNames: OptionNames<SharedReplicaOptions> = {
   limits: true,
   timings: true,
   slow: true,
@@ -52,7 +52,7 @@ const optionNames: OptionNames<NodeOptions> = {
   users: true,
   snapshots: true,
   reports: true,
-  ...sharedOptionNames,
+  ...forwardedOptionNames,
 };
 
 /** Validates the options and returns the parsed `members`. Throws RSL_INVALID_OPTION. */
@@ -73,7 +73,8 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
     throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
   if (listen !== undefined) parseHostPort('listen', listen);
   const members = parseMembers('members', options.members);
-  if (!hasMethod(options.transport, 'open')) for (const member of members) checkTcpMember(member);
+  const hasCustomTransport = hasMethod(options.transport, 'open');
+  if (!hasCustomTransport) for (const member of members) checkTcpMember(member);
   const membersMax = limits?.membersMax ?? defaultLimits.membersMax;
   if (members.length > membersMax) {
     const reason = `expected at most ${membersMax} (limits.membersMax), got ${members.length}`;
@@ -100,10 +101,10 @@ function checkTcpMember({ addresses, id }: PeerAddress): void {
   );
 }
 
-export const sharedOptionsOf = (options: NodeOptions): SharedReplicaOptions =>
+export const forwardedOptionsOf = (options: NodeOptions): SharedReplicaOptions =>
   Object.fromEntries(
     Object.entries(options).filter(
-      ([name, value]) => Object.hasOwn(sharedOptionNames, name) && value !== undefined,
+      ([name, value]) => Object.hasOwn(forwardedOptionNames, name) && value !== undefined,
     ),
   );
 
@@ -117,7 +118,7 @@ export interface ResolvedMachine {
 }
 
 export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
-  // Do not use `hasMethod` here: it returns false for iterables, and a state machine may be one.
+  // `hasMethod` would miss a state machine that is iterable, such as a subclass of Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
   if (!hasMethod(machine, 'create')) {
@@ -132,16 +133,16 @@ export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger)
 }
 
 /**
- * Runs `create`, and prefixes the option name in any InvalidOptionError with `option`, as in
- * `log.sync`. `tls` and `resolve` get no prefix, because the user passes them at the top level.
+ * Runs `create`, and adds `prefix` to the option name in any InvalidOptionError: with the prefix
+ * `log`, `sync` becomes `log.sync`. The top-level options `tls` and `resolve` get no prefix.
  */
-export function withOptionPrefix<T>(option: string, create: () => T): T {
+export function withOptionPrefix<T>(prefix: string, create: () => T): T {
   try {
     return create();
   } catch (error) {
     if (!(error instanceof InvalidOptionError) || /^(tls|resolve)\b/.test(error.option))
       throw error;
     const reason = error.message.slice(`${error.option}: `.length);
-    throw new InvalidOptionError(`${option}.${error.option}`, reason);
+    throw new InvalidOptionError(`${prefix}.${error.option}`, reason);
   }
 }

@@ -36,7 +36,7 @@ export interface AddressHistory extends OwnAddress {
 }
 
 /** True if the listed address is a deliberate change that should replace the stored address. */
-function isCorrection(
+function isDeliberateChange(
   { listed, listen }: OwnAddress,
   stored: Addresses,
   history: AddressHistory | undefined,
@@ -77,7 +77,7 @@ export function chooseOwnAddresses(
   others: readonly Addresses[],
 ): Addresses | undefined {
   const isListed = Object.keys(own.listed).length > 0;
-  if (isListed && !isCorrection(own, stored, history)) return undefined;
+  if (isListed && !isDeliberateChange(own, stored, history)) return undefined;
   const chosen = isListed
     ? { ...stored, ...own.listed }
     : replaceListenAddress(stored, own.listen, history?.listen);
@@ -153,8 +153,8 @@ export class OwnAddressUpdater {
     const given = this.#own.listed;
     this.#options.logger.warn(
       { event: 'address', given, stored: current },
-      `the group knows this node as ${peerAddressOf(current)}, so its entry in the list of ` +
-        `members (${peerAddressOf(given)}) is not stored; correct the list, or use ` +
+      `the group knows this node as ${peerAddressOf(current)}, but its entry in the list of ` +
+        `members (${peerAddressOf(given)}) differs; correct the list, or use ` +
         'node.members.move() or `rsl-server members address`',
     );
   }

@@ -42,7 +42,7 @@ export interface NodeParts {
   readonly tls: TlsControl;
 }
 
-const noCalls = Object.freeze({});
+const noMethods = Object.freeze({});
 
 export class RunningNode extends NodeEventEmitter {
   readonly id: ReplicaId;
@@ -61,8 +61,8 @@ export class RunningNode extends NodeEventEmitter {
   constructor({ configChange, instance, logger, replica, snapshots, tls, users }: NodeParts) {
     super(replica, logger);
     this.id = replica.id;
-    this.commands = instance?.commands(replica) ?? noCalls;
-    this.queries = instance?.queries(replica) ?? noCalls;
+    this.commands = instance?.commands(replica) ?? noMethods;
+    this.queries = instance?.queries(replica) ?? noMethods;
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;
@@ -85,7 +85,7 @@ export class RunningNode extends NodeEventEmitter {
 
   async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {
     const session = await this.replica.openSession(options);
-    return Object.assign(session, { commands: this.#instance?.commands(session) ?? noCalls });
+    return Object.assign(session, { commands: this.#instance?.commands(session) ?? noMethods });
   }
 
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<Invocation>> {

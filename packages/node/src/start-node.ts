@@ -1,7 +1,7 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
 import { type Invocation, type Logger, RslError, startReplica } from '@rsl/core';
-import { resolveUsers, checkSameCore, resolveLogger } from '@rsl/core/internal';
+import { resolveUsers, checkNoDuplicateCore, resolveLogger } from '@rsl/core/internal';
 import { type ClientServer, type ServeClientsOptions, serveClients } from '@rsl/core/client';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
@@ -9,8 +9,8 @@ import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { checkLogLocation, recordLogLocation } from './log-location.ts';
 import { logMembershipProblems, warnOfMemberListMismatch } from './membership-warnings.ts';
-import { controlTls, type Network, resolveNetwork } from './network.ts';
-import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
+import { combineTlsControls, type Network, resolveNetwork } from './network.ts';
+import { checkNodeOptions, defaultGroup, resolveMachine, forwardedOptionsOf } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
@@ -31,7 +31,7 @@ import { resolveStorage } from './storage.ts';
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
-  checkSameCore({ ...options });
+  checkNoDuplicateCore({ ...options });
   const { bootstrap, dataDir, group = defaultGroup, id, limits, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
@@ -51,7 +51,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   if (dataDir !== undefined)
     await checkLogLocation(dataDir, log, { group, self: id, limits, logger });
   const replica = await startReplica<Invocation, unknown>({
-    ...sharedOptionsOf(options),
+    ...forwardedOptionsOf(options),
     logger,
     group,
     self: id,
@@ -65,7 +65,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     throw error;
   });
   reporter.watch(replica);
-  const tls = controlTls(network.tlsControls);
+  const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
   const parts = { replica, instance, snapshots, configChange: changeLayer, tls, users, logger };
   const node = new RunningNode(parts);

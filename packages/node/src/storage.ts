@@ -25,6 +25,7 @@ function directoryOf({ dataDir }: Pick<NodeOptions, 'dataDir'>, name: string): s
   throw new InvalidOptionError('dataDir', reason);
 }
 
+/** `optionName` is what error messages call the `log` option. */
 export function resolveLog(
   options: Pick<NodeOptions, 'dataDir' | 'log'>,
   optionName: string,
@@ -36,7 +37,8 @@ export function resolveLog(
 }
 
 function resolveSnapshots(options: NodeOptions): Snapshots {
-  if (hasMethod(options.snapshots, 'saveNow')) return options.snapshots as Snapshots;
+  const isSnapshotsInstance = hasMethod(options.snapshots, 'saveNow');
+  if (isSnapshotsInstance) return options.snapshots as Snapshots;
   if (hasMethod(options.snapshots, 'open'))
     throw new InvalidOptionError('snapshots', 'this is a store; pass it as snapshots: { store }');
   const { store: storeOption = {}, ...snapshotOptions } = (options.snapshots ??

@@ -46,8 +46,8 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
   const layer = snapshots({
     store: memorySnapshots(snapshotDisk, ioDelay),
     keep,
-    // Save at different slots on each replica. If snapshots omit part of the state, the replicas
-    // then restore different states, which exposes the bug.
+    // Save at different slots on each replica, so that an incomplete snapshot makes the replicas'
+    // states differ.
     everySlots: 10 + 3 * id,
     retainSlots: 0,
     retainBytes: 0,
@@ -56,7 +56,7 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
     // say where they differ.
     compareEverySlots: 0,
     compareEveryMs: 0,
-    // Shorten the timeouts, whose defaults are longer than a simulated round of faults.
+    // Shorten the timeouts, so that they can expire within a short simulation.
     queryIntervalMs: 200,
     offerWaitMs: 50,
     chunkRetryMs: 200,

@@ -1,6 +1,8 @@
 /**
  * Exponential backoff with jitter. Each delay is a random 50% to 100% of its nominal value, so that
  * peers that were disconnected together do not all reconnect at the same moment.
+ *
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
  */
 import type { Random } from '@rsl/core';
 import { ensures, requires } from '@rsl/contracts';

@@ -11,13 +11,15 @@ import { startHelperProcess } from '@rsl/core/internal';
 
 /** The helper is killed after this long without any answer, whether it is idle or stuck. */
 const silenceMsMax = 30_000;
+/** How long to wait before trying again after a helper failed to start. */
+const restartDelayMs = 30_000;
 
 /**
  * The helper's source code. The helper exits with SIGKILL, because a normal exit would wait for
  * pending lookups.
  *
- * A limit on processes or memory can keep the helper's thread pool from starting. The last line
- * tests the pool with `randomBytes`, then signals readiness with an `Answer` whose key is empty.
+ * The last line calls `randomBytes` to check that the thread pool works, and then signals readiness
+ * with an `Answer` whose key is empty.
  */
 const helperScript = `
 const dns = require('node:dns');
@@ -54,8 +56,7 @@ class Resolver {
     this.#helper = helper;
     this.#timer = setTimeout(() => this.#close({ hasFailed: false }), silenceMsMax).unref();
     helper.on('message', (answer: Answer) => this.#onAnswer(answer));
-    // Listen for `disconnect` rather than `exit`. Only the IPC channel keeps this process alive, so
-    // the process could end before `exit` is emitted.
+    // Use `disconnect`, because this process may end before the helper's `exit` event arrives.
     helper.once('disconnect', () => this.#close({ hasFailed: !this.#hasStarted }));
   }
 
@@ -111,7 +112,7 @@ class Resolver {
 
   #close({ hasFailed }: { readonly hasFailed: boolean }): void {
     if (this.replaceAtMs !== undefined) return;
-    this.replaceAtMs = hasFailed ? performance.now() + silenceMsMax : -Infinity;
+    this.replaceAtMs = hasFailed ? performance.now() + restartDelayMs : -Infinity;
     clearTimeout(this.#timer);
     this.#helper.kill('SIGKILL');
     for (const key of this.#lookups.keys())
@@ -139,8 +140,8 @@ function openResolver(): Resolver | undefined {
 export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.closeIfUnused();
 
 /**
- * True if the application has replaced `dns.lookup`. Looks for a Node internal in the function's
- * source, because the replacement may have happened before this module was loaded.
+ * True if the application has patched `dns.lookup`. The helper would bypass such a patch. Node's
+ * original is recognized by a name in its source, because the patch may predate this module.
  */
 const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 

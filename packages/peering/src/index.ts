@@ -48,10 +48,10 @@ export {
 } from './connection/handshake.ts';
 export {
   decodeJoin,
-  decodeJoined,
+  decodeJoinIdentity,
   decodeRefused,
   encodeJoin,
-  encodeJoined,
+  encodeJoinIdentity,
   encodeRefused,
 } from './link/join-codec.ts';
 export { chooseEvicted } from './connection/eviction.ts';

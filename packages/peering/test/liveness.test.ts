@@ -44,7 +44,7 @@ test('keeps a connection open while a slow write makes progress', () => {
   const owner = {
     onHandshake() {},
     onFrame() {},
-    onAlive() {},
+    onProbeAnswered() {},
     onClose: (_: unknown, reason: string) => void (closeReason = reason),
   };
   const createReader = () => ({ push: () => undefined });

@@ -38,7 +38,7 @@ function run(link: LinkModel, forMs: number) {
   for (; nowMs < forMs; nowMs += 1) {
     const answer = answers.get(nowMs);
     if (answer !== undefined) sender.onReached(answer);
-    while (!sender.isHolding) sender.write([{ bytes: data }], data.length, () => {});
+    while (!sender.isWaitingForWindow) sender.write([{ bytes: data }], data.length, () => {});
     passed = Math.min(sent, Math.max(burstBytes, passed + bytesPerMs));
     queueMsMax = Math.max(queueMsMax, (sent - passed) / bytesPerMs);
     if (nowMs % readEveryMs !== 0) continue;
@@ -108,7 +108,7 @@ test('two lanes that share a slow link keep its queue short, despite large segme
   });
   while (nowMs < 60_000) {
     for (const pacer of pacers)
-      while (!pacer.isHolding) pacer.write([{ bytes: data }], MiB, () => {});
+      while (!pacer.isWaitingForWindow) pacer.write([{ bytes: data }], MiB, () => {});
     queueMsMax = Math.max(queueMsMax, idleAtMs - nowMs);
     const answer = answers.shift() as (typeof answers)[number];
     nowMs = answer.atMs;

@@ -1,4 +1,7 @@
-/** The format version of a snapshot's *image*, the bytes that `ReplicatedState.save` produces. */
+/**
+ * A snapshot's *image* is the bytes that `ReplicatedState.save` produces. Its *layout* is the
+ * version number of their format.
+ */
 import { IncompatibleError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 

@@ -51,15 +51,15 @@ export interface DigestsMessage {
 }
 
 /** A message between replicas. */
-export type SnapshotMessage =
+export type PeerMessage =
   /**
    * Asks for a snapshot at or after `neededSlot`. `purpose` says what the sender will do with it:
    *
-   * - 'state': load it. A receiver that has no such snapshot saves one.
+   * - 'install': load it. A receiver that has no such snapshot saves one.
    * - 'store': only keep it on disk.
    */
-  | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
-  /** The sender's snapshots, newest first. `isLeader` lets the receiver prefer a follower. */
+  | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'install' | 'store' }
+  /** The sender's snapshots, newest first. The receiver prefers to download from a follower. */
   | {
       readonly kind: 'offer';
       readonly snapshots: readonly SnapshotMeta[];
@@ -86,12 +86,12 @@ export type SnapshotMessage =
   | DigestsMessage;
 
 /**
- * The result of `fetchNow`. `none` means that no peer has a newer snapshot, and `no-source` that no
- * peer served one within `giveUpMs`.
+ * The result of `fetchNow`. `no-source` means that no peer served a snapshot within the timeout
+ * (the `giveUpMs` option).
  */
 export type FetchOutcome =
   | { readonly kind: 'copied'; readonly meta: SnapshotMeta }
-  | { readonly kind: 'none' }
+  | { readonly kind: 'nothing-newer' }
   | { readonly kind: 'no-source' }
   | { readonly kind: 'failed'; readonly code: string };
 
@@ -149,7 +149,7 @@ export type SnapshotRequest =
   | { readonly kind: 'verdict-overdue' }
   /** No member's state is known to differ from this replica's any more. No response. */
   | { readonly kind: 'divergence-ended' }
-  /** Logs a warning: for `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. */
+  /** Logs a warning: no peer has served a snapshot that covers `neededSlot` in time. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
   /** Ends the fetch that `fetch-requested` began. No response. */
   | { readonly kind: 'fetch-ended'; readonly outcome: FetchOutcome }
@@ -169,8 +169,8 @@ export type SnapshotResponse =
       readonly partialCopy?: SnapshotKey | undefined;
     }
   /**
-   * Sent during log replay at startup, so that the protocol can track the log's size. `bytes` is
-   * the amount replayed since the previous report. Up to 1 MiB at the end may go unreported.
+   * Sent during log replay at startup, so that the protocol can estimate the log's size. `bytes` is
+   * the amount replayed since the previous report.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** This snapshot was just read and found intact. */
@@ -180,11 +180,8 @@ export type SnapshotResponse =
    * the amount that the current save has written.
    */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
-  /**
-   * A `saveNow` call has succeeded, so a full log may use a little more disk space. Sent only if
-   * the log and the snapshots may share a volume.
-   */
-  | { readonly kind: 'saved-on-request' }
+  /** A `saveNow` call has succeeded. Sent only if the log and the snapshots may share a volume. */
+  | { readonly kind: 'manual-save-done' }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }
   /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */

@@ -1,6 +1,6 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
-import { checkSameCore, checkOptionNames, workerModuleOf } from '@rsl/core/internal';
+import { checkNoDuplicateCore, checkOptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
   coreUrl,
   type ApplicationLayer,
@@ -89,7 +89,7 @@ export function snapshots(allOptions: SnapshotsOptions): Snapshots {
   const saveOptions = resolveSaveOptions(save);
   const impliedOptions = saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {};
   const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...protocol });
-  checkSameCore({ store });
+  checkNoDuplicateCore({ store });
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
@@ -128,7 +128,7 @@ class SnapshotsImpl implements Snapshots {
     options: SaveOptions,
     protocol: SnapshotProtocolOptions,
   ) {
-    const module = workerModuleOf('./remote.js', import.meta.url).href;
+    const module = resolveWorkerModule('./remote.js', import.meta.url).href;
     this.#store = store;
     this.#options = options;
     this.engine = {

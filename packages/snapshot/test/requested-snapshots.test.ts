@@ -126,7 +126,7 @@ test('fetchNow fails if the disk is full, no member answers, or the replica clos
   await pending;
 });
 
-test('a flood of requests saves the first and last ones, each as of its slot', async () => {
+test('of many snapshots requested at once, the first and the last few are saved', async () => {
   const disk = new MemorySnapshotDisk();
   const fixture = await new ServiceFixture(new RequestingMachine()).start(disk, { keep: 3 });
   // No save can progress between these synchronous slots.

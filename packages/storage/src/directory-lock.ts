@@ -9,10 +9,10 @@
  *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
  *      several contenders wins; the others return to step 2.
  *   4. List the directory again, and return to step 2 if there is a higher number. A new holder
- *      deletes all lower numbers, so step 3 may have succeeded only because of such a deletion.
+ *      deletes all lower numbers, so we might have linked `lock.5` while `lock.6` is held.
  *
- * If step 2 is inconclusive, the directory counts as locked. The lock does not rely on process IDs,
- * which can be reused. It works across containers, but not across machines that share a directory.
+ * If connecting fails with an unexpected error, the directory counts as locked. The lock works
+ * across containers, but not across machines that share a directory.
  */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Encodes the value of a `divergence` log record, which stores a difference found between replicas
  * in the slots `(after, slot]`. The value is `after` and `slot` (little-endian, 64 bits each), and
- * one byte that says what differs. A record that clears the difference has an empty value.
+ * one byte that says what differs. An empty value means that the difference has been resolved.
  */
 import type { LogRecord } from '@rsl/core/protocol';
 import { getUint53, setUint53 } from './byte-view.ts';
@@ -26,8 +26,10 @@ export function decodeDivergence(bytes: Uint8Array): DivergenceRecord | undefine
   if (bytes.length === 0) return { kind: 'divergence', difference: undefined };
   if (bytes.length !== valueBytes) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const [after, slot, of] = [getUint53(view, 0), getUint53(view, 8), subjects[view.getUint8(16)]];
+  const after = getUint53(view, 0);
+  const slot = getUint53(view, 8);
+  const subject = subjects[view.getUint8(16)];
   // `getUint53` returns -1 for a value that is not a safe integer.
-  if (after < 0 || slot < 0 || of === undefined) return undefined;
-  return { kind: 'divergence', difference: { after, slot, of } };
+  if (after < 0 || slot < 0 || subject === undefined) return undefined;
+  return { kind: 'divergence', difference: { after, slot, of: subject } };
 }

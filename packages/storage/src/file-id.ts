@@ -10,11 +10,10 @@ export interface FileId {
 }
 
 /**
- * Whether a file was copied:
- * - `no`: the file is the original.
- * - `files`: the file is a copy. Its inode or birth time differs.
- * - `device`: the file may be a copy. Only its device number differs, which a reboot can also
- *   cause.
+ * The evidence that a file was copied:
+ * - `no`: there is none.
+ * - `files`: the inode or birth time differs, so the file is a copy.
+ * - `device`: only the device number differs. The cause may be a copy, or just a reboot.
  */
 export type CopyStatus = 'no' | 'device' | 'files';
 
@@ -56,6 +55,7 @@ function birthTimesDiffer(a: bigint, b: bigint): boolean {
 export function warnNotMoved(logger: Logger, path: string): void {
   logger.warn(
     { event: 'ignored-option', option: 'moved', path },
-    'ignoring `moved`, because the log was not moved; remove the option, or a copy could vote',
+    'ignoring `moved`, because the log was not moved; remove the option, since it would ' +
+      'let the replica vote with a log restored from a backup',
   );
 }

@@ -34,9 +34,10 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 }
 
 /**
- * Wraps a visitor to track the highest ballot replayed. After the replay, pass the log's promised
- * ballot to `finish`, which emits a promise record if no replayed ballot was as high. This
- * preserves the promise that a vote implies, even if that vote was truncated or is corrupt.
+ * Wraps a visitor so that a replay always reports the log's promised ballot. A vote in ballot 7
+ * also promises ballot 7, but the vote's record may be truncated or corrupt. After the replay, call
+ * `finish` with the promise that the log keeps in memory. It emits a promise record unless a ballot
+ * at least that high was replayed.
  */
 export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

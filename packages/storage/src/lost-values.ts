@@ -8,10 +8,10 @@ import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 interface SlotState {
   /** The highest ballot among the votes whose value is lost. */
   lostBallot?: Ballot | undefined;
-  isDecidedLost?: boolean;
+  hasLostDecision?: boolean;
   /** The highest ballot among the votes whose value is intact. */
   intactBallot?: Ballot | undefined;
-  isDecidedIntact?: boolean;
+  hasIntactDecision?: boolean;
 }
 
 export class LostValues {
@@ -25,7 +25,7 @@ export class LostValues {
   markLost(slot: Slot, ballot: Ballot | undefined): void {
     const state = this.#bySlot.get(slot) ?? {};
     this.#bySlot.set(slot, state);
-    if (ballot === undefined) state.isDecidedLost = true;
+    if (ballot === undefined) state.hasLostDecision = true;
     else state.lostBallot = maxBallot(state.lostBallot, ballot);
   }
 
@@ -33,7 +33,7 @@ export class LostValues {
   markIntact(slot: Slot, ballot: Ballot | undefined): void {
     const state = this.#bySlot.get(slot);
     if (state === undefined) return;
-    if (ballot === undefined) state.isDecidedIntact = true;
+    if (ballot === undefined) state.hasIntactDecision = true;
     else state.intactBallot = maxBallot(state.intactBallot, ballot);
   }
 
@@ -52,22 +52,19 @@ export class LostValues {
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
       // A slot that lost its decided value is damaged even if its highest vote is intact.
-      const { lostBallot, intactBallot, isDecidedLost } = state;
+      const { lostBallot, intactBallot, hasLostDecision } = state;
       const ballot =
-        isDecidedLost && intactBallot ? maxBallot(lostBallot, intactBallot) : lostBallot;
+        hasLostDecision && intactBallot ? maxBallot(lostBallot, intactBallot) : lostBallot;
       damaged.set(slot, ballot ?? zeroBallot);
     }
     return damaged;
   }
 
-  /**
-   * Forgets the votes above slot `through`. Called when the log gets a new store ID, after which
-   * its replica counts as a different acceptor.
-   */
+  /** Forgets the votes above slot `through`. Call it when the log discards those votes. */
   dropVotesAbove(through: Slot): void {
     for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;
-      if (state.isDecidedLost)
+      if (state.hasLostDecision)
         Object.assign(state, { lostBallot: undefined, intactBallot: undefined });
       else this.#bySlot.delete(slot);
     }
@@ -77,19 +74,19 @@ export class LostValues {
 /**
  * Returns true if no intact value can replace the slot's lost value.
  *
- * An intact vote cannot replace a lost decided value. The vote may be for a different value, and
- * the log's `decided-through` record would make that value appear decided. A lost vote can be
- * replaced by a vote in the same ballot (which has the same value) or in a higher ballot (which
- * supersedes it).
+ * - An intact decided value replaces any lost value.
+ * - An intact vote replaces a lost vote of the same or a lower ballot.
+ * - An intact vote never replaces a lost decided value. If the replica voted for A but B was
+ *   decided, it would then mistake A for the decided value.
  */
 function isDamaged({
   lostBallot,
-  isDecidedLost,
+  hasLostDecision,
   intactBallot,
-  isDecidedIntact,
+  hasIntactDecision,
 }: SlotState): boolean {
-  if (isDecidedIntact) return false;
-  if (isDecidedLost || lostBallot === undefined) return true;
+  if (hasIntactDecision) return false;
+  if (hasLostDecision || lostBallot === undefined) return true;
   return intactBallot === undefined || compareBallots(intactBallot, lostBallot) < 0;
 }
 

@@ -144,16 +144,18 @@ export class SlotIndex {
    * Inserts a vacant entry for `slot` at index `i`. Returns the entry's index, which differs from
    * `i` if a resize moved the entries.
    *
-   * A replica that is catching up fills a long gap below its newest votes. To avoid shifting those
-   * votes for each slot, this method also reserves entries for the next missing slots, as long as
-   * vacant entries do not outnumber stored values.
+   * May also reserve the missing slots that follow. For example, if slots 100 to 199 are stored and
+   * slot 50 arrives, this method reserves 50 to 99. Filling that gap then shifts the stored entries
+   * once instead of 50 times.
    */
   #reserve(i: number, slot: Slot): number {
     const entriesBefore = i - this.#start;
     const entriesAfter = this.#end - i;
     const missingSlots = entriesAfter === 0 ? 1 : (this.#slots[i] as number) - slot;
-    // Reserve at most as many entries as are shifted, so that one resize makes enough room.
-    const count = Math.max(1, Math.min(missingSlots, entriesAfter, this.size - this.#vacantCount));
+    // Do not let vacant entries outnumber stored values.
+    const vacantBudget = this.size - this.#vacantCount;
+    // `#resize` makes room for twice the current entries, so `entriesAfter` more always fit.
+    const count = Math.max(1, Math.min(missingSlots, entriesAfter, vacantBudget));
     if (this.#end + count > this.#slots.length) this.#resize();
     const gap = this.#start + entriesBefore;
     this.#slots.copyWithin(gap + count, gap, this.#end);

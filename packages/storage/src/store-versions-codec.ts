@@ -1,8 +1,8 @@
 /**
  * Encodes store versions as UTF-8 JSON. A replica persists one *store version* per peer, to detect
  * when the peer's log is replaced by an older copy. The version holds the log's ID (`store`), how
- * many times the peer has started (`count`), a `nonce` chosen at each start, and the log's
- * `position`.
+ * many times the peer has started (`count`), a `nonce` chosen at each start, and the log's write
+ * counter (`position`).
  */
 import type { StoreVersion } from '@rsl/core/protocol';
 

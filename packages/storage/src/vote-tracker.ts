@@ -22,8 +22,8 @@ export class VoteTracker {
   }
 
   /**
-   * Records that votes within `bounds` may have been lost. Must be called in log order. Only the
-   * latest bounds are kept, because they include any earlier loss.
+   * Records that votes within `bounds` may have been lost. Must be called in log order. Bounds
+   * never decrease along the log, so only the latest are kept.
    */
   addLostTail(bounds: VoteBounds): void {
     this.lostTail = bounds;

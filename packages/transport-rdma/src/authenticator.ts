@@ -97,7 +97,7 @@ export class Authenticator {
     if (security !== 'sealed') return;
     const otherSide = side === 'dialed' ? 'answered' : 'dialed';
     const slotBytes = Math.min(hellos[0].slotBytes, hellos[1].slotBytes);
-    socket.seal = {
+    socket.encryption = {
       sealer: new Sealer(deriveSealKey(sharedKey, side, hellos)),
       unsealer: new Unsealer(deriveSealKey(sharedKey, otherSide, hellos)),
       plaintextBytesMax: slotBytes - headerBytes - authTagBytes,

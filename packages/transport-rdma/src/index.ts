@@ -40,6 +40,6 @@ export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContex
       const { listen, peering } = settings;
       return PeerTransport.open({ listen, settings: peering, backend }, context);
     },
-    remote: { module: import.meta.url, name: 'rdma', options: settings.rawOptions },
+    remote: { module: import.meta.url, name: 'rdma', options: settings.workerOptions },
   };
 }

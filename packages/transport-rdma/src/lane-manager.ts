@@ -13,6 +13,9 @@ import type { RdmaSettings } from './options.ts';
 import { probeWithAddon } from './probe.ts';
 import type { RdmaSocket } from './rdma-socket.ts';
 
+/** An event consists of its kind, its lane, and two arguments that depend on the kind. */
+const eventLength = 4;
+
 /** Receives the events that do not belong to an existing socket. */
 export interface LaneManagerOwner {
   onConnectRequest(lane: number): void;
@@ -90,7 +93,7 @@ export class LaneManager {
   #dispatchEvents(count: number): void {
     const { events } = this.network;
     const errors: unknown[] = [];
-    for (let offset = 0; offset < count * 4; offset += 4) {
+    for (let offset = 0; offset < count * eventLength; offset += eventLength) {
       try {
         this.#dispatchEvent(events, offset);
       } catch (error) {
@@ -102,11 +105,11 @@ export class LaneManager {
   }
 
   /**
-   * Handles the event in the four numbers at `offset`. If the socket keeps a message for later,
+   * Handles the event that starts at `offset`. If the socket keeps a message for later,
    * sets the event's kind to `retained`, which tells the addon not to reuse the message's buffer.
    */
   #dispatchEvent(events: Uint32Array, offset: number): void {
-    const [kind = 0, lane = 0, arg1 = 0, arg2 = 0] = events.subarray(offset, offset + 4);
+    const [kind = 0, lane = 0, arg1 = 0, arg2 = 0] = events.subarray(offset, offset + eventLength);
     if (kind === eventKinds.connectRequest) {
       this.#owner.onConnectRequest(lane);
       return;

@@ -20,7 +20,7 @@ export interface NativeNetwork {
   start(lane: number, credits: number, slotBytes: number): void;
   /** Returns how many bytes were accepted. If not all were, a `writable` event follows later. */
   send(lane: number, bytes: Uint8Array, offset: number): number;
-  /** Ends our side of the stream, whereas `closeLane` closes the lane immediately. */
+  /** Ends our side of the stream, like `socket.end()`. */
   end(lane: number): void;
   /** Frees the slot of a retained message, given its offset in `slab`. */
   release(lane: number, offset: number): void;

@@ -43,15 +43,15 @@ export interface RdmaOptions {
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
   readonly libraryFolder?: string;
   /**
-   * Maximum inbound connections, across all groups; two per peer process. Each connection is a
-   * lane, so `lanesMax` also applies. Defaults to 256.
+   * Maximum inbound connections, shared by all groups. Each peer process uses two. Defaults to 256,
+   * but each connection also counts towards `lanesMax`.
    */
   readonly connectionsMax?: number;
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
   readonly handshakesMax?: number;
   /**
-   * Time allowed for a handshake. A peer that is not in any group's peer list is also disconnected
-   * after this time. Defaults to 5000.
+   * Time allowed for a handshake. Also limits how long an unknown peer may stay connected. Defaults
+   * to 5000.
    */
   readonly handshakeTimeoutMs?: number;
   /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
@@ -92,7 +92,7 @@ export interface RdmaSettings {
   readonly security: SecurityMode;
   readonly sharedKey: string;
   readonly libraryFolder: string;
-  readonly rawOptions: RdmaOptions;
+  readonly workerOptions: RdmaOptions;
 }
 
 /** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
@@ -110,7 +110,7 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
     security: parseSecurityMode(options),
     sharedKey,
     libraryFolder,
-    rawOptions: { ...options },
+    workerOptions: { ...options },
   };
 }
 

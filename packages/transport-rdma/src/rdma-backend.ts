@@ -46,9 +46,9 @@ export class RdmaBackend implements TransportBackend {
     onConnect: (connection: Connection) => void,
   ): Connection {
     if (this.#listener === undefined) throw new Error('dial called before createListener');
-    const { lanes } = this.#listener;
+    const { laneManager } = this.#listener;
     const { authenticator } = this.#deps;
-    const socket = new RdmaSocket(lanes.network, address.host);
+    const socket = new RdmaSocket(laneManager.network, address.host);
     const connection = new Connection(socket, formatAddress(address), protocol, context, owner);
     socket.reader = connection;
     const cancel = resolveHost(address.host, (error, host) => {
@@ -59,11 +59,11 @@ export class RdmaBackend implements TransportBackend {
       }
       const hello = authenticator.createLocalHello();
       socket.acceptHandler = () => {
-        authenticator.completeOutbound(socket, lanes.network, hello);
+        authenticator.completeOutbound(socket, laneManager.network, hello);
         onConnect(connection);
       };
       try {
-        lanes.dial(socket, { host, port: address.port }, hello.bytes);
+        laneManager.dial(socket, { host, port: address.port }, hello.bytes);
       } catch (failure) {
         const cause = failure instanceof Error ? failure : new Error(String(failure));
         // Fail asynchronously, because the caller may not have stored this connection yet.

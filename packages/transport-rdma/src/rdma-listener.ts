@@ -53,15 +53,15 @@ export class RdmaListener implements PeerListener {
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, context.random);
   }
 
-  get lanes(): LaneManager {
+  get laneManager(): LaneManager {
     if (this.#laneManager === undefined) throw new Error('dial called before listen');
     return this.#laneManager;
   }
 
   async listen(address: HostPort): Promise<HostPort> {
-    const lanes = this.#open(address);
-    this.#laneManager = lanes;
-    this.#address = { host: address.host, port: lanes.network.port };
+    const laneManager = this.#open(address);
+    this.#laneManager = laneManager;
+    this.#address = { host: address.host, port: laneManager.network.port };
     return this.#address;
   }
 
@@ -101,9 +101,9 @@ export class RdmaListener implements PeerListener {
     const { counters, log, time } = this.#context;
     if (this.#address === undefined) return;
     try {
-      const lanes = this.#open(this.#address);
+      const laneManager = this.#open(this.#address);
       this.#removedDeviceCounters = this.counters();
-      this.#laneManager = lanes;
+      this.#laneManager = laneManager;
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       log.writeLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
@@ -117,15 +117,15 @@ export class RdmaListener implements PeerListener {
   }
 
   #onConnectRequest(lane: number): void {
-    const { lanes } = this;
-    const { network } = lanes;
+    const { laneManager } = this;
+    const { network } = laneManager;
     if (this.#isClosed) {
       network.closeLane(lane);
       return;
     }
     const remote = network.remote(lane);
     const socket = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
-    lanes.register(socket, lane);
+    laneManager.register(socket, lane);
     this.#context.counters.increment('accepts');
     const connection = this.#handshakes.admit(socket, remote);
     this.#keepLanesFree();
@@ -144,9 +144,10 @@ export class RdmaListener implements PeerListener {
    * lane is free.
    */
   #keepLanesFree(): void {
-    if (this.#deps.settings.numericOptions.lanesMax - this.lanes.openCount >= lanesPerPeer) return;
-    // `evict(n)` closes one connection, but only if there are more than `n` to choose from.
-    if (!this.#handshakes.evict(lanesPerPeer)) this.#handler.evict(lanesPerPeer);
+    const freeLanes = this.#deps.settings.numericOptions.lanesMax - this.laneManager.openCount;
+    if (freeLanes >= lanesPerPeer) return;
+    if (!this.#handshakes.evictConnectionIfMoreThan(lanesPerPeer))
+      this.#handler.evictConnectionIfMoreThan(lanesPerPeer);
   }
 
   get #addressText(): string {

@@ -22,7 +22,7 @@ export interface SocketReader {
 }
 
 /** The ciphers of an encrypted connection. `sealer` encrypts and `unsealer` decrypts. */
-export interface SealState {
+export interface Encryption {
   readonly sealer: Sealer;
   readonly unsealer: Unsealer;
   /** The most plaintext that fits in one message. */
@@ -41,7 +41,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
    * FrameError unless the message proves that the peer has the shared key.
    */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
-  seal: SealState | undefined;
+  encryption: Encryption | undefined;
   readonly #network: NativeNetwork;
   #isOpen = false;
   #closed = false;
@@ -176,10 +176,11 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
 
   #deliver(bytes: Uint8Array): void {
     this.#catchViolation(() => {
-      const { proofHandler, seal } = this;
+      const { proofHandler, encryption } = this;
       this.proofHandler = undefined;
       if (proofHandler !== undefined) proofHandler(bytes);
-      else this.reader?.receive(seal === undefined ? bytes : seal.unsealer.unseal(bytes));
+      else
+        this.reader?.receive(encryption === undefined ? bytes : encryption.unsealer.unseal(bytes));
     });
   }
 
@@ -213,9 +214,9 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       this.#writeOffset += sentBytes;
       this.writableLength -= sentBytes;
       if (this.#writeOffset < first.bytes.length) {
-        // If the lane is full, wait for `onWritable`. With encryption, `#sendSome` stops after each
-        // message, so the lane is known to be full only if nothing was sent.
-        if (sentBytes === 0 || this.seal === undefined) return;
+        // `#sendSome` sends all the plaintext that fits, but only one encrypted message per call.
+        const isLaneFull = sentBytes === 0 || this.encryption === undefined;
+        if (isLaneFull) return; // Wait for `onWritable`.
         continue;
       }
       this.#writes.shift();
@@ -230,12 +231,15 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
 
   /** Sends part of `bytes`, starting at `#writeOffset`. Returns the number of bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
-    const { seal } = this;
-    if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
+    const { encryption } = this;
+    if (encryption === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
     // Encrypt each message only once, even if the send is retried: encrypting advances the nonce.
-    const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
+    const part = bytes.subarray(
+      this.#writeOffset,
+      this.#writeOffset + encryption.plaintextBytesMax,
+    );
     const sealed = this.#unsentEncrypted ?? {
-      message: seal.sealer.seal(part),
+      message: encryption.sealer.seal(part),
       plaintextBytes: part.length,
     };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;

@@ -39,9 +39,9 @@ const refusalDescriptions = {
 export function describeClientRefusal(reason: ClientRefusalReason): DialFailure {
   if (reason === 'peer-port' || reason === 'not-serving' || reason === 'too-many-connections')
     return { reason, description: refusalDescriptions[reason] };
+  const description = `refused this client: ${describeTlsRefusal(reason)}`;
   // An error in the replica's `tls.authorize` callback may be temporary. Report it as 'closed', so
   // that the client retries.
-  const description = `refused this client: ${describeTlsRefusal(reason)}`;
   return { reason: reason === 'authorize-failed' ? 'closed' : 'tls', description };
 }
 

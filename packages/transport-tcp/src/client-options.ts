@@ -73,23 +73,19 @@ const listenerRanges = {
 /** Validated connector options, with defaults applied. */
 export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: number };
 
-/** Validated listener options. `resolve` adds the defaults that come from a replica's limits. */
+/** Validated listener options. `withLimits` adds the defaults that come from a replica's limits. */
 export interface ListenerSettings {
   readonly connectionsMax: number;
-  resolve(limits: ClientTransportLimits): ResolvedListenerSettings;
+  withLimits(limits: ClientTransportLimits): ResolvedListenerSettings;
 }
 
 export type ResolvedListenerSettings = { readonly [K in keyof typeof listenerRanges]: number };
 
 /** Validates the options, or throws RSL_INVALID_OPTION with `prefix` before the option's name. */
 export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): ListenerSettings {
-  const { connectionsMax } = parseNumericOptions(
-    listenerRanges,
-    options,
-    ['allowPlaintext', 'tls'],
-    prefix,
-  );
-  const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
+  const nonNumericNames = ['allowPlaintext', 'tls'];
+  const { connectionsMax } = parseNumericOptions(listenerRanges, options, nonNumericNames, prefix);
+  const withLimits = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
     // Raise the replica's queue limit if it cannot hold a maximum-size frame plus its header.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
@@ -98,11 +94,12 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
       frameBytesMax: { ...listenerRanges.frameBytesMax, default: frameBytesMax },
       sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, default: sendQueueBytesMax },
     };
-    return validateSettings(parseNumericOptions(ranges, options, ['allowPlaintext', 'tls']));
+    return validateSettings(parseNumericOptions(ranges, options, nonNumericNames));
   };
   // Fail early on options that are invalid regardless of the replica's limits.
-  resolve({ frameBytesMax: 1, sendQueueBytesMax: 1 });
-  return { connectionsMax, resolve };
+  const smallestLimits = { frameBytesMax: 1, sendQueueBytesMax: 1 };
+  withLimits(smallestLimits);
+  return { connectionsMax, withLimits };
 }
 
 /** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */

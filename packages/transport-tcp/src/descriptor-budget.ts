@@ -25,8 +25,8 @@ interface TrackedSocket {
   readonly descriptor: number;
   readonly socket: InboundSocket;
   /**
-   * The key by which `chooseEvicted` groups connections. Besides the remote address, it includes
-   * the local port, so that a flood on one port does not evict the host's connections to another.
+   * The remote address plus the local port. `chooseEvicted` groups sockets by this field, so a
+   * flood on one port does not evict the same host's connections to another port.
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
@@ -89,12 +89,11 @@ export class DescriptorBudget {
   }
 
   /**
-   * Tracks a newly accepted socket. Until `admit` is called, the socket may be evicted (closed) to
-   * free its descriptor, in which case `onEvicted` is called.
+   * Tracks a newly accepted socket. Until `protect` is called, the socket may be evicted (closed)
+   * to free its descriptor, in which case `onEvicted` is called.
    *
-   * If the new descriptor is near or in the reserve, tracked sockets are capped at `reserve / 2`.
-   * If it is in the upper half of the reserve, the cap drops to `reserve / 8`, because another
-   * thread's sockets or the application's files may be using the lower half.
+   * The higher the new descriptor, the fewer unprotected sockets are kept. With a limit of 1,024
+   * and a reserve of 256, the cap is 128 sockets from descriptor 640, and 32 from descriptor 896.
    *
    * Above the cap, the host with the most sockets loses its oldest socket. Refusing the newest
    * socket instead would let idle sockets keep a peer from connecting.
@@ -119,7 +118,7 @@ export class DescriptorBudget {
    * Protects a tracked socket from eviction. If `isAdmitted` is given, the protection starts only
    * when that function returns true.
    */
-  admit(socket: InboundSocket, isAdmitted?: () => boolean): void {
+  protect(socket: InboundSocket, isAdmitted?: () => boolean): void {
     const entry = this.#trackedSockets.get(descriptorOf(socket));
     if (entry === undefined) return;
     if (isAdmitted === undefined) this.#trackedSockets.delete(entry.descriptor);

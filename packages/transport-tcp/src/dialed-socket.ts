@@ -29,12 +29,13 @@ export interface DialTarget {
 
 /** Emits `connect` once it can be written to. */
 export class DialedSocket extends EventEmitter implements SocketLike {
+  /** The TLS state of this connection. Set once it is open, if TLS is configured. */
   security: TlsSession | undefined;
   dialPhase: DialPhase = 'connecting';
   readonly #onBytes: (bytes: Uint8Array) => void;
   /**
-   * Whether to use TLS, fixed when the dial starts. Reloading the TLS options must not switch the
-   * dial to plaintext, because the caller may already have decided to send a password.
+   * Whether to use TLS, fixed when the dial starts. Otherwise, a client that expects TLS could send
+   * its password in plaintext if the TLS options were reloaded during the dial.
    */
   readonly #isTls: boolean;
   #socket: Socket | undefined;
@@ -97,8 +98,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     this.#isClosed = true;
   }
 
-  /** Connects to `target`, which is `address` or its replacement from the `resolve` hook. */
-  #connect(target: HostPort, { address, group, security: { tls } }: DialTarget): void {
+  #connect(resolvedAddress: HostPort, { address, group, security: { tls } }: DialTarget): void {
     if (this.#isClosed) return;
     this.dialPhase = 'connecting';
     const remote = formatAddress(address);
@@ -115,7 +115,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
     const isTls = tls !== undefined && this.#isTls;
     const socket = isTls
       ? dialMember(tls, {
-          target,
+          target: resolvedAddress,
           remote,
           group,
           onread,
@@ -123,7 +123,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
           onSecured: (session) => this.#onOpen(session),
           onRefused: (error) => this.#onRefused(error),
         })
-      : withHostLookup((lookup) => connect({ ...target, onread, lookup }));
+      : withHostLookup((lookup) => connect({ ...resolvedAddress, onread, lookup }));
     this.#socket = socket.setNoDelay(true).setKeepAlive(true, keepAliveDelayMs);
     socket.once('connect', () => {
       if (isTls) this.dialPhase = 'tls';

@@ -1,7 +1,6 @@
 /**
  * The factories for the transport, the client listener and the client connector. A factory's
- * `remote` field describes how to recreate it on a worker thread. Its `coreUrl` field lets
- * @rsl/core detect a factory that uses another installed copy of @rsl/core.
+ * `remote` field describes how to recreate it on a worker thread.
  */
 import type {
   ClientConnector,
@@ -12,7 +11,7 @@ import type {
 } from '@rsl/core';
 import { InvalidOptionError } from '@rsl/core';
 import { coreUrl, type Transport } from '@rsl/core/protocol';
-import { workerModuleOf } from '@rsl/core/internal';
+import { resolveWorkerModule } from '@rsl/core/internal';
 import { PeerTransport } from '@rsl/peering';
 import {
   parseListenerOptions,
@@ -39,7 +38,7 @@ import * as listener from './tcp-client-listener.ts';
 import { createTcpBackend } from './tcp-backend.ts';
 import type { TlsControl } from './tls/api.ts';
 
-const remoteModule = workerModuleOf('./remote.js', import.meta.url).href;
+const remoteModule = resolveWorkerModule('./remote.js', import.meta.url).href;
 
 /** Provides cumulative event counters. The package README lists their names. */
 export interface CounterSource {
@@ -71,11 +70,11 @@ export function tcp(
   listen: string | TcpOptions,
 ): Factory<TcpTransport, ProcessContext> & TlsControl {
   const settings = parseTcpOptions(listen);
-  const security = new SecurityOptions(typeof listen === 'string' ? {} : listen, 'member');
-  const options: RemoteOptions = { options: settings.rawOptions, security: security.spec };
+  const securitySource = new SecurityOptions(typeof listen === 'string' ? {} : listen, 'member');
+  const options: RemoteOptions = { options: settings.workerOptions, security: securitySource.spec };
   return {
-    ...transportFactory(settings, security),
-    ...security.control,
+    ...transportFactory(settings, securitySource),
+    ...securitySource.control,
     remote: { module: remoteModule, name: 'remoteTcp', options },
   };
 }
@@ -122,17 +121,21 @@ export interface TcpEndpoint extends TlsControl {
  */
 export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
   const settings = parseTcpOptions(options, 'tcpEndpoint');
-  const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.rawOptions;
+  const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.workerOptions;
   const clientSettings = parseListenerOptions(clients, 'clients.');
   if ((clients as TcpListenerOptions).tls !== undefined)
     throw new InvalidOptionError('clients.tls', 'the port is shared; use the top-level `tls`');
-  const security = new SecurityOptions(typeof options === 'string' ? {} : options, 'member');
+  const securitySource = new SecurityOptions(typeof options === 'string' ? {} : options, 'member');
   const port = SharedPort.create(clientSettings.connectionsMax);
-  const remote: RemoteOptions = { options: peerOptions, security: security.spec, port: port.data };
+  const remote: RemoteOptions = {
+    options: peerOptions,
+    security: securitySource.spec,
+    port: port.data,
+  };
   return {
-    ...security.control,
+    ...securitySource.control,
     transport: {
-      ...transportFactory(settings, security, port),
+      ...transportFactory(settings, securitySource, port),
       remote: { module: remoteModule, name: 'remoteTcp', options: remote },
     },
     clients: {
@@ -159,7 +162,7 @@ export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> 
 }
 
 function transportFactory(
-  settings: TcpSettings,
+  { listen, peering }: TcpSettings,
   securitySource: SecuritySource,
   port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
@@ -167,8 +170,11 @@ function transportFactory(
     coreUrl,
     open: (context) =>
       openWithSecurity(securitySource, context, async (security) => {
-        const backend = createTcpBackend(security, port && ((c) => new SharedPortRoute(port, c)));
-        const transport = await PeerTransport.open({ ...settings, backend }, context);
+        const backend =
+          port === undefined
+            ? createTcpBackend(security)
+            : createTcpBackend(security, (handshake) => new SharedPortRoute(port, handshake));
+        const transport = await PeerTransport.open({ listen, settings: peering, backend }, context);
         if (security.tls) security.tls.renewConnections = () => transport.renewLinks();
         return transport;
       }),

@@ -20,7 +20,7 @@ export interface TcpOptions {
    * picks a free port.
    */
   readonly listen: string;
-  /** Encrypts and authenticates all connections, as in `{ key, cert, ca }`. */
+  /** Encrypts and authenticates all connections. Usually `{ key, cert, ca }`. */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, the address is used as is. */
   readonly resolve?: AddressResolver | undefined;
@@ -34,8 +34,8 @@ export interface TcpOptions {
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 64. */
   readonly handshakesMax?: number;
   /**
-   * Time allowed for a handshake. Also limits how long a peer may stay connected while no group
-   * lists it as a known peer. Defaults to 5000.
+   * Time allowed for a handshake. Also limits how long an unknown peer may stay connected. Defaults
+   * to 5000.
    */
   readonly handshakeTimeoutMs?: number;
   /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
@@ -65,12 +65,9 @@ export interface TcpEndpointOptions extends TcpOptions {
 /** Validated options, with defaults applied. */
 export interface TcpSettings {
   readonly listen: HostPort;
-  readonly settings: PeeringSettings;
-  /**
-   * The options for recreating the transport on a worker thread. They omit `tls` and `resolve`,
-   * which the worker accesses through `SecurityOptions`.
-   */
-  readonly rawOptions: TcpOptions;
+  readonly peering: PeeringSettings;
+  /** The options without `tls` and `resolve`, which are passed to a worker thread separately. */
+  readonly workerOptions: TcpOptions;
 }
 
 /** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
@@ -84,13 +81,13 @@ export function parseTcpOptions(
   }
   const otherNames = ['listen', 'allowPlaintext', 'resolve', 'tls'];
   if (factoryName === 'tcpEndpoint') otherNames.push('clients');
-  const settings = parseNumericOptions(peeringRanges, options, otherNames);
+  const peering = parseNumericOptions(peeringRanges, options, otherNames);
   const listen = parseListenAddress(options, factoryName);
-  validatePeeringSettings(settings);
+  validatePeeringSettings(peering);
   const { resolve: _, tls, ...rest } = options;
-  // The worker validates `rawOptions` again. Because they omit `tls`, a non-loopback address would
+  // The worker validates `workerOptions` again. Because they omit `tls`, a non-loopback address would
   // be rejected without `allowPlaintext`.
-  return { settings, listen, rawOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
+  return { peering, listen, workerOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 
 /**

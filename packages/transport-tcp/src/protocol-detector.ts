@@ -7,7 +7,7 @@ import type { ClientIdentity } from '@rsl/core';
 import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
 import type { TlsSession } from './tls/session.ts';
 
-/** What a listener with the `tls` option has established about a client of `group`. */
+/** The result of a client's TLS check. Present only if the listener has the `tls` option. */
 export interface CheckedClient {
   readonly group: string;
   readonly identity: ClientIdentity | undefined;
@@ -34,8 +34,7 @@ export interface Refusal {
   readonly reply: Uint8Array;
   /** What to log instead of `reason`. */
   readonly detail?: string;
-  /** Set if the refusal has already been logged. */
-  readonly isLogged?: true;
+  readonly isAlreadyLogged?: true;
 }
 
 export type Protocol = 'peer' | 'client' | 'unknown';
@@ -53,10 +52,11 @@ const discardedBytesMax = 4_096;
 function detectProtocol(bytes: Buffer): Protocol | undefined {
   const magic = bytes.toString('latin1', 0, magicBytes);
   if (magic === 'RSLT') return 'peer';
-  // Wait for the client's whole first message, so that a stalled client does not count toward the
-  // limit on client connections.
+  // Wait for the whole first message. Otherwise a client could stall in the middle of it while
+  // occupying one of the limited client connections.
   if (magic === 'RSLC') return bytes.length < clientHelloBytes ? undefined : 'client';
-  return 'RSL'.startsWith(magic) ? undefined : 'unknown';
+  const isIncompleteMagic = 'RSL'.startsWith(magic);
+  return isIncompleteMagic ? undefined : 'unknown';
 }
 
 /**
@@ -83,7 +83,7 @@ export class ProtocolDetector {
   add(stream: Inbound['stream'], remote: string, waitedMs = 0): void {
     const { counters, time } = this.#context;
     counters.increment('accepts');
-    if (this.#acceptedAtMs.size >= this.#streamsMax) this.#dropOldest();
+    if (this.#acceptedAtMs.size >= this.#streamsMax) this.#evictOne();
     const acceptedAtMs = time.nowMs - waitedMs;
     this.#acceptedAtMs.set(stream, acceptedAtMs);
     stream.on('error', () => {}); // A `close` event follows.
@@ -119,8 +119,8 @@ export class ProtocolDetector {
     for (const stream of this.#acceptedAtMs.keys()) this.#drop(stream);
   }
 
-  #refuse(stream: Inbound['stream'], { detail, isLogged, reason, reply }: Refusal): void {
-    if (isLogged) this.#context.counters.increment(`refused.${reason}`);
+  #refuse(stream: Inbound['stream'], { detail, isAlreadyLogged, reason, reply }: Refusal): void {
+    if (isAlreadyLogged) this.#context.counters.increment(`refused.${reason}`);
     else this.#report(stream, reason, detail);
     // Drain the input. Closing with unread data would reset the connection and could lose the
     // reply.
@@ -132,11 +132,11 @@ export class ProtocolDetector {
     stream.resume().end(reply);
   }
 
-  #dropOldest(): void {
-    const oldest = chooseEvicted(this.#acceptedAtMs.keys());
-    if (oldest === undefined) return;
-    this.#report(oldest, 'too-many-handshakes');
-    this.#drop(oldest);
+  #evictOne(): void {
+    const evicted = chooseEvicted(this.#acceptedAtMs.keys());
+    if (evicted === undefined) return;
+    this.#report(evicted, 'too-many-handshakes');
+    this.#drop(evicted);
   }
 
   #drop(stream: Inbound['stream']): void {

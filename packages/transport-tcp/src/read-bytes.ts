@@ -24,7 +24,7 @@ type OnBytes = (bytes: Uint8Array) => void;
 
 /**
  * Passes all input to `onBytes`, whose argument is valid only during the call. The stream must have
- * no other `data` listener. After `pause`, at most one more read is delivered, of up to `bytesMax`
+ * no other `data` listener. After `pause`, `onBytes` may be called once more, with up to `bytesMax`
  * bytes.
  */
 export function readBytes(stream: Readable, onBytes: OnBytes, bytesMax = bufferBytes): void {

@@ -23,7 +23,7 @@ import {
   parseTlsOptions,
   statusOf,
   type TlsSettings,
-  type TlsUser,
+  type MemberOrClient,
 } from './tls/settings.ts';
 
 /** The TLS state and resolver of one open transport, listener or connector. */
@@ -69,8 +69,7 @@ export class SecurityOptions implements SecuritySource {
     reloadTls: (changes) => this.#reload(changes),
     tlsStatus: () => this.#tls && statusOf(this.#tls.settings),
   };
-  /** Whether the options are for a member or a client. */
-  readonly #user: TlsUser;
+  readonly #usedBy: MemberOrClient;
   readonly #resolver: AddressResolver | undefined;
   readonly #subscribers = new Set<WorkerMethods>();
   #tls: { readonly options: TlsOptions; readonly settings: TlsSettings } | undefined;
@@ -78,13 +77,13 @@ export class SecurityOptions implements SecuritySource {
   /** Validates the options. Throws RSL_INVALID_OPTION. */
   constructor(
     { resolve, tls }: { tls?: TlsOptions | undefined; resolve?: AddressResolver | undefined },
-    user: TlsUser,
+    usedBy: MemberOrClient,
   ) {
     if (resolve !== undefined && typeof resolve !== 'function')
       throw new InvalidOptionError('resolve', `expected a function, got ${typeof resolve}`);
-    this.#user = user;
+    this.#usedBy = usedBy;
     this.#resolver = resolve;
-    if (tls !== undefined) this.#store(tls, parseTlsOptions(tls, user, Date.now()));
+    if (tls !== undefined) this.#store(tls, parseTlsOptions(tls, usedBy, Date.now()));
   }
 
   open(environment: TlsEnvironment): Security {
@@ -106,8 +105,8 @@ export class SecurityOptions implements SecuritySource {
   }
 
   /**
-   * The data to pass to a worker, or undefined if neither option is set. `channel` is a getter, so
-   * each structured clone of the result opens a new channel for the worker that receives it.
+   * The data to pass to a worker, or undefined if neither option is set. Every read of `channel`
+   * opens a new channel. Sending the data to a worker reads it once, so each worker gets its own.
    */
   get spec(): SecuritySpec | undefined {
     if (this.#tls === undefined && this.#resolver === undefined) return undefined;
@@ -147,13 +146,13 @@ export class SecurityOptions implements SecuritySource {
 
   async #reload(changes: TlsOptions): Promise<void> {
     if (this.#tls === undefined) {
-      const problem = 'was not set at the start, so it cannot be reloaded; restart with it';
+      const problem = 'was not set at startup, so it cannot be reloaded; restart to enable TLS';
       throw new InvalidOptionError('tls', problem);
     }
     checkTlsOptionNames(changes);
     const options = { ...this.#tls.options, ...changes };
-    const settings = parseTlsOptions(options, this.#user, Date.now());
-    if (this.#user === 'member') checkRotation(this.#tls.settings, settings, Date.now());
+    const settings = parseTlsOptions(options, this.#usedBy, Date.now());
+    if (this.#usedBy === 'member') checkRotation(this.#tls.settings, settings, Date.now());
     this.#store(options, settings);
     await Promise.all([...this.#subscribers].map((subscriber) => subscriber.reload(settings)));
   }
@@ -175,6 +174,7 @@ export class SecurityOptions implements SecuritySource {
     if (result === true) return request.identities;
     if (result === false) return undefined;
     if (Array.isArray(result) && result.every(isIdentity)) return structuredClone(result);
+    // The caller prefixes the message with "the authorize hook failed".
     throw new Error('it returned neither true, false nor a list of identities');
   }
 

@@ -11,7 +11,7 @@ import { descriptorBudget } from './descriptor-budget.ts';
 import type { Inbound, Refusal } from './protocol-detector.ts';
 import { StreamRelay } from './stream-relay.ts';
 import type { ClientRoute } from './tcp-backend.ts';
-import type { ClientSource, TcpClientListener } from './tcp-client-listener.ts';
+import type { ClientPort, TcpClientListener } from './tcp-client-listener.ts';
 
 /** The data from which any thread can construct the `SharedPort`. It is structured-cloneable. */
 export interface SharedPortData {
@@ -26,8 +26,8 @@ export interface SharedPortData {
  * the listen address and the group name.
  */
 const word = {
-  /** The ID of the open client listener, or 0 if there is none. Each ID has a separate relay. */
-  listener: 0,
+  /** The ID of the open client listener, or 0 if there is none. */
+  listenerId: 0,
   /** 1 while the client listener accepts clients. */
   isServing: 1,
   /** The last ID that was assigned to a listener or a relayed connection. */
@@ -78,7 +78,7 @@ export class SharedPort {
   }
 
   get listenerId(): number {
-    return Atomics.load(this.#words, word.listener);
+    return Atomics.load(this.#words, word.listenerId);
   }
 
   get isServing(): boolean {
@@ -98,7 +98,7 @@ export class SharedPort {
   }
 
   /** Directs clients to `listener`, or throws RSL_LISTEN_FAILED. */
-  attach(listener: TcpClientListener, configuredAddress: string): ClientSource {
+  attach(listener: TcpClientListener, configuredAddress: string): ClientPort {
     const { address } = this;
     if (address === '') {
       const problem = "the endpoint's transport is not open; start the replica before serveClients";
@@ -117,16 +117,16 @@ export class SharedPort {
     });
     this.localListener = listener;
     Atomics.store(this.#words, word.groupBytes, this.#group.write(listener.group));
-    Atomics.store(this.#words, word.listener, listenerId);
+    Atomics.store(this.#words, word.listenerId, listenerId);
     return {
       address,
       onServing: () => void Atomics.store(this.#words, word.isServing, 1),
-      onEvictable: (count) => void Atomics.store(this.#words, word.evictable, count),
+      setEvictableCount: (count) => void Atomics.store(this.#words, word.evictable, count),
       tick: () => {},
       close: async (connectionsClosed) => {
         Atomics.store(this.#words, word.isServing, 0);
         await connectionsClosed;
-        Atomics.store(this.#words, word.listener, 0);
+        Atomics.store(this.#words, word.listenerId, 0);
         Atomics.store(this.#words, word.groupBytes, 0);
         this.localListener = undefined;
         relay.close();
@@ -206,7 +206,7 @@ export class SharedPortRoute implements ClientRoute {
     const { streams } = this.#relay;
     if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
     // Protect the socket from being closed if file descriptors run short.
-    descriptorBudget.admit(stream);
+    descriptorBudget.protect(stream);
     streams.forward(port.nextId(), stream, remote, client);
     return undefined;
   }

@@ -10,7 +10,7 @@ import type { CheckedClient } from './protocol-detector.ts';
 type RelayMessage = { readonly id: number } & (
   | {
       readonly kind: 'open';
-      readonly remote: string;
+      readonly remote: string; // `host:port`
       readonly host: string | undefined;
       readonly client: CheckedClient | undefined;
     }
@@ -61,9 +61,9 @@ export class RelayedStream extends Duplex {
   }
 
   /**
-   * Sends the chunks to the other thread. While fewer than `windowBytes` are in flight, the write
-   * completes synchronously, as on a socket whose kernel buffer has room. This matters because
-   * `Connection` treats an asynchronous completion as proof that the other end is reading.
+   * Sends the chunks to the other thread. While fewer than `windowBytes` are in flight, `done` must
+   * be called synchronously, as on a socket whose kernel buffer has room. `Connection` assumes that
+   * a delayed `done` means that the buffer was full and the other end has since read from it.
    */
   override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
     // Copy into an exactly sized buffer. Posting a chunk would clone its whole backing ArrayBuffer.
@@ -128,10 +128,7 @@ export class StreamRelay {
     };
   }
 
-  /**
-   * The number of streams that the other thread has not closed. A blocked thread closes no streams,
-   * so limiting this number also limits the messages that queue up for that thread.
-   */
+  /** The number of streams that the other thread has not closed yet. */
   get size(): number {
     return this.#streams.size;
   }

@@ -50,8 +50,8 @@ export function createTcpBackend(
     name: 'tcp',
     createListener: (context, handler) =>
       createPeerListener(context, handler, security, createClientRoute?.(context)),
-    // Accept a member of any group here, because many groups share a connection. The certificate's
-    // group and member ID are checked when each group starts using the connection.
+    // Many groups share a connection, so the peer's certificate may be for any group. Its group and
+    // member ID are checked when each group starts using the connection.
     dial: (address, ...rest) => dial({ address, security, group: undefined }, ...rest),
     onGroupOpened: (group, id) => security.tls?.checkOwnIdentity(group, id),
   };
@@ -64,15 +64,15 @@ function createPeerListener(
   clients: ClientRoute | undefined,
 ): PeerListener {
   const pending = new PendingHandshakes(context, handler, context.settings.handshakesMax);
-  // Limit the connections whose protocol is not known yet. Leave room for `handshakesMax` peer
-  // connections even if all clients connect at once.
+  // A connection is unidentified until its first bytes show whether it is from a peer or a client.
+  // Leave room for `handshakesMax` peer connections even if all clients connect at once.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
     const connection = startHandshake(pending, inbound);
     // Until a group accepts the peer, its socket may be closed if file descriptors run short.
-    descriptorBudget.admit(inbound.stream, () => connection.isAdmitted);
+    descriptorBudget.protect(inbound.stream, () => connection.isAdmitted);
     return undefined;
   });
   return {
@@ -236,10 +236,10 @@ export class SocketListener {
   }
 
   #onEvicted(remote: string): void {
-    const { counters, strangerLog } = this.#context;
+    const { counters, untrustedPeerLog } = this.#context;
     counters.increment('evicted.too-many-open-files');
     const message = `closed a connection that was not admitted: ${describeDescriptorShortage()}`;
-    strangerLog.writeLimited('warn', 'evicted too-many-open-files', { remote }, message);
+    untrustedPeerLog.writeLimited('warn', 'evicted too-many-open-files', { remote }, message);
   }
 
   #onAcceptError(error: Error): void {

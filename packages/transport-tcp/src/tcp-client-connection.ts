@@ -37,10 +37,7 @@ const loginBytesMax = 8 * 1024;
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
-  /**
-   * Whether an inbound connection uses TLS. It cannot be read from the stream, because another
-   * thread may handle TLS and relay only the decrypted bytes.
-   */
+  /** Whether an inbound client connected with TLS. */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;
@@ -50,7 +47,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #frameBytesMax: number;
   #isAwaitingLogin = false;
 
-  /** `checked` is what a TLS listener has established about an inbound client. */
+  /** `checked` is the result of the listener's TLS checks, for an inbound client. */
   constructor(remote: string, owner: ClientConnectionOwner, checked?: CheckedClient) {
     this.remote = remote;
     this.identity = checked?.identity;
@@ -78,12 +75,15 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
   }
 
-  /** Accepts a large frame, or throws if the client has yet to log in. */
+  /**
+   * Called for a frame above 4 KiB. Accepts the frame, or throws if the client must log in first.
+   */
   #checkLargeFrame(): true {
     if (this.#isAwaitingLogin) throw new FrameError('a client sent a large frame before its login');
     return true;
   }
 
+  /** The replica passes false when it accepts the connection, and true after the login. */
   setAuthenticated(isAuthenticated: boolean): void {
     const connection = this.#connection;
     if (this.#phase !== 'open' || connection === undefined) return;
@@ -186,7 +186,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     }
   }
 
-  onAlive(): void {}
+  onProbeAnswered(): void {}
 
   onClose(_: Connection<ClientHello>, _reason: string, error?: Error): void {
     if (this.#phase === 'dialing') this.#failDial(describeDialError(error), error);

@@ -1,4 +1,4 @@
-/** Connects a client to replicas over TCP. The connector's timer runs only while it has sockets. */
+/** Connects a client to replicas over TCP. */
 import {
   type ClientConnection,
   type ClientConnectionEvents,

@@ -36,16 +36,13 @@ import { SocketListener, startHandshake } from './tcp-backend.ts';
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
 /** The port on which clients connect. It may be shared with replica traffic. */
-export interface ClientSource {
+export interface ClientPort {
   readonly address: string;
   onServing(): void;
-  /**
-   * Receives the number of connections that have not logged in, and so may be evicted. Includes
-   * those that were evicted but are still closing.
-   */
-  onEvictable?(count: number): void;
+  /** Reports how many connections have not logged in, including evicted ones not yet closed. */
+  setEvictableCount?(count: number): void;
   tick(): void;
-  /** Closes the source. `connectionsClosed` resolves once the listener has no connections left. */
+  /** Stops accepting clients. `connectionsClosed` resolves once no connections are left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
 }
 
@@ -54,7 +51,7 @@ export async function openClientPort(
   clients: TcpClientListener,
   address: HostPort,
   security: Security,
-): Promise<ClientSource> {
+): Promise<ClientPort> {
   const { connectionsMax, context, group } = clients;
   const portSecurity = { security, clientGroup: () => group };
   const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
@@ -80,12 +77,12 @@ export class TcpClientListener
   readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
   readonly #handshakes: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
-  /** The connections that have not logged in, oldest first. Includes those that are closing. */
+  /** The connections that have not logged in, oldest first, until they are closed or evicted. */
   readonly #unauthenticated = new Set<Connection<ClientHello>>();
   /** The connections that were evicted to make room, but whose sockets have not closed yet. */
   readonly #evicted = new Set<Connection<ClientHello>>();
   readonly #stopTicking: () => void;
-  #source: ClientSource | undefined;
+  #port: ClientPort | undefined;
   #accept: AcceptHandler | undefined;
   #closing: Promise<void> | undefined;
 
@@ -102,11 +99,11 @@ export class TcpClientListener
   static async open(
     settings: ListenerSettings,
     context: OpenContext,
-    openSource: (listener: TcpClientListener) => ClientSource | Promise<ClientSource>,
+    openPort: (listener: TcpClientListener) => ClientPort | Promise<ClientPort>,
   ): Promise<TcpClientListener> {
-    const listener = new TcpClientListener(settings.resolve(context.limits), context);
+    const listener = new TcpClientListener(settings.withLimits(context.limits), context);
     try {
-      listener.#source = await openSource(listener);
+      listener.#port = await openPort(listener);
       return listener;
     } catch (error) {
       listener.#stopTicking();
@@ -115,20 +112,20 @@ export class TcpClientListener
   }
 
   get address(): string {
-    return this.#source?.address ?? '';
+    return this.#port?.address ?? '';
   }
 
   serve(accept: AcceptHandler): void {
     if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'already serving');
     this.#accept = accept;
-    if (this.#closing === undefined) this.#source?.onServing();
+    if (this.#closing === undefined) this.#port?.onServing();
   }
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
-    // Refuse a client whose certificate was not checked for our group. This can happen on a port
-    // shared with replica traffic, if the check ran just before this listener was opened.
+    // Refuse a client whose certificate was not checked for our group. A port shared with replica
+    // traffic does not know the group until this listener has opened.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
     const connection = startHandshake(this.#handshakes, inbound, {
@@ -140,7 +137,7 @@ export class TcpClientListener
       },
     });
     // Once the client has logged in, protect its socket from eviction when descriptors run short.
-    descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
+    descriptorBudget.protect(inbound.stream, () => !this.#unauthenticated.has(connection));
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;
   }
@@ -174,7 +171,7 @@ export class TcpClientListener
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
     this.#handshakes.close();
-    await this.#source?.close(this.context.sockets.waitUntilEmpty());
+    await this.#port?.close(this.context.sockets.waitUntilEmpty());
     this.#stopTicking();
   }
 
@@ -206,12 +203,12 @@ export class TcpClientListener
     const forget = (): void => {
       this.#unauthenticated.delete(connection);
       this.#evicted.delete(connection);
-      this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+      this.#port?.setEvictableCount?.(this.#unauthenticated.size + this.#evicted.size);
     };
     if (isAuthenticated) return forget();
     connection.onceClosed(forget);
     this.#unauthenticated.add(connection);
-    this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+    this.#port?.setEvictableCount?.(this.#unauthenticated.size + this.#evicted.size);
   }
 
   onClientClosed(client: TcpClientConnection): void {
@@ -221,7 +218,7 @@ export class TcpClientListener
   #tick(): void {
     const { time, sockets } = this.context;
     time.tick();
-    this.#source?.tick();
+    this.#port?.tick();
     this.#handshakes.tick();
     for (const client of this.#clients) client.tick();
     sockets.tick(time.nowMs);

@@ -142,7 +142,7 @@ test.each([
     2,
     'other',
     'no-such-group',
-    "answered, but does not serve this group; that process's log names its group",
+    'answered, but does not serve this group; see its log for the group that it serves',
   ],
   ['ID', 3, 'test', 'wrong-id', 'answered as replica 3'],
 ])('both sides warn once about a wrong %s', async (_, id, group, reason, lastError) => {

@@ -33,8 +33,8 @@ test('a flood displaces itself, but no admitted socket and none on another port'
   const [client, member, slowPeer] = [createSocket(1), createSocket(2), createSocket(3, 2)];
   const flood = Array.from({ length: 500 }, (_, i) => createSocket(141 + i));
   for (const socket of [client, member, slowPeer]) budget.track(socket, () => {});
-  budget.admit(client);
-  budget.admit(member, () => true);
+  budget.protect(client);
+  budget.protect(member, () => true);
   const countOpen = () => flood.filter(({ destroy }) => destroy.mock.calls.length === 0).length;
   for (const socket of flood.slice(0, -1)) budget.track(socket, () => {});
   expect(countOpen()).toBe(500);

@@ -6,10 +6,10 @@ import { afterEach, expect, test } from 'vitest';
 import {
   type ControlType,
   decodeJoin,
-  decodeJoined,
+  decodeJoinIdentity,
   decodeRefused,
   encodeJoin,
-  encodeJoined,
+  encodeJoinIdentity,
   encodeRefused,
   envelopeTypes,
   FrameSplitter,
@@ -45,7 +45,7 @@ test('control messages match the golden bytes', () => {
   const queue = new ChunkQueue(new SlabPool());
   const { join, joined, refused, opened, leave } = envelopeTypes;
   queue.pushControl(join, 5, encodeJoin(local, 772));
-  queue.pushControl(joined, 5, encodeJoined(local, 772));
+  queue.pushControl(joined, 5, encodeJoinIdentity(local, 772));
   queue.pushControl(refused, 5, encodeRefused(3));
   queue.pushControl(opened, 5, new Uint8Array(0));
   queue.pushControl(leave, 5, new Uint8Array(0));
@@ -64,7 +64,7 @@ test('control messages match the golden bytes', () => {
   );
   const { group, ...identity } = local;
   expect(decodeJoin(messages[0]?.[2] ?? golden)).toEqual({ ...identity, group, targetId: 772 });
-  expect(decodeJoined(messages[1]?.[2] ?? golden)).toEqual({ ...identity, targetId: 772 });
+  expect(decodeJoinIdentity(messages[1]?.[2] ?? golden)).toEqual({ ...identity, targetId: 772 });
   expect(decodeRefused(messages[2]?.[2] ?? golden)).toBe(3);
 });
 

@@ -9,7 +9,7 @@ import {
   decodeHandshake,
   encodeHandshake,
   encodeJoin,
-  encodeJoined,
+  encodeJoinIdentity,
   envelopeBytes,
   envelopeTypes,
   type Handshake,
@@ -307,7 +307,7 @@ export async function startFakeProcess(
         const identity = received[4] === envelopeTypes.join ? answerJoin(number) : undefined;
         if (identity !== undefined) {
           const senderId = received.readUInt16LE(envelopeBytes);
-          socket.write(encodeEnvelope('joined', number, encodeJoined(identity, senderId)));
+          socket.write(encodeEnvelope('joined', number, encodeJoinIdentity(identity, senderId)));
         }
         received = received.subarray(end);
       }

@@ -45,8 +45,8 @@ export const admissionMutants: readonly Mutant[] = [
       {
         name: 'trusts removed members after the hand-over',
         rule,
-        find: 'number > this.#handedOverNumber ? previous',
-        replace: 'number >= this.#handedOverNumber ? previous',
+        find: 'number > this.#latestCompleteNumber ? previous',
+        replace: 'number >= this.#latestCompleteNumber ? previous',
       },
       {
         name: 'trusts a removed member that the operator still lists',
@@ -149,8 +149,8 @@ export const admissionMutants: readonly Mutant[] = [
       {
         name: 'lets a wiped member request any change',
         rule,
-        find: 'if (isRenewalOf(sender.id, message.target, current))',
-        replace: 'if (isRenewalOf(sender.id, message.target, current) || sender.id > 0)',
+        find: 'if (changesOnlyStoreIdOf(sender.id, message.target, current))',
+        replace: 'if (changesOnlyStoreIdOf(sender.id, message.target, current) || sender.id > 0)',
       },
       {
         name: 'accepts a later configuration from any known peer',

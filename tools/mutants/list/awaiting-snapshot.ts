@@ -93,7 +93,7 @@ const startup: readonly Mutant[] = [
     rule: 'S6, L6',
     file: 'packages/snapshot/src/protocol/snapshot-server.ts',
     killers: ['packages/snapshot/test/protocol/snapshot-server.test.ts'],
-    find: "out.toApplication({ kind: 'save-needed', neededSlot });",
+    find: "out.sendToApplication({ kind: 'save-needed', neededSlot });",
     replace: '',
   },
   {
@@ -109,7 +109,7 @@ const startup: readonly Mutant[] = [
     rule: 'L6',
     file: 'packages/snapshot/src/protocol/snapshot-fetcher.ts',
     killers: ['packages/snapshot/test/protocol/far-behind.test.ts'],
-    find: "out.toApplication({ kind: 'no-source', neededSlot: goal.neededSlot });",
+    find: "out.sendToApplication({ kind: 'no-source', neededSlot: goal.neededSlot });",
     replace: '',
   },
 ];

@@ -89,7 +89,7 @@ export const backlogMutants: readonly Mutant[] = [
     rule: 'S3',
     file: 'packages/log-file/src/write/damaged-write-group.ts',
     killers: ['packages/log-file/test/damaged-write-group.test.ts'],
-    find: 'if (marker.position < number) return false;',
+    find: 'if (marker.position < holeNumber) return false;',
     replace: '',
   },
   {

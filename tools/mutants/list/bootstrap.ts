@@ -91,7 +91,7 @@ const bootstrapper = inFile(
       name: 'announces the initial configuration before it is durable',
       rule: 'P2, R4',
       find: "this.#context.persist({ kind: 'configuration', membership }, () => {",
-      replace: `for (const { id } of this.#context.connectedReaders())
+      replace: `for (const { id } of this.#context.connectedAuthorizedPeers())
       this.#context.send(id, { kind: 'bootstrapped', membership });
     this.#context.persist({ kind: 'configuration', membership }, () => {`,
     },
@@ -111,7 +111,7 @@ const diskSpace = inFile(
     {
       name: 'reports the disk as exhausted before it is low',
       rule: 'S5',
-      find: '(this.isExhausted ? 0.625 * reserve : 0.5 * reserve)',
+      find: '(this.isExhausted ? 1.25 * halfReserve : halfReserve)',
       replace: '2 * reserve',
     },
     {

@@ -52,8 +52,8 @@ export const clientAccessMutants: readonly Mutant[] = [
     ],
     [
       'lets a read-only client open a session',
-      "checkRole(role, 'read-write', 'a command');\n        const owned",
-      'const owned',
+      "checkRole(role, 'read-write', 'a command');\n        const openOptions",
+      'const openOptions',
     ],
     [
       'lets a read-only client renew a session',

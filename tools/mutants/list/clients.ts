@@ -24,7 +24,7 @@ const requestDispatcher = inFile(
       name: 'treats commands resent after reconnecting as never sent',
       rule: 'P9',
       find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
-      replace: 'this.#proposals.requeueFromOlderBallots(this.#connectionBallot);',
+      replace: 'this.#proposals.abandonOlderBallots(this.#connectionBallot);',
     },
     {
       name: 'acknowledges results that the client has not received',
@@ -96,7 +96,7 @@ const responseTimeout = inFile(
     {
       name: 'times out a replica when no response is pending',
       rule: 'L6',
-      find: 'isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : Infinity;',
+      find: 'isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : notWaiting;',
       replace: 'Math.min(this.#waitingSinceMs, nowMs);',
     },
     {
@@ -156,7 +156,7 @@ const oversizedRequests = [
       {
         name: 'reports a rejection as not executed after an attempt with an unknown outcome',
         rule: 'P9',
-        find: 'else this.#proposals.resend(message.sequence);',
+        find: 'else this.#proposals.resendCommand(message.sequence);',
         replace: 'else this.#proposals.requeue(message.sequence);',
         killers: ['packages/core/src/client/request-dispatcher.test.ts'],
       },

@@ -90,7 +90,7 @@ export const clockMutants: readonly Mutant[] = [
     {
       name: 'resets the time while no quorum of clocks agrees',
       rule: 'P10',
-      find: "if (this.#reader.isTimeDisputed) return 'clocks';",
+      find: "if (this.#reader.isTimeDisputed) return 'clocks-disagree';",
       replace: '',
     },
   ]),
@@ -112,8 +112,8 @@ export const clockMutants: readonly Mutant[] = [
     {
       name: 'keeps leading with a skewed clock',
       rule: 'L3',
-      find: 'if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;',
-      replace: 'if (!cannotWork) return;',
+      find: 'if (!cannotProgress && !skewed.includes(this.#proposer.ballot.proposer)) return;',
+      replace: 'if (!cannotProgress) return;',
     },
     {
       name: 'transfers leadership to a member with a skewed clock',

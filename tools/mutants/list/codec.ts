@@ -18,8 +18,8 @@ const checksum = inFile(
     {
       name: 'accepts a value of an unknown kind',
       rule: 'P12',
-      find: 'if (first !== batchByte && first !== stopByte && first !== noOpByte) {',
-      replace: 'if (first === undefined) {',
+      find: 'if (kind !== batchKindByte && kind !== stopKindByte && kind !== noOpKindByte) {',
+      replace: 'if (kind === undefined) {',
     },
   ],
 );

@@ -149,7 +149,7 @@ export const compatibilityMutants: readonly Mutant[] = [
     {
       name: "changes settings before it has executed its predecessor's change",
       rule: 'V4',
-      find: 'group.hasUnknownMembers ? view.proposedThrough : 0',
+      find: 'group.hasUnknownLimits ? view.proposedThrough : 0',
       replace: '0',
     },
   ]),
@@ -157,14 +157,14 @@ export const compatibilityMutants: readonly Mutant[] = [
     {
       name: "accepts a command above the group's size limit",
       rule: 'V4',
-      find: 'largest > (this.#groupBytesMax ?? largest) &&',
+      find: 'largest > (this.#groupBytesMax ?? Infinity) &&',
       replace: 'largest < 0 &&',
     },
     {
       name: "sends a large command before the group's size limit is known",
       rule: 'V4',
-      find: 'this.#isHeld = this.#options.awaitsGroupLimit === true;',
-      replace: 'this.#isHeld = false;',
+      find: 'this.#isPausedForGroupLimit = this.#options.awaitsGroupSizeLimit === true;',
+      replace: 'this.#isPausedForGroupLimit = false;',
     },
     {
       name: "builds large segments before the group's size limit is known",

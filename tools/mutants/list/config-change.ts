@@ -185,8 +185,8 @@ const configAnnouncer = inFile(
     {
       name: 'releases old members before the new ones have caught up',
       rule: 'R5',
-      find: 'isMember && number >= ownNumber && through >= firstSlot - 1;',
-      replace: 'isMember && number >= ownNumber;',
+      find: 'hasReachedConfiguration && through >= firstSlot - 1;',
+      replace: 'hasReachedConfiguration;',
     },
     {
       name: 'counts a new member as caught up before its own log is durable',
@@ -197,8 +197,8 @@ const configAnnouncer = inFile(
     {
       name: 'accepts a status from another store than the member’s',
       rule: 'S2',
-      find: 'const isCaughtUp = isMember && number',
-      replace: 'const isCaughtUp = (isMember || number > 0) && number',
+      find: 'number === ownNumber && isMember',
+      replace: 'number === ownNumber && (isMember || number > 0)',
     },
     {
       name: 'forgets after a restart that the slots before the configuration are decided',
@@ -302,7 +302,7 @@ const changes: readonly Mutant[] = [
       {
         name: 'resolves a removal without waiting for a member that is down',
         rule: 'R5',
-        find: '!isDown || !keepsAllMembers ||',
+        find: '!isDown || removesMember ||',
         replace: '!isDown ||',
       },
       {

@@ -73,8 +73,8 @@ export const diskSpaceMutants: readonly Mutant[] = [
       {
         name: 'deletes a listed snapshot when replacing it fails',
         rule: 'S6',
-        find: 'if (!isTargetNeeded()) await',
-        replace: 'if (isTargetNeeded !== undefined) await',
+        find: 'if (!mustKeepTarget()) await',
+        replace: 'if (mustKeepTarget !== undefined) await',
       },
     ],
   ),

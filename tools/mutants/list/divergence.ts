@@ -159,8 +159,8 @@ const monitor = inFile(
     {
       name: 'serves reads although no quorum agrees',
       rule: 'P7',
-      find: 'const mustRefuse = undecidedMs >=',
-      replace: 'const mustRefuse = -Math.abs(undecidedMs) >=',
+      find: 'const mustRefuse = unresolvedMs >=',
+      replace: 'const mustRefuse = -Math.abs(unresolvedMs) >=',
     },
     {
       name: 'never ends the divergence alarm',
@@ -171,7 +171,7 @@ const monitor = inFile(
     {
       name: 'quiesces while a difference awaits a verdict',
       rule: 'P7',
-      find: 'return this.#undecidedSinceMs === undefined || this.#refusesCalls;',
+      find: 'return this.#unresolvedSinceMs === undefined || this.#refusesCalls;',
       replace: 'return true;',
     },
   ],
@@ -207,8 +207,8 @@ const readGate = inFile(
     {
       name: 'serves the first read before the peers have replied',
       rule: 'P7',
-      find: ' || awaitsStatus())',
-      replace: ' || (awaitsStatus() && this.#hasCompared))',
+      find: ' || awaitsPeerChecksums())',
+      replace: ' || (awaitsPeerChecksums() && this.#hasCompared))',
     },
     {
       name: 'serves the first read before its checksums have arrived',
@@ -219,8 +219,8 @@ const readGate = inFile(
     {
       name: 'serves reads while a difference has no verdict',
       rule: 'P7',
-      find: 'return !hasUndecidedDifference();',
-      replace: 'return !hasUndecidedDifference() || this.#hasCompared;',
+      find: 'return !hasUnresolvedDifference();',
+      replace: 'return !hasUnresolvedDifference() || this.#hasCompared;',
     },
   ],
 );
@@ -358,15 +358,15 @@ const record = inFile(
       name: 'forgets a recorded divergence at a restart',
       rule: 'P7',
       file: 'packages/core/src/engine/recovery.ts',
-      find: 'this.difference = record.difference;',
+      find: 'this.recordedDivergence = record.difference;',
       replace: '',
     },
     {
       name: 'serves calls between a start with a recorded divergence and the first comparison',
       rule: 'P7',
       file: 'packages/core/src/application/local-application.ts',
-      find: 'this.setDivergence(recordedDivergenceError(options.difference));',
-      replace: 'recordedDivergenceError(options.difference);',
+      find: 'this.setDivergence(recordedDivergenceError(options.recordedDivergence));',
+      replace: 'recordedDivergenceError(options.recordedDivergence);',
     },
     {
       name: 'treats a state that includes the differing slot as rebuilt',

@@ -189,8 +189,8 @@ const batcher = inFile(
     {
       name: 'resends commands as soon as the leader changes',
       rule: 'P9',
-      find: 'proposals.requeueFromOlderBallots(execution.highestBatchBallot);',
-      replace: 'proposals.requeueFromOlderBallots(leader?.ballot ?? execution.highestBatchBallot);',
+      find: 'proposals.abandonOlderBallots(execution.highestBatchBallot);',
+      replace: 'proposals.abandonOlderBallots(leader?.ballot ?? execution.highestBatchBallot);',
     },
     {
       name: 'fills a forwarded frame beyond the room that the leader granted',

@@ -108,8 +108,8 @@ export const guestMutants: readonly Mutant[] = [
       {
         name: 'names another group to a stranger',
         rule: 'bounds',
-        find: 'link.isAdmitted ? responder',
-        replace: 'link.isUp ? responder',
+        find: 'link.isAdmitted || responder',
+        replace: 'link.isUp || responder',
       },
     ],
   ),

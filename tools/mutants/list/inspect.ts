@@ -92,8 +92,8 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'forgets a lost decided value when a store is renewed',
         rule: 'S3',
-        find: 'if (state.isDecidedLost)\n        Object',
-        replace: 'if (state.isDecidedLost && slot < 0)\n        Object',
+        find: 'if (state.hasLostDecision)\n        Object',
+        replace: 'if (state.hasLostDecision && slot < 0)\n        Object',
       },
     ],
   ),

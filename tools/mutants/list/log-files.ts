@@ -87,9 +87,8 @@ const segmentReader = inFile(
     {
       name: 'treats a torn value in the last group as lost',
       rule: 'S1, S3',
-      find: `if (damage.corruptRecords === undefined || syncedEnd <= end)
-          return stop(`,
-      replace: 'if (damage.corruptRecords === undefined) return stop(',
+      find: 'if (isMetadataCorrupt || mayBeTorn) return stop(',
+      replace: 'if (isMetadataCorrupt) return stop(',
       killers: [lostValuesTest],
     },
   ],
@@ -102,7 +101,7 @@ const record = inFile(
     {
       name: 'accepts a record group at the wrong offset',
       rule: 'S1',
-      find: 'const isValid = header.offset === offset &&',
+      find: 'const isValid = header.offset === fileOffset &&',
       replace: 'const isValid =',
     },
     {

@@ -46,7 +46,7 @@ const groupSync = inFile(
       name: 'writes no sync marker when idle',
       rule: 'S1',
       find: `if (this.#markers.isNeeded && this.#canWriteMarker())
-      this.#enqueue(buildWriteGroup([]), undefined);`,
+      this.#enqueue(buildSyncMarker(), undefined);`,
       replace: '',
       killers: [syncMarkersTest],
     },
@@ -175,13 +175,13 @@ const valueLookup = [
       {
         name: 'lets a vote replace a lost decided value',
         rule: 'P11, S3',
-        find: 'if (isDecidedLost || lostBallot === undefined) return true;',
+        find: 'if (hasLostDecision || lostBallot === undefined) return true;',
         replace: 'if (lostBallot === undefined) return true;',
       },
       {
         name: 'reports a lost vote although the slot’s decided value is intact',
         rule: 'P11, S3',
-        find: 'if (isDecidedIntact) return false;',
+        find: 'if (hasIntactDecision) return false;',
         replace: '',
       },
     ],

@@ -79,8 +79,8 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'advances the position beyond the end marker',
         rule: 'S3',
-        find: 'firstGroupNumber: marker.position + 1,',
-        replace: 'firstGroupNumber: marker.position + 2,',
+        find: 'firstWriteGroupNumber: marker.position + 1,',
+        replace: 'firstWriteGroupNumber: marker.position + 2,',
       },
       {
         name: 'forgets that a log with a lost tail was copied',

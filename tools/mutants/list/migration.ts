@@ -26,7 +26,7 @@ export const migrationMutants: readonly Mutant[] = [
     {
       name: 'keeps a migrated store ID after changeStoreId',
       rule: 'S2b',
-      find: 'if (info.store !== migration.ownStore) return { ...info, position };',
+      find: 'if (hasNewStoreId) return { ...info, position };',
       replace: '',
     },
     {

@@ -60,20 +60,20 @@ const leadership = inFile(
     {
       name: 'campaigns again after a nack although the quorum is lost',
       rule: 'L1',
-      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
-      replace: 'if (!this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
+      find: 'else if (hasQuorum) this.#campaign(nowMs);',
+      replace: 'else if (hasQuorum || nowMs >= 0) this.#campaign(nowMs);',
     },
     {
       name: 'steps down after a nack although a quorum is in contact',
       rule: 'L1',
-      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
-      replace: 'if (nowMs < 0) this.#campaign(nowMs);',
+      find: 'else if (hasQuorum) this.#campaign(nowMs);',
+      replace: 'else if (nowMs < 0) this.#campaign(nowMs);',
     },
     {
       name: 'campaigns against the target of its own leadership transfer',
       rule: 'L3, L4',
-      find: 'if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);',
-      replace: 'if (hasQuorum) this.#campaign(nowMs);',
+      find: 'if (this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);',
+      replace: 'if (!hasQuorum && this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);',
       killers: [nextLeaderTest],
     },
     {

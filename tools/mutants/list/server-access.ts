@@ -51,8 +51,8 @@ export const serverAccessMutants: readonly Mutant[] = inFile(
       name: "ignores the roles of the commands in a session client's transaction",
       rule: 'access',
       file: `${source}/bundle/bundle-role.ts`,
-      find: 'role = higherRole(role, readCommandRole(cursor, true));',
-      replace: 'readCommandRole(cursor, true);',
+      find: "role = higherRole(role, readCommandRole(cursor, 'in-transaction'));",
+      replace: "readCommandRole(cursor, 'in-transaction');",
     },
     {
       name: 'makes a Redis client an admin if its certificate has no role',

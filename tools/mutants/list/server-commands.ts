@@ -43,7 +43,7 @@ const versions = inFile(
     {
       name: 'ignores the versions of the commands in a transaction',
       rule: 'P7',
-      find: 'version = Math.max(version, versionOfNextCommand(cursor, true));',
+      find: 'version = Math.max(version, versionOfNextCommand(cursor, /* isInTransaction */ true));',
       replace: 'versionOfNextCommand(cursor, true);',
     },
     {
@@ -95,8 +95,8 @@ const resources = inFile(
     {
       name: 'starts a transaction without estimating its work',
       rule: 'P7',
-      find: 'estimateNext(cursor, count, keyspace,',
-      replace: 'estimateNext(cursor, 0, keyspace,',
+      find: 'estimateNextCommands(cursor, count, keyspace,',
+      replace: 'estimateNextCommands(cursor, 0, keyspace,',
     },
     {
       name: 'skips the costly writes whose replies are not wanted',

@@ -33,7 +33,7 @@ const sessionState = inFile(
     {
       name: 'does not limit the session window',
       rule: 'bounds',
-      find: "return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'refused';",
+      find: "return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'window-full';",
       replace: "return 'new';",
     },
     {
@@ -248,7 +248,7 @@ const stateMachineRunner = inFile(
     {
       name: 'does not update sessions for slots that the state machine has already applied',
       rule: 'P9',
-      find: 'this.#plan.finish(false);',
+      find: 'this.#plan.finish(/* didMachineRun */ false);',
       replace: '',
     },
   ],

@@ -22,7 +22,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'deletes a shared segment that records lost values',
         rule: 'S3',
-        find: `|| this.segmentsWithLostValues.has(sequence))
+        find: `|| this.segmentsWithCorruptValues.has(sequence))
         return sequence;`,
         replace: ') return sequence;',
       },

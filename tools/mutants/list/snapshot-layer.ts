@@ -136,7 +136,7 @@ const fetching: readonly Mutant[] = [
       {
         name: 'never abandons a copy that has no source',
         rule: 'L6',
-        find: 'if (!copy.hasNoLiveSource(timeoutMs, nowMs)) return false;',
+        find: 'if (!copy.isStuck(timeoutMs, nowMs)) return false;',
         replace: 'return false;',
       },
       {
@@ -149,8 +149,8 @@ const fetching: readonly Mutant[] = [
       {
         name: 'abandons a copy as soon as it has no source',
         rule: 'L6',
-        find: 'copy.hasNoLiveSource(timeoutMs, nowMs)',
-        replace: 'copy.hasNoLiveSource(0, nowMs)',
+        find: 'copy.isStuck(timeoutMs, nowMs)',
+        replace: 'copy.isStuck(0, nowMs)',
       },
       {
         name: 'waits for a deleted snapshot although nothing has been copied',

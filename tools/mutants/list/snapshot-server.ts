@@ -48,7 +48,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
         name: 'never releases a snapshot that has no readers',
         rule: 'S5',
         find: `=== digest);
-      out.toApplication({ kind: 'release', digest });`,
+      out.sendToApplication({ kind: 'release', digest });`,
         replace: '=== digest);',
       },
     ],

@@ -62,7 +62,7 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'admits a store without waiting for every connected voter',
       rule: 'S2a',
-      find: 'if ([...this.#context.connectedReaders()].some(isUnconfirmed)) return;',
+      find: 'if ([...this.#context.connectedAuthorizedPeers()].some(isUnconfirmed)) return;',
       replace: '',
     },
     {

@@ -77,8 +77,8 @@ const executedStream = inFile(
     {
       name: 'never yields to the event loop while streaming',
       rule: 'L1',
-      find: 'bytesSinceYield >= bytesPerYield',
-      replace: 'bytesSinceYield >= Infinity',
+      find: 'bytesSincePause >= bytesBetweenPauses',
+      replace: 'bytesSincePause >= Infinity',
     },
     {
       name: 'streams a slot twice',

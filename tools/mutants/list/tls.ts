@@ -82,7 +82,7 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: "ignores the group in a member's certificate",
         rule: 'TLS',
-        find: '(group === undefined || (identity.group ?? group) === group) &&',
+        find: '(group === undefined || isValidInGroup(identity, group)) &&',
         replace: "(group === undefined || group !== '') &&",
       },
       {
@@ -102,7 +102,7 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: "ignores the group in a client's certificate",
         rule: 'TLS',
-        find: "identity.kind === 'client' && (identity.group ?? group) === group",
+        find: "identity.kind === 'client' && isValidInGroup(identity, group)",
         replace: "identity.kind === 'client' && group !== ''",
         killers: [clientsTest],
       },
@@ -223,8 +223,8 @@ export const tlsMutants: readonly Mutant[] = [
       {
         name: 'reloads a certificate that peers would refuse',
         rule: 'TLS',
-        find: "if (this.#user === 'member') checkRotation(",
-        replace: "if (this.#user === 'client') checkRotation(",
+        find: "if (this.#usedBy === 'member') checkRotation(",
+        replace: "if (this.#usedBy === 'client') checkRotation(",
       },
     ],
   ),

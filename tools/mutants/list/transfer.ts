@@ -56,8 +56,8 @@ const multiPaxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTest
   {
     name: 'starts a pre-vote right after its successor’s nack',
     rule: 'L3',
-    find: 'if (this.#transfer.expectsSuccessor(nowMs)) this.election.onSteppedDown(nowMs);',
-    replace: '',
+    find: 'if (this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);',
+    replace: 'if (this.#transfer.expectsSuccessor(nowMs)) this.#follow(undefined);',
   },
   {
     name: 'keeps proposing after a last value',

@@ -160,7 +160,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'signals drain before the rejected frame fits',
         rule: 'bounds',
-        find: 'queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax',
+        find: 'queuedBytes > 0 && queuedBytes + this.#neededFreeBytes > sendQueueBytesMax',
         replace: 'queuedBytes < 0',
         killers: [clientsTest],
       },

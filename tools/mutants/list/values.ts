@@ -65,7 +65,7 @@ export const valueMutants: readonly Mutant[] = [
       {
         name: 'hands out a value of a view before an open save has copied it',
         rule: 'P9',
-        find: 'this.#hooks.onRead(items[i + 1]);',
+        find: 'this.#hooks.beforeYield(items[i + 1]);',
         replace: '',
       },
       {

@@ -117,7 +117,7 @@ const commands: readonly Mutant[] = [
       {
         name: 'does not requeue commands from void batches',
         rule: 'P9',
-        find: 'commands.requeueFromOlderBallots(progress.highestBatchBallot);',
+        find: 'commands.abandonOlderBallots(progress.highestBatchBallot);',
         replace: '',
       },
       {
@@ -192,7 +192,7 @@ const signaling: readonly Mutant[] = [
       {
         name: 'serves local reads although its status shows a failure',
         rule: 'P7',
-        find: '    this.#endIfFailed(update);\n',
+        find: '    this.#stopIfFailed(update);\n',
         replace: '',
       },
       {

@@ -61,8 +61,8 @@ class BaselineClient {
     this.#socket = socket;
     this.#payloadBytes = payloadBytes;
     this.#filler = new Uint8Array(payloadBytes * Math.max(inFlight, perSecond ?? 0)).fill(1);
-    listenForAcks(socket, (bytes) => {
-      const count = this.#completeEntries(bytes / payloadBytes);
+    listenForAcks(socket, (ackedBytes) => {
+      const count = this.#completeEntries(ackedBytes);
       if (perSecond === undefined) this.#send(count, performance.now());
     });
     if (perSecond === undefined) this.#send(inFlight, performance.now());
@@ -90,11 +90,11 @@ class BaselineClient {
   }
 
   /**
-   * Records the latency of each entry that is now fully acknowledged, and returns the number of
-   * such entries. `fractionalAckedCount` is a running total that includes any partial entry.
+   * Given the total bytes acknowledged so far, records the latency of each newly completed entry.
+   * Returns the number of those entries.
    */
-  #completeEntries(fractionalAckedCount: number): number {
-    const ackedCount = Math.floor(fractionalAckedCount);
+  #completeEntries(ackedBytes: number): number {
+    const ackedCount = Math.floor(ackedBytes / this.#payloadBytes);
     const previousCount = this.#completedCount;
     const nowMs = performance.now();
     for (let [first] = this.#pending; first !== undefined && this.#completedCount < ackedCount; ) {

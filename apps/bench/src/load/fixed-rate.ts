@@ -22,8 +22,9 @@ export function startFixedRate(
   const timer = setInterval(() => {
     const nowMs = performance.now();
     for (; startMs + (ticks + 1) * tickMs <= nowMs; ticks += 1) {
-      const dueTotal = Math.floor(((ticks + 1) * tickMs * perSecond) / 1_000);
-      if (dueTotal > sentTotal) send(dueTotal - sentTotal, startMs + (ticks + 1) * tickMs);
+      const elapsedMs = (ticks + 1) * tickMs;
+      const dueTotal = Math.floor((elapsedMs * perSecond) / 1_000);
+      if (dueTotal > sentTotal) send(dueTotal - sentTotal, startMs + elapsedMs);
       sentTotal = dueTotal;
     }
   }, tickMs);

@@ -44,8 +44,8 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** Always returns undefined instead of a trace ID: external replicas cannot be traced. */
-  sampledIdAt(): undefined {
+  /** External replicas cannot be traced. */
+  traceIdAt(): undefined {
     return undefined;
   }
 

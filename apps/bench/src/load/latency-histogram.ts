@@ -4,15 +4,17 @@ import * as hdr from 'hdr-histogram-js';
 /** Latencies below this are first counted in a plain array, which is cheaper than the histogram. */
 const arrayLimitUs = 65_536;
 const latencyUsMax = 60_000_000;
+const bitBucketSize = 32;
+const useWebAssembly = false;
 
 export class LatencyHistogram {
   readonly #counts = new Uint32Array(arrayLimitUs);
   readonly #histogram = hdr.build({
-    bitBucketSize: 32,
+    bitBucketSize,
     lowestDiscernibleValue: 1,
     highestTrackableValue: latencyUsMax,
     numberOfSignificantValueDigits: 3,
-    useWebAssembly: false,
+    useWebAssembly,
   });
 
   record(ms: number, count = 1): void {
@@ -51,7 +53,7 @@ export class LatencyHistogram {
   static merge(histograms: readonly string[]): LatencyHistogram {
     const merged = new LatencyHistogram();
     for (const encoded of histograms) {
-      merged.#histogram.add(hdr.decodeFromCompressedBase64(encoded, 32, false));
+      merged.#histogram.add(hdr.decodeFromCompressedBase64(encoded, bitBucketSize, useWebAssembly));
     }
     return merged;
   }

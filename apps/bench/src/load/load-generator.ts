@@ -14,7 +14,7 @@ import type { RandomCommands } from './random-commands.ts';
 
 export type SendCommands = (commands: readonly Uint8Array[], results: ResultListener) => void;
 
-export type CommandSource = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>;
+export type CommandSource = Pick<RandomCommands, 'traceIdAt' | 'isExpectedResult' | 'take'>;
 
 /** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
@@ -113,7 +113,7 @@ export class LoadGenerator {
 
   /** Sends `count` commands in an open loop. Their latency is measured from `dueMs`. */
   send(count: number, dueMs: number): void {
-    for (let unsent = count; unsent > 0; ) unsent -= this.#sendBatch(unsent, dueMs, false);
+    for (let unsent = count; unsent > 0; ) unsent -= this.#sendBatch(unsent, dueMs, 'open-loop');
   }
 
   /** Stops sending, and resolves once no command is in flight. */
@@ -128,12 +128,13 @@ export class LoadGenerator {
     this.#isRefillScheduled = false;
     if (this.#onDrained !== undefined) return;
     while (this.#refillCount > 0) {
-      this.#refillCount -= this.#sendBatch(this.#refillCount, performance.now(), true);
+      this.#refillCount -= this.#sendBatch(this.#refillCount, performance.now(), 'closed-loop');
     }
   }
 
-  #sendBatch(countMax: number, startMs: number, isClosedLoop: boolean): number {
-    const { commands, from } = this.#commands.take(countMax);
+  #sendBatch(countMax: number, startMs: number, mode: 'closed-loop' | 'open-loop'): number {
+    const isClosedLoop = mode === 'closed-loop';
+    const { commands, from: firstIndex } = this.#commands.take(countMax);
     this.#inFlight += commands.length;
     const isTraced = this.#stats.sampledCommands !== undefined;
     const onCompleted = (): void => {
@@ -147,8 +148,9 @@ export class LoadGenerator {
     };
     // Handles the result of command `i`, which is the range [start, end) of `bytes`.
     const resultRange = (i: number, bytes: Uint8Array, start: number, end: number): void => {
-      if (isTraced) this.#stats.recordSampledCommand(this.#commands.sampledIdAt(from + i), startMs);
-      const isExpected = this.#commands.isExpectedResult(from + i, bytes, start, end);
+      if (isTraced)
+        this.#stats.recordSampledCommand(this.#commands.traceIdAt(firstIndex + i), startMs);
+      const isExpected = this.#commands.isExpectedResult(firstIndex + i, bytes, start, end);
       if (isExpected) this.#stats.recordSuccess(startMs);
       else this.#stats.recordError('a result did not match its command');
       onCompleted();

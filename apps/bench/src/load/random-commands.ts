@@ -5,9 +5,7 @@
 import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
-/**
- * The limits on one list, in commands and in bytes. Both exceed what a session can have in flight.
- */
+/** The limits on one list, in commands and in bytes. */
 const commandsPerSessionMax = 16_384;
 const bytesPerSessionMax = 64 * 1024 * 1024;
 /** Limits all lists together, so that garbage collection does not distort the results. */
@@ -54,7 +52,7 @@ export class RandomCommands {
   }
 
   /** Returns the command's ID if it is sampled for tracing. */
-  sampledIdAt(index: number): number | undefined {
+  traceIdAt(index: number): number | undefined {
     return this.#sampledIdsByIndex.get(index);
   }
 

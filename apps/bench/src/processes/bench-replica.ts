@@ -98,8 +98,8 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
   };
 }
 
-function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): Factory<LogStore> {
-  if (store === 'nvm') return nvmLog(path, { bytes: nvmLogBytes, assumePmem });
+function createLog({ assumesPmem, store }: Workload, path: string): Factory<LogStore> {
+  if (store === 'nvm') return nvmLog(path, { bytes: nvmLogBytes, assumePmem: assumesPmem });
   if (store === 'memory') return memoryLog();
   return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
 }

@@ -27,6 +27,7 @@ export interface ReportData {
  */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
+  const logScale = 3; // uPlot's code for a logarithmic scale.
   const drawChart = (
     id: string,
     [xLabel, yLabel, ...seriesNames]: readonly [x: string, y: string, ...series: string[]],
@@ -34,9 +35,10 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
     scales: uPlot.Scales,
     xAxisOptions: Partial<uPlot.Axis> = {},
   ): void => {
+    const hasFewPoints = (columns[0]?.length ?? 0) < 30;
     const series = seriesNames.map((label, i) => {
       const stroke = colors[i % colors.length] ?? '';
-      return { label, stroke, width: 2, points: { show: (columns[0]?.length ?? 0) < 30 } };
+      return { label, stroke, width: 2, points: { show: hasFewPoints } };
     });
     const container = document.getElementById(id);
     if (container === null) return;
@@ -57,31 +59,29 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const column = (name: 'commandsPerSecond' | 'p50Us' | 'p99Us'): number[] =>
     points.map((point) => point[name]);
   const curveColumns = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
-  // In uPlot, `distr: 3` selects a logarithmic scale.
-  drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], curveColumns, { y: { distr: 3 } });
+  drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], curveColumns, { y: { distr: logScale } });
 
-  // Maps the percentiles 90, 99, 99.9 and so on to 1, 2, 3, so that they are evenly spaced.
-  const countNines = (percent: number): number => -Math.log10(1 - percent / 100);
   const percents = data.percentiles.map(({ percent }) => percent);
-  const ticks = percents.map(countNines);
+  // Maps the percentiles 90, 99, 99.9 and so on to 1, 2, 3, so that they are evenly spaced.
+  const ticks = percents.map((percent) => -Math.log10(1 - percent / 100));
   const baseline = data.percentiles.flatMap(({ baselineUs }) => baselineUs ?? []);
   const hasBaseline = baseline.length > 0;
   drawChart(
     'percentiles',
     ['percentile', 'µs', 'this group', ...(hasBaseline ? ['baseline'] : [])],
     [ticks, data.percentiles.map(({ us }) => us), ...(hasBaseline ? [baseline] : [])],
-    { y: { distr: 3 } },
+    { y: { distr: logScale } },
     { splits: () => ticks, values: () => percents.map(String) },
   );
 
+  const samplesPerSecond = 10;
   const length = Math.max(0, ...data.timeline.map((run) => run.length));
+  const intervals = Array.from({ length }, (_, i) => i);
+  const rates = data.timeline.map((run) => intervals.map((i) => (run[i] ?? 0) * samplesPerSecond));
   drawChart(
     'timeline',
     ['seconds', 'commands/s', ...data.timeline.map((_, i) => `run ${i + 1}`)],
-    [
-      Array.from({ length }, (_, i) => i / 10),
-      ...data.timeline.map((run) => Array.from({ length }, (_, i) => 10 * (run[i] ?? 0))),
-    ],
+    [intervals.map((i) => i / samplesPerSecond), ...rates],
     { y: { range: (_: unknown, _min: number, max: number) => [0, max] } } as uPlot.Scales,
   );
 }

@@ -10,7 +10,7 @@ export function renderReport(summary: WorkloadSummary, curve: readonly CurvePoin
   const load = perSecond === undefined ? `${inFlight} in flight` : `${perSecond} per second`;
   const group = server === undefined ? `${replicas} replicas, ${store}` : `group ${server.name}`;
   const title = `${group}, ${payloadBytes} bytes, ${load}`;
-  const comparison = baselineRatio === undefined ? '' : `; ${baselineRatio} of the baseline`;
+  const comparison = baselineRatio === undefined ? '' : `; ${baselineRatio}× baseline throughput`;
   const data: ReportData = {
     title,
     curve: [...curve, { inFlight, commandsPerSecond, p50Us, p99Us }],

@@ -22,7 +22,7 @@ interface Options {
 
 const entriesPerFill = 1_000;
 const warmUpMs = 500;
-/** How long to measure without a save, as a baseline for the stalls during the save. */
+/** The length of the `quiet` phase, which measures the same load without a save. */
 const baselineMs = 1_000;
 const openingBalance = 1_000;
 const callOptions = { timeoutMs: 120_000 };
@@ -72,16 +72,17 @@ const balanceChangesOf = (transfer: number, entries: number): [number, number][]
 
 async function start(folder: string) {
   const machine = bank.create();
-  const times = { loadStartMs: 0, loadMs: 0, loadedTransfers: 0 };
+  const stats = { loadStartMs: 0, loadMs: 0, loadedTransfers: 0 };
   const layer = snapshots({
     store: fileSnapshots(join(folder, 'snapshots')),
+    // Turn off the periodic saves.
     everySlots: 0,
     everyBytes: 0,
     onProgress({ kind }) {
-      if (kind === 'loading') times.loadStartMs ||= performance.now();
+      if (kind === 'loading') stats.loadStartMs ||= performance.now();
       if (kind !== 'loaded') return;
-      times.loadMs = Math.round(performance.now() - times.loadStartMs);
-      times.loadedTransfers = machine.state.transferCount;
+      stats.loadMs = Math.round(performance.now() - stats.loadStartMs);
+      stats.loadedTransfers = machine.state.transferCount;
     },
   });
   const replica = await startReplica({
@@ -92,7 +93,7 @@ async function start(folder: string) {
     transport: memoryTransport(new MemoryNetwork(), 'memory:1'),
     layers: [layer],
   });
-  return { machine, replica, layer, times, commands: machine.commands(replica) };
+  return { machine, replica, layer, stats, commands: machine.commands(replica) };
 }
 
 /** Runs `work`, and measures the longest event loop stall with a 1 ms timer. */
@@ -198,13 +199,13 @@ function countWrongAccounts(
  */
 async function restore(folder: string, entries: number, transferCount: number) {
   const { result, stallMs } = await measureStall(() => start(folder));
-  const { machine, replica, times } = result;
+  const { machine, replica, stats } = result;
   try {
     await replica.barrier('linearizable', callOptions);
     const { accounts, transferCount: actual } = machine.state;
     const wrongAccounts = countWrongAccounts(accounts, entries, transferCount);
-    const isRestored = times.loadedTransfers > 0 && actual === transferCount && wrongAccounts === 0;
-    return { loadMs: times.loadMs, restartStallMs: stallMs, wrongAccounts, isRestored };
+    const isRestored = stats.loadedTransfers > 0 && actual === transferCount && wrongAccounts === 0;
+    return { loadMs: stats.loadMs, restartStallMs: stallMs, wrongAccounts, isRestored };
   } finally {
     await replica.close();
   }

@@ -17,7 +17,7 @@ import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts'
 const MiB = 1024 * 1024;
 /** Restart time and disk usage may grow by this factor from the first measurement to the last. */
 const growthMax = 2;
-const keys = 10_000;
+const keyCount = 10_000;
 const valueBytes = 100;
 const commandsPerCall = 1_000;
 const callsInFlight = 20;
@@ -29,7 +29,8 @@ const timeoutMs = 60_000;
  */
 const restartCount = 7;
 /** The log bytes between snapshots. Low enough that the first measurement has a snapshot. */
-const everyBytes = 1 * MiB;
+const snapshotEveryBytes = 1 * MiB;
+const saveBySizeOnly = { everySlots: 0, everyBytes: snapshotEveryBytes };
 const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
@@ -48,13 +49,13 @@ interface Row {
 }
 
 interface Group {
-  readonly folder: string;
+  readonly root: string;
   readonly network: MemoryNetwork;
   readonly replicas: Map<number, Replica>;
 }
 
-const folderOf = ({ folder }: Group, id: number, dir: string): string =>
-  join(folder, String(id), dir);
+const directoryOf = ({ root }: Group, id: number, dir: string): string =>
+  join(root, String(id), dir);
 
 /** Poll frequently, because the polling interval adds to the measured restart times. */
 const polling = { intervalMs: 2 };
@@ -70,15 +71,15 @@ async function waitForSlot({ replicas }: Group, slot: number): Promise<void> {
 }
 
 async function start(group: Group, id: number): Promise<void> {
-  const store = fileSnapshots(folderOf(group, id, 'snapshots'));
+  const store = fileSnapshots(directoryOf(group, id, 'snapshots'));
   const replica = await startReplica({
     group: 'restarted',
     self: id,
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
-    log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
+    log: fileLog(directoryOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
     // Keep little of the log before each snapshot, because no replica lags for long here.
-    layers: [snapshots({ store, everySlots: 0, everyBytes, retainBytes: MiB / 4 })],
+    layers: [snapshots({ store, ...saveBySizeOnly, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },
   });
@@ -103,7 +104,7 @@ async function runCommands(group: Group, commands: number): Promise<void> {
 function proposeBatch(leader: Replica, batch: number): Promise<void> {
   // The prime stride 7,919 scatters the commands over the keys.
   const commands = Array.from({ length: commandsPerCall }, (_, i) =>
-    encodePatch((batch * commandsPerCall + i * 7_919) % keys, commandBytes),
+    encodePatch((batch * commandsPerCall + i * 7_919) % keyCount, commandBytes),
   );
   return new Promise((resolve, reject) => {
     let remaining = commands.length;
@@ -129,7 +130,7 @@ async function restart(group: Group): Promise<{ ms: number; replayedSlots: numbe
 }
 
 const listSnapshotSlots = (group: Group): number[] =>
-  readdirSync(folderOf(group, restartedId, 'snapshots')).map((name) =>
+  readdirSync(directoryOf(group, restartedId, 'snapshots')).map((name) =>
     Number(/^(\d+)\.snapshot$/.exec(name)?.[1] ?? 0),
   );
 
@@ -138,14 +139,14 @@ const listSnapshotSlots = (group: Group): number[] =>
  * that the running replica renames or deletes in the meantime.
  */
 const diskUsage = (group: Group, dir: string): number =>
-  readdirSync(folderOf(group, restartedId, dir), { recursive: true, encoding: 'utf8' })
+  readdirSync(directoryOf(group, restartedId, dir), { recursive: true, encoding: 'utf8' })
     .map((name) =>
-      statSync(join(folderOf(group, restartedId, dir), name), { throwIfNoEntry: false }),
+      statSync(join(directoryOf(group, restartedId, dir), name), { throwIfNoEntry: false }),
     )
     .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0);
 
 async function measure(group: Group, commands: number, commandsPerSecond: number): Promise<Row> {
-  const commandsBetweenRestarts = Math.ceil(everyBytes / commandBytes / restartCount);
+  const commandsBetweenRestarts = Math.ceil(snapshotEveryBytes / commandBytes / restartCount);
   const samples: { ms: number; replayedSlots: number; log: number; snapshots: number }[] = [];
   for (let i = 0; i < restartCount; i += 1) {
     await runCommands(group, commandsBetweenRestarts);
@@ -170,8 +171,8 @@ async function measure(group: Group, commands: number, commandsPerSecond: number
 
 export async function run({ small }: { readonly small?: boolean }): Promise<Verdict> {
   const commandTotals = small ? [1e5, 2e5, 4e5] : [1e5, 1e6, 1e7];
-  const folder = mkdtempSync(join(tmpdir(), 'rsl-restart-'));
-  const group: Group = { folder, network: new MemoryNetwork(), replicas: new Map() };
+  const root = mkdtempSync(join(tmpdir(), 'rsl-restart-'));
+  const group: Group = { root, network: new MemoryNetwork(), replicas: new Map() };
   const rows: Row[] = [];
   try {
     await Promise.all(members.map(({ id }) => start(group, id)));
@@ -186,7 +187,7 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
     }
   } finally {
     await Promise.all([...group.replicas.values()].map((replica) => replica.close()));
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(root, { recursive: true, force: true });
   }
   console.table(rows);
   const [first, last] = [rows[0], rows.at(-1)] as [Row, Row];
@@ -196,7 +197,15 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
     bytes: roundTo(diskBytesOf(last) / diskBytesOf(first), 2),
   };
   const verdict = { isCorrect: growth.bytes <= growthMax, isFast: growth.restartMs <= growthMax };
-  const report = { keys, valueBytes, everyBytes, rows, growth, growthMax, ...verdict };
+  const report = {
+    keys: keyCount,
+    valueBytes,
+    everyBytes: snapshotEveryBytes,
+    rows,
+    growth,
+    growthMax,
+    ...verdict,
+  };
   console.log(JSON.stringify(report));
   return verdict;
 }

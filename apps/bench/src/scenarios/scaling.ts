@@ -35,9 +35,10 @@ export async function run(flags: { readonly small?: boolean }, names: string[]):
 
 function toRow(summary: WorkloadSummary) {
   const { commandsPerSecond, errors, p50Us, p99Us, runs, baselineRatio } = summary;
+  // The summary's throughput is that of the median run.
   const medianRun = runs.find((stats) => stats.commandsPerSecond === commandsPerSecond);
-  const cores = medianRun === undefined ? NaN : medianRun.clientCores + sum(medianRun.cores);
-  const cpuUsPerCommand = roundTo((1e6 * cores) / commandsPerSecond, 1);
-  const leaderMiB = medianRun?.memoryMiB[0];
+  const busyCores = medianRun === undefined ? NaN : medianRun.clientCores + sum(medianRun.cores);
+  const cpuUsPerCommand = roundTo((1e6 * busyCores) / commandsPerSecond, 1);
+  const leaderMiB = medianRun?.memoryMiB[0]; // The leader is listed first.
   return { commandsPerSecond, p50Us, p99Us, baselineRatio, cpuUsPerCommand, leaderMiB, errors };
 }

@@ -42,7 +42,7 @@ function settingsOf({ small = false, ...options }: Options) {
     // are loose with --small, which only checks that the scenario works, even on a busy machine.
     dipMax: small ? 0.5 : 0.1,
     p99RatioMax: small ? 50 : 2,
-    saturationMs: small ? 2_000 : 6_000,
+    peakMeasurementMs: small ? 2_000 : 6_000,
     settlingMs: small ? 1_000 : 2_000,
     // The time needed to delete the previous snapshot after a save, plus a 50% margin.
     deletionMs: (1.5 * 1_000 * stateMiB * MiB) / deleteBytesPerSecondMax,
@@ -84,7 +84,7 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
 }
 
 async function measure(replicas: readonly ReplicaProcess[], settings: Settings): Promise<Verdict> {
-  const { keys, saturationMs } = settings;
+  const { keys, peakMeasurementMs } = settings;
   await Promise.all(replicas.map((replica) => replica.rpc.open()));
   await replicas[0]?.rpc.bootstrap();
   const leader = await waitForLeader(replicas);
@@ -92,7 +92,7 @@ async function measure(replicas: readonly ReplicaProcess[], settings: Settings):
   await waitForCatchUp([leader, ...replicas]);
 
   const load = { commandBytes, keys, perSecond: 0 }; // The rate is set once the peak is known.
-  const perSecondMax = await leader.rpc.measureMaxThroughput(load, saturationMs);
+  const perSecondMax = await leader.rpc.measureMaxThroughput(load, peakMeasurementMs);
   await waitForCatchUp([leader, ...replicas]);
   const perSecond = Math.floor(perSecondMax / 2);
   const { phases, saves } = await runPhases(leader, replicas, { ...load, perSecond }, settings);
@@ -143,10 +143,7 @@ interface Results {
   readonly saves: readonly Save[];
   /** One p99 per save, covering both the save and the later deletion of the previous snapshot. */
   readonly p99WithDeletionMs: readonly number[];
-  /**
-   * The p99 over all quiet phases and over all saving phases. A single GC pause affects these
-   * values less than the p99 of one phase. They are reported, but not checked against a target.
-   */
+  /** The p99 over all quiet phases and over all saving phases. For information only. */
   readonly p99OverallMs: { readonly quiet: number; readonly saving: number };
 }
 

@@ -41,7 +41,10 @@ const smallOption = [
 const parseSeconds = decimalParser(0.1, 3_600);
 const parseMebibytes = integerParser(1, 1_048_576);
 const valuesOption = () =>
-  choiceOption('--values <kind>', 'store values in buffer pages or strings', ['pages', 'strings']);
+  choiceOption('--values <kind>', 'store values in buffers (pages) or in strings', [
+    'pages',
+    'strings',
+  ]);
 
 export function addScenarios(bench: Command, runScenario: RunScenario): void {
   const add: AddScenario = (name, description) => {
@@ -59,11 +62,11 @@ function addThroughputScenarios(add: AddScenario): void {
   add('targets', 'Checks the standard workloads against their targets.')
     .addArgument(new Argument('[names...]', 'default: all').choices(Object.keys(standardWorkloads)))
     .option(...smallOption);
-  const figures = ['system-calls', 'c-raft', 'baseline', 'sessions', 'redis', 'cpu'];
-  add('efficiency', 'Checks latency, CPU use and many clients against their targets.')
-    .addArgument(new Argument('[names...]', 'default: all').choices(figures))
-    .option('--rounds <n>', 'samples of each figure', integerParser(1, 101), 5)
-    .option('--c-raft <script>', 'the script that measures C raft')
+  const measurements = ['system-calls', 'c-raft', 'baseline', 'sessions', 'redis', 'cpu'];
+  add('efficiency', 'Checks the targets for latency, CPU use and serving many clients.')
+    .addArgument(new Argument('[names...]', 'default: all').choices(measurements))
+    .option('--rounds <n>', 'how often to repeat each measurement', integerParser(1, 101), 5)
+    .option('--c-raft <script>', "the script that measures Canonical's C raft library")
     .option(...smallOption);
   add('system-calls', 'Checks the number of system calls per command.');
   const dimensions = ['replicas', 'payload', 'clients', 'in-flight'];

@@ -20,7 +20,7 @@ export interface GroupTrace {
   readonly clients: ClientTrace;
 }
 
-/** The durations of one stage (also called a span) of processing a command or a slot. */
+/** A summary of a `Span`: the durations of one stage of processing a command or a slot. */
 export interface StageStats {
   readonly name: string;
   /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
@@ -32,14 +32,14 @@ export interface StageStats {
 }
 
 /** A distribution that is not a stage duration, such as batch size. `name` includes the unit. */
-export interface Gauge extends Pick<Distribution, 'count' | 'max' | 'p50' | 'p99'> {
+export interface GaugeStats extends Pick<Distribution, 'count' | 'max' | 'p50' | 'p99'> {
   readonly name: string;
   readonly subject: string;
 }
 
 export interface LatencyBreakdown {
   readonly stages: readonly StageStats[];
-  readonly gauges: readonly Gauge[];
+  readonly gauges: readonly GaugeStats[];
   /** The stage with the largest share of command latency. Undefined if no command was traced. */
   readonly longestStage: { readonly name: string; readonly percent: number } | undefined;
   readonly overhead: TracingOverhead | undefined;
@@ -73,7 +73,7 @@ export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['long
   return { name: longest.name, percent: Math.round((100 * longest.ms) / totalMs) };
 }
 
-function gaugesOf(replicas: GroupTrace['replicas']): Gauge[] {
+function gaugesOf(replicas: GroupTrace['replicas']): GaugeStats[] {
   const { decided, leader, proposed } = buildLeaderTimeline(replicas);
   const inFlightCounts = slotsInFlight(proposed, decided).sort((a, b) => a - b);
   const quantile = (q: number): number =>

@@ -76,8 +76,8 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // A command ID can occur in several slots. Keep the slot whose times are in ascending order,
-    // which means that it was processed while this command was pending.
+    // A command ID can occur in several slots. Keep the slot that went through all stages, in
+    // order, between `sentMs` and `completedMs`.
     const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),
@@ -111,10 +111,6 @@ function leaderSpans(leader: ReplicaTrace): Span[] {
   ];
 }
 
-/**
- * Returns a follower's spans. The spans from 'proposal to send' through 'network to leader' are
- * consecutive.
- */
 function followerSpans(follower: ReplicaTrace, { leader, proposed }: LeaderTimeline): Span[] {
   const { gcPauses, id, events } = follower;
   const subject = replicaLabelOf(follower);

@@ -9,8 +9,8 @@ const paxosChannel = 0;
 const [phase2aKind, phase2bKind] = [3, 4];
 /** The offset of the last voted slot in a 2b: after the frame header (32) and the ballot (10). */
 const votedThroughOffset = 32 + 10;
-/** A 2a also starts with the header and ballot. Its slot follows one more 8-byte field. */
-const proposedSlotOffset = votedThroughOffset + 8;
+/** The offset of the slot in a 2a: after the header (32), ballot (10) and `base` field (8). */
+const proposedSlotOffset = 32 + 10 + 8;
 
 /** Records when each vote is appended and when it becomes durable. */
 export function traceLog(log: Factory<LogStore>, tracer: Tracer): Factory<LogStore> {
@@ -57,8 +57,9 @@ function wrapEvents(events: TransportEvents, tracer: Tracer): TransportEvents {
   return {
     frame(from, frame) {
       if (tracer.isEnabled) {
-        tracer.record('received', proposedSlotOf(frame), from.id);
-        tracer.record('vote-received', votedThroughOf(frame), from.id);
+        // `record` does nothing if the slot is undefined.
+        tracer.record('received', slotIf2a(frame), from.id);
+        tracer.record('vote-received', slotIf2b(frame), from.id);
       }
       events.frame(from, frame);
     },
@@ -72,8 +73,8 @@ function wrapEndpoint(endpoint: Endpoint, tracer: Tracer): Endpoint {
     send(to, lane, parts) {
       const [head] = parts;
       if (tracer.isEnabled && head !== undefined) {
-        tracer.record('sent', proposedSlotOf(head), to);
-        tracer.record('voted', votedThroughOf(head), to);
+        tracer.record('sent', slotIf2a(head), to);
+        tracer.record('voted', slotIf2b(head), to);
       }
       return endpoint.send(to, lane, parts);
     },
@@ -111,8 +112,8 @@ function recordSampledCommands(batch: Batch, tracer: Tracer, samplingInterval: n
   }
 }
 
-const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2aKind, proposedSlotOffset);
-const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2bKind, votedThroughOffset);
+const slotIf2a = (frame: Uint8Array) => readSlot(frame, phase2aKind, proposedSlotOffset);
+const slotIf2b = (frame: Uint8Array) => readSlot(frame, phase2bKind, votedThroughOffset);
 
 /** Reads the slot at `offset`. Returns undefined unless the frame is a Paxos message of `kind`. */
 function readSlot(frame: Uint8Array, kind: number, offset: number): number | undefined {

@@ -27,10 +27,9 @@ export interface RecordedTrace {
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * Whether to trace the command with this random 32-bit ID. The answer depends only on the ID, so
- * clients and replicas sample the same commands. Selects the lowest `1 / interval` of all IDs.
- * Testing `id % interval` would always select the same positions in a batch, because the low bits
- * repeat in a short cycle.
+ * Whether to trace the command with this pseudorandom 32-bit ID. Clients and replicas sample the
+ * same commands: those in the lowest `1 / interval` of the ID range. Do not use `id % interval`,
+ * because the generator's low bits are not random enough.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

@@ -24,6 +24,8 @@ export interface LedgerCalls {
   readonly queries: Queries<typeof ledger>;
 }
 
+const depositMax = 997;
+
 interface Account {
   readonly id: string;
   /** The sum of the deposits that were sent. */
@@ -47,7 +49,7 @@ export class LedgerCallers {
 
   measureDeposits(ms: number): Promise<Measurement> {
     return this.#measure(ms, (account) => {
-      const amount = 1 + (account.balance % 997);
+      const amount = 1 + (account.balance % depositMax);
       account.balance += amount;
       return this.#calls.commands.deposit({ id: account.id, amount });
     });

@@ -20,9 +20,9 @@ function start<M extends NodeMachine>(machine: M, setup: ProcessSetup): Promise<
   const { dataDir, id, members, workload } = setup;
   const { isolation, store } = workload;
   const log = store === 'unsynced' ? ({ sync: 'none' } as const) : {};
-  // A machine with `create` comes from `defineMachine`. Disable its development checks, whose
-  // overhead would distort the results.
-  const checks = 'create' in machine && { checks: false };
+  const isTypedMachine = 'create' in machine;
+  // Disable the development checks, whose overhead would distort the results.
+  const checks = isTypedMachine && { checks: false };
   return startNode({ machine, id, members, dataDir, isolation, log, ...checks });
 }
 

@@ -109,8 +109,8 @@ class Groups {
   async checkStates(): Promise<string[]> {
     const problems = [];
     const callers = [...this.#typedNodes, this.#client];
-    const entries = await Promise.all(callers.map(({ rpc }) => rpc.expectedBalances()));
-    const balances = new Map(entries.flat());
+    const balancesPerCaller = await Promise.all(callers.map(({ rpc }) => rpc.expectedBalances()));
+    const balances = new Map(balancesPerCaller.flat());
     for (const [i, { rpc }] of this.#typedNodes.entries()) {
       if (!isDeepStrictEqual(await rpc.state(), balances))
         problems.push(`node ${i + 1} of the typed group has wrong balances`);

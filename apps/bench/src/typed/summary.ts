@@ -11,7 +11,7 @@ import type { Verdict } from '../verdict.ts';
 import type { Measurement, Workload } from '../workload.ts';
 
 /**
- * The leader generates the loads `bytes` (raw commands) and `typed`. A client generates the rest.
+ * The `remote` loads come from a client process. `bytes` and `typed` are generated on the leader.
  */
 export const loadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
 export type LoadName = (typeof loadNames)[number];

@@ -1,6 +1,6 @@
 /**
  * The HTTP server for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin.
- * Each stage of a connection has a `GuestPool`, which limits how many sockets may be in that stage
+ * Each stage of a connection has a `SocketPool`, which limits how many sockets may be in that stage
  * and for how long.
  */
 import { once } from 'node:events';
@@ -16,8 +16,8 @@ import {
   type HostPort,
   type TlsAcceptor,
 } from '@rsl/transport-tcp';
-import { GuestPool } from '../connection/guest-pool.ts';
-import { plaintext, principalOf } from '../security/access-level.ts';
+import { SocketPool } from '../connection/guest-pool.ts';
+import { principalOf, withoutTls } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import type { ServerSecurity } from '../security/server-security.ts';
 import { PacedSocket } from './paced-socket.ts';
@@ -38,7 +38,10 @@ export const adminLimits = {
 interface Connection extends AcceptedConnection {
   readonly stream: PacedSocket;
   pendingResponses: number;
-  /** `stream.bytesRead` when the last response ended. Any further bytes belong to a new request. */
+  /**
+   * `stream.bytesRead` when the last response ended, or undefined before the first response. Any
+   * further bytes belong to a new request.
+   */
   bytesReadAtLastResponse: number | undefined;
   lastRequest?: http.IncomingMessage;
   /** The response to invalid input, held here until the earlier requests have been answered. */
@@ -55,13 +58,13 @@ export class AdminServer {
   handler: http.RequestListener | 'starting' | 'stopping' = 'starting';
   readonly #listener = createServer({ noDelay: true, allowHalfOpen: true });
   readonly #http: http.Server;
-  readonly #inputPacer = new Pacer(adminLimits.requestsPerSecond);
+  readonly #requestPacer = new Pacer(adminLimits.requestsPerSecond);
   readonly #handshakePacer = new Pacer(adminLimits.handshakesPerSecond);
   /** Each connection is stored under two keys: its socket and the stream that wraps the socket. */
   readonly #connections = new WeakMap<Duplex, Connection>();
-  readonly #awaitingHandshake: GuestPool;
-  readonly #awaitingRequest: GuestPool;
-  readonly #awaitingResponse: GuestPool;
+  readonly #awaitingHandshake: SocketPool;
+  readonly #awaitingRequest: SocketPool;
+  readonly #awaitingResponse: SocketPool;
   readonly #security: Security;
   readonly #tls: TlsAcceptor | undefined;
   readonly #refusals: RefusalLog;
@@ -76,7 +79,7 @@ export class AdminServer {
       handshakesMax: limits.connectionsMax,
       formatRefusal: (description) => formatResponse(403, `TLS: ${description}.`),
     });
-    this.#awaitingHandshake = new GuestPool(
+    this.#awaitingHandshake = new SocketPool(
       { guestsMax, guestMsMax: requestTimeoutMs },
       (socket, reason) => {
         this.#refusals.add('guest-closed', { remote: socket.remoteAddress, reason });
@@ -84,8 +87,8 @@ export class AdminServer {
       },
     );
     const expel = (socket: Socket): void => this.#expel(socket);
-    this.#awaitingRequest = new GuestPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
-    this.#awaitingResponse = new GuestPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
+    this.#awaitingRequest = new SocketPool({ guestsMax, guestMsMax: requestTimeoutMs }, expel);
+    this.#awaitingResponse = new SocketPool({ guestsMax, guestMsMax: responseTimeoutMs }, expel);
     // This class, rather than Node, refuses CONNECT and bad Host or Expect headers. Node's refusals
     // have no message, and would be neither logged nor counted in `pendingResponses`.
     this.#http = http.createServer({
@@ -101,7 +104,7 @@ export class AdminServer {
     this.#listener.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => this.#refusals.add('too-many-open-files', { remote }));
-      if (this.#tls === undefined) this.#accept({ socket, ...plaintext });
+      if (this.#tls === undefined) this.#accept({ socket, ...withoutTls });
       else this.#queueHandshake(socket, this.#tls);
     });
   }
@@ -132,7 +135,8 @@ export class AdminServer {
    */
   readonly authenticate = ({ socket }: http.IncomingMessage): AdminUser | undefined => {
     const { level, name } = principalOf(this.#connectionOf(socket), this.#security.users);
-    return level === 'anyone' || level === 'member' ? undefined : { name, role: level };
+    const isUser = level !== 'anyone' && level !== 'member';
+    return isUser ? { name, role: level } : undefined;
   };
 
   #connectionOf(socket: Duplex): Connection {
@@ -160,7 +164,7 @@ export class AdminServer {
 
   #accept(accepted: AcceptedConnection): void {
     const { socket } = accepted;
-    const stream = new PacedSocket(socket, this.#inputPacer);
+    const stream = new PacedSocket(socket, this.#requestPacer);
     const connection = {
       ...accepted,
       stream,
@@ -245,7 +249,7 @@ export class AdminServer {
     const { connectionsMax, requestTimeoutMs } = this.#limits;
     const crowded = `more than ${connectionsMax} connections were waiting`;
     if (pendingResponses > 0) {
-      const outcome = 'An action may still take effect.';
+      const outcome = 'The request may still take effect.';
       const message = `The response took too long, or ${crowded}. ${outcome}`;
       this.#logRefusal(connection, 503);
       if (stream.writable) stream.end(formatResponse(503, message));

@@ -23,7 +23,8 @@ export function createAdminHandler(
   const add: typeof members.add = (added, addOptions) =>
     members.add(parseAddresses(added), addOptions);
   const listenHost = settings.admin?.host ?? 'localhost';
-  const hosts = [...settings.adminHost, ...(isIP(listenHost) === 0 ? [listenHost] : [])];
+  const isHostName = isIP(listenHost) === 0;
+  const hosts = [...settings.adminHost, ...(isHostName ? [listenHost] : [])];
   return adminHandler(
     { replica, snapshots, members: { ...members, add }, users, tlsStatus: tlsAcceptor?.tlsStatus },
     { authenticate: server?.authenticate, hosts, logger, version: serverVersion.rsl },

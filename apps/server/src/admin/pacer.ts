@@ -1,7 +1,7 @@
 /**
  * A token-bucket rate limiter for work on sockets. Each token grants one *turn*, which runs one
- * callback. Turns are granted round-robin among hosts, and among the sockets of each host, so a
- * flood from one host barely delays a health probe from another.
+ * callback. Turns are granted round-robin among remote hosts, so a flood from one host barely
+ * delays a health probe from another.
  */
 
 const burstTurnsMax = 50;
@@ -39,16 +39,17 @@ export class Pacer {
     const earned = ((nowMs - this.#refilledAtMs) * this.#turnsPerSecond) / 1_000;
     this.#refilledAtMs = nowMs;
     this.#tokens = Math.min(burstTurnsMax, this.#tokens + earned) - 1;
-    // If `#tokens` is now negative, wait until it has refilled to zero.
-    if (this.#tokens >= 0) setImmediate(() => this.#grant());
-    else setTimeout(() => this.#grant(), (-1_000 * this.#tokens) / this.#turnsPerSecond);
+    const missingTokens = -this.#tokens;
+    if (missingTokens <= 0) setImmediate(() => this.#grant());
+    else setTimeout(() => this.#grant(), (1_000 * missingTokens) / this.#turnsPerSecond);
   }
 
   #grant(): void {
     this.#isScheduled = false;
     const [next] = this.#waiting;
     if (next === undefined) return;
-    const [host, [takeTurn, ...others]] = next;
+    const [host, callbacks] = next;
+    const [takeTurn, ...others] = callbacks;
     // Move the host to the back of the queue.
     this.#waiting.delete(host);
     if (others.length > 0) this.#waiting.set(host, new Set(others));

@@ -66,7 +66,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .requiredOption('--data <directory>', 'data directory of the replica')
     .option('--log <nvm:path>', 'its log, if that is on persistent memory', parseNvmLogPath)
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--skip-slot <n>', 'skip this slot and the recorded ones', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);

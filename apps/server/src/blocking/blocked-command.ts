@@ -16,6 +16,8 @@ const nullReplies = [nullArrayByVersion[2], nullArrayByVersion[3], Buffer.from('
 const timerMsMax = 2 ** 31 - 1;
 /** The estimated memory overhead per key: a string header and a queue of waiters. */
 const keyOverheadBytes = 320;
+/** Room for the RESP version and the length that precede an encoded command. */
+const bundleHeaderBytesMax = 8;
 
 interface Server {
   readonly replica: Replica;
@@ -24,7 +26,7 @@ interface Server {
 }
 
 export interface BlockedCommandListener {
-  /** Receives the reply, unless the command fails or is abandoned. `index` is always 0. */
+  /** Receives the reply. The signature matches `ResultListener`, but `index` is always 0. */
   result(index: number, bytes: Uint8Array): void;
   error(index: number, error: unknown): void;
   /** Called each time the command starts to wait for an item. */
@@ -34,7 +36,7 @@ export interface BlockedCommandListener {
 export class BlockedCommand implements Waiter {
   readonly request: BlockingRequest;
   sinceSlot = 0; // The last executed slot when the command started.
-  losses = 0; // How often another client got an item while this command was first in line.
+  missedItemCount = 0; // Items that other clients got while this command was first in line.
   readonly #server: Server;
   /** The encoded command, which each attempt proposes. */
   readonly #bundle: BundleWriter;
@@ -52,7 +54,7 @@ export class BlockedCommand implements Waiter {
   ) {
     this.#server = server;
     this.request = request;
-    this.#bundle = new BundleWriter(version, commandLength(args) + 8);
+    this.#bundle = new BundleWriter(version, commandLength(args) + bundleHeaderBytesMax);
     this.#bundle.add(id, args);
   }
 

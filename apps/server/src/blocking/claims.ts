@@ -4,7 +4,7 @@
  * clients that blocked later, so servers need not agree on claims or persist them.
  */
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
-import { claimCommand } from '../state-commands/blocking.ts';
+import { claimPriorityCommand } from '../state-commands/blocking.ts';
 
 /** How long a claim can delay other clients. Kept short, as its client may have disconnected. */
 const delayMsMax = 50;
@@ -25,12 +25,12 @@ export class Claims {
   }
 
   /** Whether `add` would store this claim. A key keeps only its longest-waiting client's claim. */
-  accepts(key: string, sinceSlot: number): boolean {
+  canAdd(key: string, sinceSlot: number): boolean {
     return key.length <= keyBytesMax && sinceSlot < (this.#byKey.get(key)?.sinceSlot ?? Infinity);
   }
 
   add(key: string, sinceSlot: number): void {
-    if (!this.accepts(key, sinceSlot)) return;
+    if (!this.canAdd(key, sinceSlot)) return;
     this.#byKey.set(key, { ...this.#byKey.get(key), sinceSlot });
     const [oldestKey = key] = this.#byKey.keys();
     if (this.#byKey.size > claimsMax) this.delete(oldestKey);
@@ -54,4 +54,4 @@ export class Claims {
 }
 
 export const encodeClaim = (key: string, sinceSlot: number): Buffer =>
-  encodeServerBundle(claimCommand, [key, sinceSlot]);
+  encodeServerBundle(claimPriorityCommand, [key, sinceSlot]);

@@ -15,7 +15,7 @@ import type { BlockingRequest } from '../state-commands/command.ts';
 import { Claims, encodeClaim } from './claims.ts';
 
 /** The first waiter in a queue claims the key after losing to other clients this many times. */
-const lossesBeforeClaim = 2;
+const missesBeforeClaim = 2;
 
 export interface Waiter {
   readonly request: BlockingRequest;
@@ -24,7 +24,7 @@ export interface Waiter {
   /** True while waiting for an item. False while an attempt, read barrier or reply is pending. */
   readonly isWaiting: boolean;
   /** How many times another client got an item while this waiter was first in the key's queue. */
-  losses: number;
+  missedItemCount: number;
   attempt(): void;
   fail(error: unknown): void;
 }
@@ -108,7 +108,7 @@ export class Waiters implements KeyObserver {
   onServed(key: string): void {
     this.#claims.delete(key);
     const [first] = this.#queues.get(key) ?? [];
-    if (first !== undefined) first.losses++;
+    if (first !== undefined) first.missedItemCount++;
     this.onChanged(key);
   }
 
@@ -132,9 +132,9 @@ export class Waiters implements KeyObserver {
   }
 
   /**
-   * Starts attempts, in queue order, for as many waiters as the key's items can serve. Items are
-   * also reserved for a waiter that already has a call in flight. That waiter's keys are checked
-   * again when its call completes.
+   * Starts attempts, in queue order, for as many waiters as the key's items can serve. A busy
+   * waiter (`isWaiting` is false) is not woken, but items are still reserved for it. Its keys are
+   * checked again when it is no longer busy.
    */
   #wake(key: string): void {
     const value = this.#machine.keyspace.find(key)?.value;
@@ -154,10 +154,11 @@ export class Waiters implements KeyObserver {
 
   #claimIfLosing(key: string): void {
     const [first] = this.#queues.get(key) ?? [];
-    if (first === undefined || !first.isWaiting || first.losses < lossesBeforeClaim) return;
-    if (this.#claimants.has(first) || !this.#claims.accepts(key, first.sinceSlot)) return;
-    // Lower the count, so that the waiter claims again only after one more loss.
-    first.losses = lossesBeforeClaim - 1;
+    if (first === undefined || !first.isWaiting || first.missedItemCount < missesBeforeClaim)
+      return;
+    if (this.#claimants.has(first) || !this.#claims.canAdd(key, first.sinceSlot)) return;
+    // Lower the count, so that the waiter claims again only after one more miss.
+    first.missedItemCount = missesBeforeClaim - 1;
     this.#claimants.add(first);
     // A claim affects only fairness, so its failure needs no handling.
     const release = (): void => void this.#claimants.delete(first);

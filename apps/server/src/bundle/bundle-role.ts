@@ -7,7 +7,7 @@ import { hasRole } from '@rsl/core/client';
 import type { Cursor } from '../encoding.ts';
 import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
+import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /**
  * Reads the remaining commands from `cursor`, and returns the highest role that any of them
@@ -15,22 +15,22 @@ import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
  */
 export function bundleRoleOf(cursor: Cursor): Role {
   let role: Role = 'read-only';
-  while (cursor.offset < cursor.end) role = higherRole(role, readCommandRole(cursor, false));
+  while (cursor.offset < cursor.end) role = higherRole(role, readCommandRole(cursor, 'in-bundle'));
   return role;
 }
 
 const higherRole = (a: Role, b: Role): Role => (hasRole(a, b) ? a : b);
 
-/** Consumes the next command and returns its required role. `isNested` is true in a transaction. */
-function readCommandRole(cursor: Cursor, isNested: boolean): Role {
+/** Consumes the next command and returns its required role. */
+function readCommandRole(cursor: Cursor, place: 'in-bundle' | 'in-transaction'): Role {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);
   const { end } = cursor;
   let role: Role = 'read-only';
-  if (id === execCommandId && !isNested) {
-    const commandCount = skipWatchedKeys(cursor);
+  if (id === execCommandId && place === 'in-bundle') {
+    const commandCount = readTransactionHeader(cursor);
     for (let count = commandCount; count > 0; count -= 1) {
-      role = higherRole(role, readCommandRole(cursor, true));
+      role = higherRole(role, readCommandRole(cursor, 'in-transaction'));
     }
   } else {
     // Require `admin` for an unknown command, because it may be an admin command on a newer server.

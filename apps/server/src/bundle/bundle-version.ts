@@ -1,17 +1,17 @@
 /** Finds the application version needed to execute a bundle (a list of encoded Redis commands). */
 import type { Cursor } from '../encoding.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
+import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /**
- * Returns the highest version that any command up to the cursor's end requires, or undefined if a
- * command is unknown. Throws MalformedError for invalid bytes. Allocates nothing, and skips the
- * commands' arguments.
+ * Reads the remaining commands from `cursor`, and returns the highest version that they require, or
+ * undefined if a command is unknown. Throws MalformedError for invalid bytes. Allocates nothing,
+ * and skips the commands' arguments.
  */
 export function bundleVersionOf(cursor: Cursor): number | undefined {
   let version = 1;
   while (cursor.offset < cursor.end)
-    version = Math.max(version, versionOfNextCommand(cursor, false));
+    version = Math.max(version, versionOfNextCommand(cursor, /* isInTransaction */ false));
   return version === unknownVersion ? undefined : version;
 }
 
@@ -25,9 +25,9 @@ function versionOfNextCommand(cursor: Cursor, isInTransaction: boolean): number 
   const { end } = cursor;
   let version = 1;
   if (id === execCommandId && !isInTransaction) {
-    const commandCount = skipWatchedKeys(cursor);
+    const commandCount = readTransactionHeader(cursor);
     for (let i = 0; i < commandCount; i += 1) {
-      version = Math.max(version, versionOfNextCommand(cursor, true));
+      version = Math.max(version, versionOfNextCommand(cursor, /* isInTransaction */ true));
     }
   } else version = stateCommandById[id]?.version ?? unknownVersion;
   cursor.offset = end;

@@ -20,7 +20,7 @@ const isScriptingById = stateCommandById.map((command) => command?.group === 'sc
 export class BundleWriter {
   readonly version: RespVersion;
   count = 0; // The number of commands. A transaction counts as one.
-  /** The highest application version that a command in the bundle needs. */
+  /** The lowest state machine version that supports every command in the bundle. */
   applicationVersion = 1;
   hasTransaction = false;
   /** The number of scripting commands, including those in transactions. */
@@ -28,7 +28,7 @@ export class BundleWriter {
   #bytes: Buffer;
   #offset = 1; // Byte 0 holds the RESP version.
 
-  constructor(version: RespVersion, capacity: number) {
+  constructor(version: RespVersion, capacity = capacityMin) {
     this.version = version;
     this.#bytes = Buffer.allocUnsafe(Math.max(capacityMin, capacity));
     this.#bytes[0] = version;

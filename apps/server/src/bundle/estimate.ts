@@ -21,26 +21,30 @@ const canGrowById = hasFlagById('denyoom');
  * Whether each command has Redis's `fast` flag, by command ID. ZMSCORE is not treated as fast,
  * because it formats a score for each argument, which takes much longer than reading the argument.
  */
-export const isFastById = hasFlagById('fast').map(
+export const isFastCommandById = hasFlagById('fast').map(
   (isFast, id) => isFast && stateCommandById[id]?.name !== 'zmscore',
 );
 
 const scratchArgs = new Args();
 
 /**
- * Returns false if the command always takes zero steps. That holds for a SET without options, and
- * for commands that cost nothing beyond their arguments (`estimate: 'arguments'`).
+ * True if the command's steps must be estimated. A SET without options takes zero steps, and so
+ * does a command whose cost depends only on the size of its arguments.
  */
 export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
-  command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
+  command.estimate !== 'argument-size-only' && (command !== setStringCommand || args.count > 2);
 
+/** A round number above `memoryModel.setMemberBytes`. */
+const itemBytesMax = 256;
 /** An upper bound on the memory that `growthBytesMaxOf` counts per argument, excluding its text. */
-const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + 256;
+const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + itemBytesMax;
 
 /** True if storing `args` cannot push the keyspace over its memory limit, whatever the command. */
-export function isFarFromLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
+export function isFarFromMemoryLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
   const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
-  return usedBytes + args.count * argumentBytesMax + 2 * textBytes <= memoryLimits.bytesMax;
+  const textWithOverheadBytesMax = 2 * textBytes;
+  const growthBytesMax = args.count * argumentBytesMax + textWithOverheadBytesMax;
+  return usedBytes + growthBytesMax <= memoryLimits.bytesMax;
 }
 
 /** Adds the command's estimated cost to `work`. `args` must match the command's arity. */
@@ -51,11 +55,16 @@ export function estimateCommand(
   work: Work,
 ): void {
   if (canGrowById[command.id] === true) work.growthBytes += growthBytesMaxOf(command, args);
-  if (command.estimate !== 'arguments') command.estimate(keyspace, args, work);
+  if (command.estimate !== 'argument-size-only') command.estimate(keyspace, args, work);
 }
 
 /** Estimates the next `count` commands in the current state, without moving the cursor. */
-export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, work: Work): void {
+export function estimateNextCommands(
+  cursor: Cursor,
+  count: number,
+  keyspace: Keyspace,
+  work: Work,
+): void {
   const { end: outerEnd, offset: start } = cursor;
   for (let i = 0; i < count && cursor.offset < outerEnd; i++) {
     let end = outerEnd;
@@ -64,7 +73,8 @@ export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, 
       end = cursor.end;
       readArguments(cursor, scratchArgs);
       const isInGroupVersion = command !== undefined && command.version <= keyspace.groupVersion;
-      if (isInGroupVersion && matchesArity(command, scratchArgs.count + 1)) {
+      const countWithName = scratchArgs.count + 1;
+      if (isInGroupVersion && matchesArity(command, countWithName)) {
         const stepsBefore = work.steps;
         estimateCommand(command, keyspace, scratchArgs, work);
         if (command.kind === 'write') work.writeSteps += work.steps - stepsBefore;

@@ -1,7 +1,8 @@
 /**
  * Decodes and executes bundles, which are sequences of encoded Redis commands from one client.
  * Every command passes through here, so this is where memory and work are limited. Work is measured
- * in *steps*. *Cheap* commands, which take few steps, have a separate budget.
+ * in *steps*. Besides the budget of steps for all commands, there is an extra budget for *cheap*
+ * commands, which take few steps.
  */
 import { type BatchResults, IncompatibleError } from '@rsl/core';
 import { Args } from '../args.ts';
@@ -15,10 +16,10 @@ import { stateCommandById } from '../state-commands/state-commands.ts';
 import { BundleBudget, formatRefusal, type Refusal } from './bundle-budget.ts';
 import {
   estimateCommand,
-  estimateNext,
+  estimateNextCommands,
   mayTakeSteps,
-  isFarFromLimit,
-  isFastById,
+  isFarFromMemoryLimit,
+  isFastCommandById,
 } from './estimate.ts';
 import { enterCommand, execCommandId, readArguments } from './framing.ts';
 
@@ -38,8 +39,8 @@ export class BundleExecutor {
   #index = 0; // The bundle's index in `#results`.
   #cheapStepsPerBundle = 0;
   /**
-   * Replicas compare replies to detect divergence. This flag is set once the bundle is too costly
-   * for that. They then compare a summary: the step count and the keyspace's counters.
+   * True once the bundle has exceeded `comparedStepsMax`. To detect divergence, replicas then
+   * compare a summary (the step count and the keyspace's counters) instead of the bundle's replies.
    */
   #isSummarized = false;
   /**
@@ -48,7 +49,10 @@ export class BundleExecutor {
    */
   #isSkippableRead = false;
   #fastCommandsSkipCostCheck = false;
-  /** The steps left in the current transaction, counted separately for reads and writes. */
+  /**
+   * The steps left in the current transaction. Reads and writes are counted separately, so that
+   * reads cannot make a write fail for lack of steps.
+   */
   readonly #stepsLeft = { reads: 0, writes: 0 };
 
   constructor(onRefusal: (refusal: Refusal) => void) {
@@ -90,7 +94,7 @@ export class BundleExecutor {
    * Executes only the next command of a read-only bundle. Commands with Redis's `fast` flag skip
    * the cost check. The caller limits the size of `reply`.
    */
-  executeRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
+  executeOneRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, 0, 0);
     this.#begin(reply, undefined);
     this.#fastCommandsSkipCostCheck = true;
@@ -172,7 +176,8 @@ export class BundleExecutor {
     if (!matchesArity(command, args.count + 1))
       throw new CommandError(formatWrongArity(command.name));
     if (isInTransaction) this.#admitInTransaction(command);
-    else if (!this.#fastCommandsSkipCostCheck || isFastById[id] !== true) this.#admit(command);
+    else if (!this.#fastCommandsSkipCostCheck || isFastCommandById[id] !== true)
+      this.#admit(command);
     this.#isSkippableRead = this.#isSummarized && command.kind !== 'write';
     if (this.#isSkippableRead && this.#reply === nullReplySink) return;
     command.execute(keyspace, args, this.#reply);
@@ -181,7 +186,7 @@ export class BundleExecutor {
   /** Charges the command's estimated cost. Throws if it exceeds the memory or work limits. */
   #admit(command: StateCommand): void {
     // Most writes need only this check, which is much faster than a full estimate.
-    if (!mayTakeSteps(command, args) && isFarFromLimit(this.keyspace, args)) return;
+    if (!mayTakeSteps(command, args) && isFarFromMemoryLimit(this.keyspace, args)) return;
     this.keyspace.scripts.resetStepsLeft();
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);
@@ -193,12 +198,11 @@ export class BundleExecutor {
    * Checks and charges the cost of a command inside a transaction. The whole transaction was
    * estimated before it started, but its writes can make its later commands costlier. A command
    * that exceeds the budget fails and the transaction continues, as it does after a WRONGTYPE
-   * error. Writes have a separate, larger allowance of steps, so that reads cannot make a write
-   * fail for lack of steps.
+   * error.
    */
   #admitInTransaction(command: StateCommand): void {
-    // 'arguments' means that the command's cost depends only on its arguments.
-    if (command.estimate === 'arguments' && isFarFromLimit(this.keyspace, args)) return;
+    if (command.estimate === 'argument-size-only' && isFarFromMemoryLimit(this.keyspace, args))
+      return;
     const kind = command.kind === 'write' ? 'writes' : 'reads';
     const stepsLeft = Math.max(0, this.#stepsLeft[kind]);
     estimateCommand(command, this.keyspace, args, work.reset(stepsLeft));
@@ -248,7 +252,7 @@ export class BundleExecutor {
     // The loop below does not stop at the end of the data, so reject an impossible count here.
     if (count > cursor.end - cursor.offset) throw new MalformedError('unexpected end of data');
     const { stepsAvailable } = this.#budget;
-    estimateNext(cursor, count, keyspace, work.reset(stepsAvailable));
+    estimateNextCommands(cursor, count, keyspace, work.reset(stepsAvailable));
     const refusal = this.#budget.check(work, keyspace);
     if (refusal !== undefined) {
       const reason = formatRefusal(refusal, work);

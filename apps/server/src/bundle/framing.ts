@@ -7,14 +7,14 @@ export const execCommandId = 1; // The ID of Redis' EXEC command, which runs a t
 /** Narrows the cursor to the arguments of the next command, and returns the command's ID. */
 export function enterCommand(cursor: Cursor): number {
   const length = cursor.readVarint();
-  const start = cursor.skip(length); // Throws if the command is truncated.
+  const start = cursor.skip(length); // Skip only to check that the whole command is there.
   cursor.offset = start;
   cursor.end = start + length;
   return cursor.readByte();
 }
 
 /** Skips a transaction's watched keys, and returns the number of commands that follow them. */
-export function skipWatchedKeys(cursor: Cursor): number {
+export function readTransactionHeader(cursor: Cursor): number {
   for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
     cursor.skip(cursor.readVarint()); // The key.
     cursor.readVarint(); // Its version.
@@ -24,7 +24,7 @@ export function skipWatchedKeys(cursor: Cursor): number {
 
 /** Reads the current command's arguments into `args`. Call `enterCommand` first. */
 export function readArguments(cursor: Cursor, args: Args): void {
-  args.clear(cursor.bytes);
+  args.resetTo(cursor.bytes);
   while (cursor.offset < cursor.end) {
     const length = cursor.readVarint();
     const start = cursor.skip(length);

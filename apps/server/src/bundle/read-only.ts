@@ -2,7 +2,7 @@
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
+import { enterCommand, execCommandId, readTransactionHeader } from './framing.ts';
 
 /** True for reads, and for `pure` commands such as PING, which use no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
@@ -10,7 +10,8 @@ export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
 
 /** True if all commands up to the cursor's end are reads. Throws MalformedError for bad bytes. */
 export function isReadOnlyBundle(cursor: Cursor): boolean {
-  while (cursor.offset < cursor.end) if (!isNextReadOnly(cursor, false)) return false;
+  while (cursor.offset < cursor.end)
+    if (!isNextReadOnly(cursor, /* isNested */ false)) return false;
   return true;
 }
 
@@ -30,7 +31,8 @@ function isNextReadOnly(cursor: Cursor, isNested: boolean): boolean {
 }
 
 function isReadOnlyTransaction(cursor: Cursor): boolean {
-  const commandCount = skipWatchedKeys(cursor);
-  for (let i = 0; i < commandCount; i += 1) if (!isNextReadOnly(cursor, true)) return false;
+  const commandCount = readTransactionHeader(cursor);
+  for (let i = 0; i < commandCount; i += 1)
+    if (!isNextReadOnly(cursor, /* isNested */ true)) return false;
   return true;
 }

@@ -10,10 +10,14 @@ export function encodeServerBundle(
 ): Buffer {
   const words = values.map(String);
   const args = new Args();
-  args.clear(Buffer.from(words.join(''), 'latin1'));
-  let end = 0;
-  for (const { length } of words) args.add(end, (end += length));
-  const [respVersion, initialCapacity] = [2, 0] as const;
+  args.resetTo(Buffer.from(words.join(''), 'latin1'));
+  let start = 0;
+  for (const { length } of words) {
+    args.add(start, start + length);
+    start += length;
+  }
+  const respVersion = 2;
+  const initialCapacity = 0;
   const bundle = new BundleWriter(respVersion, initialCapacity);
   bundle.add(command.id, args);
   return bundle.bytes;

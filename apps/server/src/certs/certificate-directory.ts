@@ -14,7 +14,7 @@ export interface IssuedCertificate {
   /** The base name of the holder's files, such as `member-1`. */
   readonly name: string;
   readonly certificate: X509Certificate;
-  /** What a new certificate for the same holder must contain. */
+  /** The fields to copy into the new certificate when this one is renewed. */
   readonly request: Required<Omit<CertificateRequest, 'notBefore' | 'notAfter'>>;
 }
 

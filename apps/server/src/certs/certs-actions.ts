@@ -32,17 +32,20 @@ const reloadAdvice = 'send SIGHUP to every server, and reload or restart the cli
 export async function init({ days, dir, group, host, members }: InitOptions): Promise<void> {
   const directory = new CertificateDirectory(dir);
   const authority = await createAuthority(newAuthorityName());
-  const common = { group, notAfter: expiryIn(days) };
+  const groupAndExpiry = { group, notAfter: expiryIn(days) };
   const files = new Map<string, KeyAndCertificate>([['ca', authority]]);
   for (const { addresses, id } of members) {
     const memberHosts = Object.values(addresses).flatMap(
       (text) => parseAddress(text ?? '')?.host ?? [],
     );
     const hosts = [...new Set([...memberHosts, ...host, ...loopbackHosts])];
-    files.set(`member-${id}`, await issueMemberCertificate(authority, { ...common, id, hosts }));
+    files.set(
+      `member-${id}`,
+      await issueMemberCertificate(authority, { ...groupAndExpiry, id, hosts }),
+    );
   }
   for (const client of initialClients) {
-    const issued = await issueClientCertificate(authority, { ...common, ...client });
+    const issued = await issueClientCertificate(authority, { ...groupAndExpiry, ...client });
     files.set(`client-${client.name}`, issued);
   }
   for (const name of files.keys()) {
@@ -57,20 +60,20 @@ export async function init({ days, dir, group, host, members }: InitOptions): Pr
 }
 
 export async function addMember(id: number, options: AddMemberOptions): Promise<void> {
-  const { authority, directory, common } = prepareToAdd(`member-${id}`, options);
+  const { authority, directory, groupAndExpiry } = prepareToAdd(`member-${id}`, options);
   const hosts = [...new Set([...options.host, ...loopbackHosts])];
-  const issued = await issueMemberCertificate(authority, { ...common, id, hosts });
+  const issued = await issueMemberCertificate(authority, { ...groupAndExpiry, id, hosts });
   directory.write(`member-${id}`, issued);
-  printLine(`Issued a certificate for ${hosts.join(', ')} in group ${common.group}.`);
+  printLine(`Issued a certificate for ${hosts.join(', ')} in group ${groupAndExpiry.group}.`);
   printMemberFlags(directory, id);
 }
 
 export async function addClient(name: string, options: AddClientOptions): Promise<void> {
-  const { authority, directory, common } = prepareToAdd(`client-${name}`, options);
+  const { authority, directory, groupAndExpiry } = prepareToAdd(`client-${name}`, options);
   const { role } = options;
-  const issued = await issueClientCertificate(authority, { ...common, name, role });
+  const issued = await issueClientCertificate(authority, { ...groupAndExpiry, name, role });
   directory.write(`client-${name}`, issued);
-  printLine(`Issued a certificate for group ${common.group}.`);
+  printLine(`Issued a certificate for group ${groupAndExpiry.group}.`);
   printClientFlags(directory, name, role);
 }
 
@@ -137,21 +140,21 @@ export function retireAuthority({ dir }: DirectoryOptions): void {
 interface Issuer {
   readonly directory: CertificateDirectory;
   readonly authority: KeyAndCertificate;
-  readonly common: { readonly group: string; readonly notAfter: Date };
+  readonly groupAndExpiry: { readonly group: string; readonly notAfter: Date };
 }
 
 function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): Issuer {
   const directory = new CertificateDirectory(dir);
   const authority = directory.readAuthority();
   if (!replace) requireAbsent(directory, name, 'pass --replace to overwrite it');
-  const common = { group: group ?? findGroup(directory), notAfter: expiryIn(days) };
-  return { directory, authority, common };
+  const groupAndExpiry = { group: group ?? findGroup(directory), notAfter: expiryIn(days) };
+  return { directory, authority, groupAndExpiry };
 }
 
 /** Returns the group that the certificates are for. Throws unless they all name the same group. */
 function findGroup(directory: CertificateDirectory): string {
   const uris = directory.readIssued().flatMap(({ request }) => request.uris);
-  // The group is the second part of each URI, as in `rsl:member/GROUP/ID`.
+  // A URI looks like `rsl:member/GROUP/ID`.
   const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
   if (group !== undefined && group !== '*' && others.length === 0) return decodeURIComponent(group);
   throw new InvalidOptionError('--group', 'required, since the certificates name no single group');

@@ -34,9 +34,9 @@ export function addCertsCommands(root: Command): void {
   const addIssueCommand = (name: string, description: string): Command =>
     add(name, description)
       .addOption(daysOption())
-      .option('--group <name>', 'group name (default: that of the directory)', parseGroupName)
+      .option('--group <name>', 'group name (default: from existing certificates)', parseGroupName)
       .option('--replace', 'overwrite an existing certificate and its key', false);
-  add('init', 'Creates a CA, and certificates for the members and two clients (default).')
+  add('init', 'The default: creates a CA, and certificates for the members and two clients.')
     .addOption(daysOption())
     .option('--group <name>', 'group name', parseGroupName, 'default')
     .addOption(

@@ -22,9 +22,11 @@ export interface ServerAddress extends HostPort {
 }
 
 const replyTimeoutMs = 5_000;
+const noTimeout = 0;
 const pollIntervalMs = 250;
 /** No valid reply to an admin command is this large. */
 const replyBytesMax = 16 * 1024 * 1024;
+const lineBytesMax = 4_096;
 
 type RequestArgs = readonly (string | number)[];
 
@@ -66,8 +68,8 @@ export class AdminClient {
   }
 
   /** For slow commands: waits until the server replies or the connection is lost. */
-  requestWithoutTimeout(...args: RequestArgs): Promise<Buffer> {
-    return this.#send(args, 0);
+  requestWithoutClientTimeout(...args: RequestArgs): Promise<Buffer> {
+    return this.#send(args, noTimeout);
   }
 
   close(): void {
@@ -102,7 +104,7 @@ export class AdminClient {
     this.#neededBytes = 1;
     const pending = this.#pending;
     this.#pending = undefined;
-    this.#socket.setTimeout(0);
+    this.#socket.setTimeout(noTimeout);
     // A server that refuses the connection sends its reason without waiting for a request.
     if (reply instanceof Error && pending === undefined) this.#failure ??= reply;
     else if (reply instanceof Error) pending?.reject(reply);
@@ -124,7 +126,7 @@ export class AdminClient {
  */
 function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const lineEnd = bytes.indexOf('\r\n');
-  if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;
+  if (lineEnd < 0) return bytes.length < lineBytesMax ? bytes.length + 1 : undefined;
   const text = bytes.toString('utf8', 1, lineEnd);
   switch (String.fromCharCode(bytes[0] ?? 0)) {
     case '-':
@@ -133,7 +135,8 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
     case ':':
       return bytes.subarray(1, lineEnd);
     case '$': {
-      const length = /^\d{1,9}$/.test(text) ? Number(text) : replyBytesMax + 1;
+      if (!/^\d{1,9}$/.test(text)) return undefined;
+      const length = Number(text);
       if (length > replyBytesMax) return undefined;
       const end = lineEnd + 2 + length;
       return bytes.length < end + 2 ? end + 2 : bytes.subarray(lineEnd + 2, end);

@@ -20,9 +20,9 @@ export interface CredentialFlags extends PasswordFlags, TlsFiles {
 type ClientFlag = { readonly client: HostPort | readonly HostPort[] };
 
 /**
- * Adds the TLS and password options to `command` and its subcommands, if they connect to a server.
- * Such commands declare the server's address, `--client`, as a `ServerOption`. Before their action
- * runs, the credentials are added to that address.
+ * Adds the TLS and password options to `command` and its subcommands, if they connect to a server
+ * (that is, if they have a `ServerOption`). The command's action then finds the TLS settings and
+ * the password in its `client` option, next to the host and port.
  */
 export function addCredentialOptions(command: Command): void {
   for (const subcommand of command.commands) addCredentialOptions(subcommand);
@@ -31,7 +31,7 @@ export function addCredentialOptions(command: Command): void {
     .option('--tls-ca <path>', 'connect with TLS, and trust the CAs in this file')
     .option('--tls-cert <path>', 'certificate of this client')
     .option('--tls-key <path>', 'private key of --tls-cert')
-    .option('--tls-identities <path>', 'subjects or fingerprints of the members');
+    .option('--tls-identities <path>', "JSON file that identifies the members' certificates");
   addPasswordOptions(command)
     .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
     .hook('preAction', () => {

@@ -50,8 +50,11 @@ function parseErrorReply(
   return code === undefined || message === undefined ? undefined : { code, message };
 }
 
+/** The message of Commander's error when no command is given. */
+const missingCommandMessage = '(outputHelp)';
+
 const cleanUsageError = (message: string): string =>
-  message.replace(/^error: /, '').replace('(outputHelp)', 'missing command; see --help');
+  message.replace(/^error: /, '').replace(missingCommandMessage, 'missing command; see --help');
 
 /** Messages with these codes already include advice, so `errorCodes[code].action` is omitted. */
 const includesAdvice = (code: string): boolean =>

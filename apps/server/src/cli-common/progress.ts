@@ -38,7 +38,7 @@ export async function withProgress<T>(run: () => Promise<T>): Promise<T> {
     const percent = Math.floor(100 * progress);
     return `${label}  ${Format.BarFormat(progress, options)} ${percent}%  ${amount}${left}`;
   };
-  // `linewrap: true` leaves the terminal's line wrapping on, so Ctrl-C needs no cleanup.
+  // Without `linewrap`, the bar turns the terminal's line wrapping off, and Ctrl-C leaves it off.
   const options = { format, barsize: 16, clearOnComplete: true, linewrap: true, etaBuffer: 50 };
   bar = new SingleBar(options, Presets.shades_classic);
   try {

@@ -7,10 +7,10 @@ import { InvalidOptionError } from '@rsl/core';
 import { formatBytes } from './format.ts';
 
 /**
- * The options whose values are left out of read errors. A user might give the secret itself instead
- * of a path, and a password or key cannot be told apart from a path.
+ * If one of these files cannot be read, the error omits the path, because the user may have passed
+ * the secret itself by mistake.
  */
-const bareSecretOptions = new Set(['--password-file', '--shared-key-file']);
+const optionsWithHiddenPath = new Set(['--password-file', '--shared-key-file']);
 
 const fileBytesMax = 16 * 1024 * 1024;
 const chunkBytes = 4_096;
@@ -31,7 +31,7 @@ export function readOptionFile(option: string, path: string, bytesMax = fileByte
   } catch (error) {
     // The user may have passed the secret instead of a path. In that case, report neither `path`
     // nor Node's error message, which quotes `path`.
-    if (bareSecretOptions.has(option) || /-----BEGIN|\$scrypt\$|\n/.test(path)) {
+    if (optionsWithHiddenPath.has(option) || /-----BEGIN|\$scrypt\$|\n/.test(path)) {
       const problem = `cannot read the file (${(error as NodeJS.ErrnoException).code})`;
       throw new InvalidOptionError(option, `${problem}; pass its path, not its contents`);
     }

@@ -9,12 +9,14 @@ export interface IgnoredFlag {
 }
 
 export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[] {
-  const { id, log, logBytes, members, sessionListen, sharedKeyFile, transport } = settings;
+  const { id, logBytes, members, sessionListen, sharedKeyFile, transport } = settings;
+  // `addresses.client` is for session clients (`@rsl/core/client`), not for Redis clients.
   const sessionAddress = members.find((member) => member.id === id)?.addresses.client;
+  const usesNvmLog = settings.log !== undefined;
   const checks = [
     {
       option: '--log-bytes',
-      isIgnored: log === undefined && logBytes !== numberOptions.logBytes.defaultValue,
+      isIgnored: !usesNvmLog && logBytes !== numberOptions.logBytes.defaultValue,
       reason: 'it applies only to --log nvm:PATH',
     },
     {

@@ -8,7 +8,8 @@ import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  // Do not use TLS in the mode `dial-plaintext`, because the other members may not accept it yet.
+  // `dial-plaintext` is the first step of moving a group to TLS, in which some members may still
+  // accept only plaintext.
   const dialsTls = settings.tlsMode !== 'dial-plaintext';
   const server = { ...withCredentials(member, settings, { dialsTls }), group: settings.group };
   const members = await fetchMembers(server, settings);
@@ -20,11 +21,11 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
  * replica can use the list in its log.
  */
 async function fetchMembers(
-  member: ServerAddress,
+  server: ServerAddress,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,
 ): Promise<readonly PeerAddress[]> {
   const isRestart = hasLog(settings);
-  const status = await fetchStatus(member).catch((error: unknown) => {
+  const status = await fetchStatus(server).catch((error: unknown) => {
     if (isRestart) return undefined;
     throw error;
   });

@@ -16,8 +16,8 @@ export function selectLog(settings: StartSettings): FileLogOptions | Factory<Log
 }
 
 /**
- * Whether the replica already has a log. For a file log, checks the `identity` file instead of the
- * directory, which may be just the mount point of a new volume.
+ * Whether the replica already has a log. The directory of a file log may be an empty mount point,
+ * so this looks for the `identity` file in it.
  */
 export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): boolean =>
   existsSync(log ?? join(data, 'log', 'identity'));

@@ -1,7 +1,7 @@
 /**
  * The output of a running server: JSON or human-readable log lines on stdout, and fatal errors on
- * stderr. A blocked or broken output must not stall or stop the server, so the server must not use
- * `process.stdout` or `process.stderr`.
+ * stderr. Do not use `process.stdout` or `process.stderr` instead: they can stall or stop the
+ * server if the output is blocked or broken.
  */
 import { inspect } from 'node:util';
 import { LogSink } from '@rsl/core/internal';
@@ -58,7 +58,8 @@ function prettify(json: string): string {
   const label = (pino.levels.labels[Number(level)] ?? 'info').toUpperCase().padEnd(5);
   const pairs = Object.entries(rest).map(([name, value]) => `${name}=${formatValue(value)}`);
   const tail = pairs.length === 0 ? '' : ` · ${pairs.join(' ')}`;
-  return `${String(time).slice(11, 23)} ${label} ${String(replica)} ${String(msg)}${tail}`;
+  const timeOfDay = String(time).slice(11, 23);
+  return `${timeOfDay} ${label} ${String(replica)} ${String(msg)}${tail}`;
 }
 
 const formatValue = (value: unknown): string =>

@@ -80,8 +80,7 @@ export const numberOptions = {
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // The log reserves space according to the batch size. At this maximum, the reserved space still
-    // fits in the smallest persistent-memory log.
+    // The log reserves space for batches, and that space must fit in the smallest --log-bytes.
     max: 4 * MiB,
     defaultValue: 256 * KiB,
     description: 'maximum bytes of commands per log slot',

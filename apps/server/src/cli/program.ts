@@ -45,17 +45,17 @@ export interface CliActions
   resetTime(client: HostPort): Promise<void>;
 }
 
-type SkipSettingNames = 'skipSlots' | 'unskipSlots';
+type SlotListSettings = 'skipSlots' | 'unskipSlots';
 
 /** The options as commander parses them, before `resolveSettings`. */
-interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SkipSettingNames> {
+interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SlotListSettings> {
   readonly listen?: HostPort;
   readonly members?: readonly PeerAddress[];
   readonly skipSlot: readonly number[];
   readonly unskipSlot: readonly number[];
 }
 
-type JoinFlags = Omit<JoinSettings, SkipSettingNames> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
+type JoinFlags = Omit<JoinSettings, SlotListSettings> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
@@ -83,7 +83,7 @@ export function createProgram(actions: CliActions): Command {
   addDoctorCommand(root, [start, join]);
   root
     .command('reset-time')
-    .description('Sets replicated time back after a majority of clocks was ahead; see README.md.')
+    .description('Sets replicated time back, after you correct clocks that were ahead.')
     .addOption(clientOption('client address of any server in the group'))
     .action(({ client }: { client: HostPort }) => actions.resetTime(client));
   addMembersCommands(root, actions);
@@ -122,7 +122,7 @@ function addReplicaOptions(command: Command): Command {
     .requiredOption('--client <host:port>', 'listen address for Redis clients', parseHostPort)
     .requiredOption('--data <directory>', 'directory for durable state, created if missing')
     .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath)
-    .option('--moved', 'pass once after moving the data; never use the old files again', false)
+    .option('--moved', 'pass once after moving --data; never start from the old copy', false)
     .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
     .addOption(
       new Option('--transport <kind>', 'peer transport; for rdma, write members as ID=rdma:IP:PORT')
@@ -131,7 +131,7 @@ function addReplicaOptions(command: Command): Command {
     )
     .option('--listen-rdma <ip:port>', 'RDMA listen address for --transport both', parseHostPort)
     .option('--shared-key-file <path>', 'file with the secret key that members share for RDMA')
-    .option('--session-listen <host:port>', 'listen address for @rsl/core/client', parseHostPort)
+    .option('--session-listen <host:port>', 'listen address for library clients', parseHostPort)
     .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default')
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
@@ -162,7 +162,7 @@ function addReplicaOptions(command: Command): Command {
     )
     .option(
       '--max-memory <size>',
-      'refuse writes once data reaches this size, such as 500mb (default: derived from the heap)',
+      'refuse writes once data reaches this size, such as 500mb (default: 1/4 of the usable heap)',
       parseMaxMemory,
     )
     .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');

@@ -20,7 +20,7 @@ export function createTransportFactory(
   const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
   const { tls } = security;
   const createTcp = (): Factory<Transport, ProcessContext> =>
-    security.registerPort(
+    security.registerForTlsReload(
       tcp({ listen: formatAddress(listen), allowPlaintext, ...(tls && { tls }) }),
     );
   if (transport === 'tcp') return createTcp();

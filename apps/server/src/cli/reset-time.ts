@@ -1,15 +1,12 @@
-/** `rsl-server reset-time`: corrects a group's replicated time after it ran ahead of the clocks. */
+/** `rsl-server reset-time`: corrects a group's replicated time that is ahead of real time. */
 import type { HostPort } from '@rsl/transport-tcp';
 import { withAdminClient } from '../cli-common/admin-client.ts';
 import { printLine } from '../cli-common/output.ts';
 
-/**
- * Resets the time, and prints its old and new values as JSON. Sets no timeout, because the server
- * enforces its own `--timeout-ms`.
- */
+/** Resets the time, and prints its old and new values as JSON. */
 export async function resetTime(address: HostPort): Promise<void> {
   const reply = await withAdminClient(address, (server) =>
-    server.requestWithoutTimeout('RSL.RESET-TIME'),
+    server.requestWithoutClientTimeout('RSL.RESET-TIME'),
   );
   printLine(reply.toString());
 }

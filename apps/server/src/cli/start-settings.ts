@@ -41,7 +41,7 @@ export interface StartSettings extends SecuritySettings {
   readonly renewLostStores: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
-  /** Slots that the log marks as skipped, but that should be executed after all. */
+  /** Slots to execute after all, although an earlier run listed them in `skipSlots`. */
   readonly unskipSlots: readonly number[];
   /** Keeps the group at or below this application version, so that a downgrade stays possible. */
   readonly groupVersionMax?: number;
@@ -80,8 +80,8 @@ export interface StartSettings extends SecuritySettings {
 }
 
 /**
- * The options of `join`. The password authenticates the status request to `member`. It is not
- * needed if this server has a certificate.
+ * The options of `join`, which asks `member` for the member list. That request is authenticated
+ * with the password or with this server's certificate.
  */
 export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'>, PasswordFlags {
   /** The Redis address of one of the existing members. */

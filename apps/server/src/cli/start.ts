@@ -38,11 +38,11 @@ const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
 /**
- * How long to wait for a removed replica to stop by itself. If it keeps running, it has been added
- * back to the group. By then the server has dropped its clients, so it exits with code 1 in order
- * to be restarted.
+ * A removed replica normally stops by itself. If it is still running after this long, it has been
+ * added back to the group. The server has already dropped its clients, so it exits with code 1 for
+ * its supervisor to restart it.
  */
-const retireTimeoutMs = 15_000;
+const removedStopTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
 export async function startServer(settings: StartSettings): Promise<void> {
@@ -83,7 +83,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const stop = installShutdown(node, server, adminServer, stopped, logger);
   node.once('retired', () => {
     server.drain(drainMs);
-    setTimeout(() => void stop('added back to the group', 1), retireTimeoutMs).unref();
+    const exitForRestart = (): void => void stop('added back to the group', 1);
+    setTimeout(exitForRestart, removedStopTimeoutMs).unref();
     // Clients of @rsl/core/client need no draining, because they retry on another replica.
     void sessionServer?.close();
   });
@@ -120,7 +121,7 @@ function warnOfExposure(settings: StartSettings, logger: Logger): void {
   const isLocal = addresses.every((address) => !address || isLoopback(address.host));
   if (isLocal || !acceptsPlaintext(settings)) return;
   if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
-  else warn('every client on the network is an admin; use TLS in the mode tls-only');
+  else warn('every client on the network is an admin; use TLS with --tls-mode tls-only');
 }
 
 function openNode(
@@ -185,7 +186,7 @@ function createSessionListener(
   if (sessionListen === undefined) return false;
   const { tls } = security;
   const options = { allowPlaintext, connectionsMax, ...(tls && { tls }) };
-  return security.registerPort(tcpListener(formatAddress(sessionListen), options));
+  return security.registerForTlsReload(tcpListener(formatAddress(sessionListen), options));
 }
 
 interface StartContext {

@@ -33,15 +33,16 @@ export const bytesCodec: CommandCodec<Command, Reply> = createCodec('bytes');
 
 function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
   return {
-    encodeCommand: (command) => encode(command, false),
-    encodeQuery: (query) => encode(query as Command, true),
+    encodeCommand: (command) => encode(command, 'propose'),
+    encodeQuery: (query) => encode(query as Command, 'query'),
     decodeResult: (bytes) => decodeReply(bytes, bulkFormat),
     decodeQueryResult: (bytes) => decodeReply(bytes, bulkFormat),
   };
 }
 
 /** Encodes the command as a *bundle*, the format in which the server replicates Redis commands. */
-function encode(command: Command, isQuery: boolean): Uint8Array {
+function encode(command: Command, method: 'propose' | 'query'): Uint8Array {
+  const isQuery = method === 'query';
   const respVersion = 2;
   const initialCapacity = 0;
   const bundle = new BundleWriter(respVersion, initialCapacity);
@@ -68,9 +69,12 @@ function addCommand(words: CommandArgs, bundle: BundleWriter, isQuery: boolean):
     throw invalidCommandError(`${command.name} cannot be used in a query; propose it instead`);
   }
   const args = new Args();
-  args.clear(Buffer.concat(rest));
+  args.resetTo(Buffer.concat(rest));
   let offset = 0;
-  for (const { length } of rest) args.add(offset, (offset += length));
+  for (const { length } of rest) {
+    args.add(offset, offset + length);
+    offset += length;
+  }
   bundle.add(command.id, args);
 }
 

@@ -35,16 +35,17 @@ export class ClientAccess {
 
   /** Returns an error reply if the client may not run the command. */
   findRefusal(command: RedisCommand, args: Args): string | undefined {
-    const { level, name: user } = this.principal;
+    const { level: role, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
-    if (includesLevel(level, needed)) return undefined;
-    if (level === 'anyone') return this.refuseUnauthenticated();
+    if (includesLevel(role, needed)) return undefined;
+    const isAnonymous = role === 'anyone';
+    if (isAnonymous) return this.refuseUnauthenticated();
     const { name } = command;
-    const fields = { remote: this.#remote, user, role: level, command: name, needed };
+    const fields = { remote: this.#remote, user, role, command: name, needed };
     this.#server.refusals.add('missing-role', fields);
     return (
       `NOPERM this user has no permissions to run the '${name}' command; ` +
-      `it needs the role ${needed}, not ${level}`
+      `it needs the role ${needed}, not ${role}`
     );
   }
 

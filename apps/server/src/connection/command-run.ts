@@ -14,8 +14,8 @@ export class WatchedKeys {
   hasFailed = false;
 
   /**
-   * A conservative estimate of heap use. `bytes` includes 16 bytes of overhead per key, but a
-   * string and its map entry have about five times that much.
+   * A conservative estimate of heap use. `bytes` counts 16 bytes of overhead per key, whereas the
+   * overhead on the heap is about 80 bytes.
    */
   get memoryBytes(): number {
     return 5 * this.bytes;
@@ -31,8 +31,7 @@ export class WatchedKeys {
  * ones, even across a leader change. Consecutive writes form one run and are proposed together.
  * Consecutive reads form one run and share a read barrier at the consistency level `level`.
  *
- * `bundle` holds the encoded commands, `version` is the RESP version of the reply, and `bytes` is
- * the memory that the run's contents use.
+ * `bundle` holds the encoded commands, and `bytes` is the memory that the run's contents use.
  */
 export type CommandRun =
   | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
@@ -50,7 +49,7 @@ export type CommandRun =
   | { readonly kind: 'reply'; readonly latin1: string }
   | {
       readonly kind: 'async';
-      readonly version: RespVersion;
+      readonly respVersion: RespVersion;
       readonly handler: () => Promise<DeferredReply>;
       readonly bytes: number;
     }
@@ -60,22 +59,22 @@ export type CommandRun =
       readonly command: BlockedCommand;
     }
   /** RSL.SLOT, which returns the last executed slot. */
-  | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly version: RespVersion }
+  | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly respVersion: RespVersion }
   | {
       readonly kind: 'watch';
       readonly receivedAtMs: number;
       readonly keys: readonly string[];
       readonly watches: WatchedKeys;
-      readonly version: RespVersion;
+      readonly respVersion: RespVersion;
       readonly bytes: number;
     }
-  /** An EXEC with watched keys. `queued` holds the commands of its transaction. */
+  /** An EXEC with watched keys. `transaction` holds the commands since MULTI. */
   | {
       readonly kind: 'exec';
       readonly receivedAtMs: number;
-      readonly queued: BundleWriter;
+      readonly transaction: BundleWriter;
       readonly watches: WatchedKeys;
-      readonly version: RespVersion;
+      readonly respVersion: RespVersion;
       readonly bytes: number;
     };
 

@@ -46,7 +46,7 @@ const serverFullMessage = 'ERR max number of clients reached';
  * A closing connection is destroyed if its client reads nothing for this many `lingerMs` periods.
  */
 const lingerPeriodsMax = 10;
-/** The bytes added to the length of each item when it is checked against a size limit. */
+/** Size limits count each of these items as its length plus this many bytes. */
 const overheadBytes = { queuedCommand: 8, watchedKey: 16, topic: 64, argument: 16 } as const;
 
 /**
@@ -73,7 +73,7 @@ export interface SharedResources {
   readonly slab: Slab;
   readonly budget: BufferBudget;
   /** Divides the limits on pending commands among the busy connections. */
-  readonly share: WorkShare;
+  readonly workShare: WorkShare;
 }
 
 export class Connection implements ClientContext {
@@ -130,7 +130,7 @@ export class Connection implements ClientContext {
     server: ServerContext,
     admission: Admission,
   ) {
-    const { budget, share, slab } = shared;
+    const { budget, slab, workShare } = shared;
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -151,16 +151,17 @@ export class Connection implements ClientContext {
     });
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
     const { limits, machine, replica } = server;
-    this.#pipeline = new Pipeline(replica, machine, limits, this.#output, share, {
+    this.#pipeline = new Pipeline(replica, machine, limits, this.#output, workShare, {
       onProgress: () => {
         if (!this.#output.isBlocked) this.#account.onProgress();
         this.#pump();
       },
       onReplyOverflow: () => this.#destroy('reply-too-large'),
     });
+    const roomForLargestMessages = limits.outputBytesMax + 4 * limits.commandBytesMax;
     this.#account = budget.open(
       { measure: () => this.#measureMemoryBytes(), evict: (reason) => this.#evict(reason) },
-      limits.outputBytesMax + 4 * limits.commandBytesMax,
+      roomForLargestMessages,
     );
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
@@ -176,9 +177,7 @@ export class Connection implements ClientContext {
 
   get #hasCapacity(): boolean {
     if (this.#isChangingSubscriptions) return false;
-    // A connection that exceeds its share of memory pauses only while a command runs or output
-    // drains. Pausing earlier would make batches smaller without saving memory, because unparsed
-    // input occupies memory too.
+    // A connection that uses more than its share of memory must finish its current work first.
     if (this.#account.isOverShare() && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
@@ -271,7 +270,7 @@ export class Connection implements ClientContext {
         else break;
         this.#checkGuestUsage(this.#parser.bufferedBytes);
       }
-      // If parsing stopped at an incomplete command, count that command's bytes too.
+      // The unparsed bytes, if any, are now an incomplete command. Count them too.
       if (this.#hasCapacity) this.#checkGuestUsage(0);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -333,14 +332,14 @@ export class Connection implements ClientContext {
   }
 
   /**
-   * Throws ProtocolError if a guest has sent too much. `unparsedBytes` are not counted, because a
-   * client may pipeline AUTH and many commands after it.
+   * Throws ProtocolError if a guest has sent too much. `exemptBytes` are not counted. This lets a
+   * client pipeline AUTH and many commands after it.
    */
-  #checkGuestUsage(unparsedBytes: number): void {
+  #checkGuestUsage(exemptBytes: number): void {
     const usage = this.#guestUsage;
     if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
     const { guestBytesMax, guestCommandsMax } = this.server.limits;
-    if (usage.bytes - unparsedBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
+    if (usage.bytes - exemptBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
     throw new ProtocolError(`at most ${guestCommandsMax} commands and ${guestBytesMax} bytes`);
   }
 
@@ -424,7 +423,7 @@ export class Connection implements ClientContext {
       this.isSurplus = false;
       return true;
     }
-    // Refuse data commands, which are those that the state machine executes.
+    // Refuse data commands, such as GET and SET. Only they have an `execute` method.
     if (command === undefined || 'execute' in command) return false;
     const { name } = command;
     const { args } = this.#parser;
@@ -483,7 +482,7 @@ export class Connection implements ClientContext {
       case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
-        this.#transaction = new BundleWriter(this.respVersion, 0);
+        this.#transaction = new BundleWriter(this.respVersion);
         this.#isTransactionAborted = false;
         return this.#reply((reply) => reply.simple('OK'));
       case 'watch':
@@ -617,8 +616,7 @@ export class Connection implements ClientContext {
   #enqueueAsync(command: AsyncCommand): void {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = new Args();
-    // `clear` also sets the buffer to which the ranges below refer.
-    args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
+    args.resetTo(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
     for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));
     const bytes = end + overheadBytes.argument * args.count;

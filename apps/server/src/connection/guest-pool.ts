@@ -1,17 +1,14 @@
 /**
- * Limits the number and the lifetime of *guests*: connections that have not yet authenticated.
- * Guests do not count towards `--max-connections`, so they cannot crowd out other clients.
+ * Limits the number and the lifetime of *guests*: connections that do not count towards
+ * `--max-connections`, such as those that have not yet authenticated.
  */
 import type { Socket } from 'node:net';
 import type { ClientLimits } from '../client-limits.ts';
 
 type GuestLimits = Pick<ClientLimits, 'guestMsMax' | 'guestsMax'>;
 
-/**
- * A set of sockets with limits on its size and on how long each socket may stay. The server also
- * uses this class for connections that exceed its connection limit.
- */
-export class GuestPool {
+/** A set of sockets with limits on its size and on how long each socket may stay. */
+export class SocketPool {
   readonly #limits: GuestLimits;
   readonly #onExpelled: (socket: Socket, reason: string) => void;
   readonly #guests = new Map<Socket, { readonly host: string; readonly timer: NodeJS.Timeout }>();

@@ -131,7 +131,7 @@ export class OutputBuffer {
 
   flush(): void {
     this.#isFlushScheduled = false;
-    // Use the lower of the two limits of `isFull`, because either may have applied.
+    // True if `isFull` may have returned true, even if only while memory was scarce.
     const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();

@@ -34,6 +34,8 @@ export interface PipelineCallbacks {
 }
 
 const initialBundleBytes = 128;
+/** Room for a bundle's RESP version and the length of its first command. */
+const bundlePrefixBytesMax = 8;
 /**
  * The maximum number of queued runs. Each run needs a round trip, and its timeout includes its time
  * in the queue. In a long queue, runs would time out even while the server makes progress.
@@ -53,6 +55,7 @@ export class Pipeline implements ResultListener {
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #output: OutputBuffer;
+  /** Gives the `fraction` of the limits on pending work that this connection may use. */
   readonly #workShare: WorkShare;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
@@ -84,7 +87,7 @@ export class Pipeline implements ResultListener {
    * The unanswered blocking command, such as BLPOP. Parsing pauses until it is answered, so that
    * later commands cannot time out while they wait for it.
    */
-  #blocking: BlockedCommand | undefined;
+  #blockingCommand: BlockedCommand | undefined;
 
   constructor(
     replica: Replica,
@@ -112,7 +115,7 @@ export class Pipeline implements ResultListener {
 
   /** The blocking command, if it is waiting for an item and so has no proposal in flight. */
   get blocked(): BlockedCommand | undefined {
-    return this.#blocking?.isWaiting === true ? this.#blocking : undefined;
+    return this.#blockingCommand?.isWaiting === true ? this.#blockingCommand : undefined;
   }
 
   /** The approximate memory used by unanswered commands. */
@@ -125,64 +128,80 @@ export class Pipeline implements ResultListener {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
     const { fraction } = this.#workShare;
     return (
-      this.#blocking === undefined &&
+      this.#blockingCommand === undefined &&
       this.#pendingCommands < pendingCommandsMax * fraction &&
       this.#pendingBytes < pendingBytesMax * fraction &&
       (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
     );
   }
 
-  enqueueWrite(command: StateCommand, args: Args, version: RespVersion): void {
-    const bundle = this.#writeBundleFor(version, commandLength(args), command.version);
+  enqueueWrite(command: StateCommand, args: Args, respVersion: RespVersion): void {
+    const bundle = this.#writeBundleFor(respVersion, commandLength(args), command.version);
     this.#addCommand(bundle, command.id, args);
   }
 
   enqueueBlocking(command: BlockedCommand): void {
-    this.#blocking = command;
+    this.#blockingCommand = command;
     this.#addRun({ kind: 'blocking', receivedAtMs: performance.now(), command });
   }
 
-  enqueueRead(commandId: number, args: Args, level: ReadLevel, version: RespVersion): void {
-    this.#addCommand(this.#readBundleFor(level, version, commandLength(args)), commandId, args);
+  enqueueRead(commandId: number, args: Args, level: ReadLevel, respVersion: RespVersion): void {
+    this.#addCommand(this.#readBundleFor(level, respVersion, commandLength(args)), commandId, args);
   }
 
   /** Queues an encoded reply after the pending commands. */
   enqueueReply(bytes: Buffer): void {
-    // Store a copy, because `bytes` is a slice that would keep a much larger buffer alive.
+    // Copy the reply into a string. `bytes` is a slice that would keep a much larger buffer alive.
     this.#addRun({ kind: 'reply', latin1: bytes.toString('latin1') });
   }
 
   /** `handler` runs after all earlier commands, and later commands wait for it. */
-  enqueueAsync(handler: () => Promise<DeferredReply>, version: RespVersion, bytes: number): void {
-    this.#addRun({ kind: 'async', version, handler, bytes });
+  enqueueAsync(
+    handler: () => Promise<DeferredReply>,
+    respVersion: RespVersion,
+    bytes: number,
+  ): void {
+    this.#addRun({ kind: 'async', respVersion, handler, bytes });
   }
 
   /** Queues RSL.SLOT, which waits for all earlier commands and returns the last executed slot. */
-  enqueueSlotQuery(version: RespVersion): void {
-    this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), version });
+  enqueueSlotQuery(respVersion: RespVersion): void {
+    this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), respVersion });
   }
 
-  enqueueWatch(keys: readonly string[], watches: WatchedKeys, version: RespVersion): void {
+  enqueueWatch(keys: readonly string[], watches: WatchedKeys, respVersion: RespVersion): void {
     const bytes = watches.memoryBytes;
-    this.#addRun({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, version, bytes });
+    this.#addRun({
+      kind: 'watch',
+      receivedAtMs: performance.now(),
+      keys,
+      watches,
+      respVersion,
+      bytes,
+    });
   }
 
-  enqueueExec(queued: BundleWriter, watches: WatchedKeys, version: RespVersion): void {
+  enqueueExec(transaction: BundleWriter, watches: WatchedKeys, respVersion: RespVersion): void {
     if (watches.isEmpty) {
-      const bundle = this.#writeBundleFor(version, queued.length, queued.applicationVersion);
+      const bundle = this.#writeBundleFor(
+        respVersion,
+        transaction.length,
+        transaction.applicationVersion,
+      );
       const capacityBefore = bundle.capacity;
-      bundle.addExec(watches.versions, queued);
+      bundle.addExec(watches.versions, transaction);
       this.#pendingBytes += bundle.capacity - capacityBefore;
       this.#pendingCommands++;
       return;
     }
-    const bytes = watches.memoryBytes + 2 * queued.capacity;
+    // Count the transaction twice, because `#exec` copies it into a new bundle.
+    const bytes = watches.memoryBytes + 2 * transaction.capacity;
     this.#addRun({
       kind: 'exec',
       receivedAtMs: performance.now(),
-      queued,
+      transaction,
       watches,
-      version,
+      respVersion,
       bytes,
     });
   }
@@ -236,7 +255,7 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands = 0;
     this.#updateBusy();
     this.#abortController?.abort();
-    this.#blocking?.abandon();
+    this.#blockingCommand?.abandon();
   }
 
   /** Receives the replies to the current run's writes. `bytes` is empty if they were too large. */
@@ -263,12 +282,16 @@ export class Pipeline implements ResultListener {
   }
 
   /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
-  #writeBundleFor(version: RespVersion, length: number, applicationVersion: number): BundleWriter {
+  #writeBundleFor(
+    respVersion: RespVersion,
+    length: number,
+    applicationVersion: number,
+  ): BundleWriter {
     const last = this.#runs.at(-1);
     const canJoin =
       last?.kind === 'write' && this.#isVersionCompatible(last.bundle, applicationVersion);
-    if (canJoin && this.#fits(last.bundle, version, length)) return last.bundle;
-    const bundle = this.#newBundle(version, length);
+    if (canJoin && this.#fits(last.bundle, respVersion, length)) return last.bundle;
+    const bundle = this.#newBundle(respVersion, length);
     this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
     return bundle;
   }
@@ -276,9 +299,9 @@ export class Pipeline implements ResultListener {
   /**
    * Returns true if a command that needs `applicationVersion` may join `bundle`.
    *
-   * A command that is newer than `groupVersion` is still proposed, because the group may have
-   * upgraded without this replica knowing. If it has not, it refuses the whole bundle. Such a
-   * command therefore shares a bundle only with commands of the same version.
+   * Suppose that `groupVersion` is 2. Commands of versions 1 and 2 can share a bundle. A command of
+   * version 3 is proposed too, in case the group has just upgraded. But it shares a bundle only
+   * with other commands of version 3, because a group at version 2 refuses that whole bundle.
    */
   #isVersionCompatible(bundle: BundleWriter, applicationVersion: number): boolean {
     const { groupVersion } = this.#machine.keyspace;
@@ -286,11 +309,11 @@ export class Pipeline implements ResultListener {
     return needed === Math.max(groupVersion, bundle.applicationVersion);
   }
 
-  #readBundleFor(level: ReadLevel, version: RespVersion, length: number): BundleWriter {
+  #readBundleFor(level: ReadLevel, respVersion: RespVersion, length: number): BundleWriter {
     const last = this.#runs.at(-1);
     const isSameLevel = last?.kind === 'read' && last.level === level;
-    if (isSameLevel && this.#fits(last.bundle, version, length)) return last.bundle;
-    const bundle = this.#newBundle(version, length);
+    if (isSameLevel && this.#fits(last.bundle, respVersion, length)) return last.bundle;
+    const bundle = this.#newBundle(respVersion, length);
     const receivedAtMs = performance.now();
     // The first command is at offset 1, after the byte that holds the RESP version.
     this.#addRun({ kind: 'read', receivedAtMs, bundle, level, offset: 1, answered: 0 });
@@ -304,16 +327,19 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands++;
   }
 
-  #fits(bundle: BundleWriter, version: RespVersion, length: number): boolean {
+  #fits(bundle: BundleWriter, respVersion: RespVersion, length: number): boolean {
     const { bundleBytesMax, pendingBytesMax } = this.#limits;
     const { fraction } = this.#workShare;
     if (bundle.scriptCount >= bundleScriptsMax * fraction) return false;
     const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * fraction) / 2);
-    return bundle.version === version && bundle.length + length <= bytesMax;
+    return bundle.version === respVersion && bundle.length + length <= bytesMax;
   }
 
-  #newBundle(version: RespVersion, length: number): BundleWriter {
-    return new BundleWriter(version, Math.max(initialBundleBytes, length + 8));
+  #newBundle(respVersion: RespVersion, length: number): BundleWriter {
+    return new BundleWriter(
+      respVersion,
+      Math.max(initialBundleBytes, length + bundlePrefixBytesMax),
+    );
   }
 
   #addRun(run: CommandRun): void {
@@ -342,7 +368,7 @@ export class Pipeline implements ResultListener {
         return this.#runAsync(run);
       case 'slot':
         return this.#whenReadable('local', run.receivedAtMs, (slot) =>
-          this.#replyWithSlot(run.version, slot),
+          this.#replyWithSlot(run.respVersion, slot),
         );
       case 'watch':
         return this.#whenReadable('linearizable', run.receivedAtMs, () => this.#watch(run));
@@ -424,11 +450,11 @@ export class Pipeline implements ResultListener {
     this.#callbacks.onProgress();
   }
 
-  #runAsync({ handler, version }: CommandRun & { kind: 'async' }): void {
+  #runAsync({ handler, respVersion }: CommandRun & { kind: 'async' }): void {
     handler().then(
       (writeReply) => {
         if (this.#isClosed) return;
-        this.#output.reply.version = version;
+        this.#output.reply.version = respVersion;
         writeReply(this.#output.reply);
         if (this.#output.reply.overflowed) return this.#callbacks.onReplyOverflow();
         this.#output.scheduleFlush();
@@ -440,32 +466,32 @@ export class Pipeline implements ResultListener {
     );
   }
 
-  #replyWithSlot(version: RespVersion, slot: number): void {
-    this.#output.reply.version = version;
+  #replyWithSlot(respVersion: RespVersion, slot: number): void {
+    this.#output.reply.version = respVersion;
     this.#output.reply.integer(slot);
     this.#output.scheduleFlush();
     this.#finishRun();
   }
 
-  #watch({ keys, watches, version }: CommandRun & { kind: 'watch' }): void {
+  #watch({ keys, watches, respVersion }: CommandRun & { kind: 'watch' }): void {
     for (const key of keys) {
       if (watches.versions.has(key)) continue;
       watches.versions.set(key, this.#machine.keyspace.versionOf(key));
     }
-    this.#output.reply.version = version;
+    this.#output.reply.version = respVersion;
     this.#output.reply.simple('OK');
     this.#output.scheduleFlush();
     this.#finishRun();
   }
 
-  #exec({ queued, watches, version, receivedAtMs }: CommandRun & { kind: 'exec' }): void {
+  #exec({ transaction, watches, respVersion, receivedAtMs }: CommandRun & { kind: 'exec' }): void {
     if (watches.hasFailed) {
       this.#output.reply.error('EXECABORT Transaction discarded because a WATCH before it failed');
       this.#output.scheduleFlush();
       return this.#finishRun();
     }
-    const bundle = this.#newBundle(version, queued.length + watches.bytes);
-    bundle.addExec(watches.versions, queued);
+    const bundle = this.#newBundle(respVersion, transaction.length + watches.bytes);
+    bundle.addExec(watches.versions, transaction);
     this.#propose(bundle, receivedAtMs);
   }
 
@@ -479,6 +505,7 @@ export class Pipeline implements ResultListener {
   }
 
   #createExpiryError(): RslError {
+    // If the previous run timed out for lack of a leader, report that cause rather than overload.
     const earlier = this.#timeoutError;
     if (isRslError(earlier) && earlier.code === 'RSL_NOT_LEADER') return earlier;
     const problem = `the command waited ${this.#limits.timeoutMs} ms for earlier commands`;
@@ -507,7 +534,7 @@ export class Pipeline implements ResultListener {
     if (run === undefined) return;
     this.#currentRun = undefined;
     if (run.kind !== 'reply') this.#timeoutError = timeoutError;
-    if (run.kind === 'blocking') this.#blocking = undefined;
+    if (run.kind === 'blocking') this.#blockingCommand = undefined;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

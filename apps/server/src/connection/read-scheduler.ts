@@ -8,10 +8,11 @@ import { bytesPerStep } from '../state/work.ts';
 const stepsPerTurn = 100_000;
 /** The fixed cost of a read, in addition to the cost of visiting items and writing the reply. */
 const stepsPerRead = 2;
-/** A read that costs more than this may use only half of the allowance, leaving room for others. */
+/** The second half of each turn's allowance is reserved for reads that cost at most this much. */
 const cheapStepsMax = 256;
 /** If queued reads block the event loop for longer than this, an equally long pause follows. */
 const longTurnMs = 20;
+const pauseMsMax = 1_000;
 
 export interface ReadAllowance {
   /** Charges for a read with an estimated cost of `steps`, or returns false if it must wait. */
@@ -77,14 +78,16 @@ class ReadScheduler implements ReadAllowance {
 
   async #serveQueue(): Promise<void> {
     this.#isServing = true;
-    for (let busyMs = 0; this.#queue.length > 0 || busyMs > longTurnMs; ) {
-      await (busyMs > longTurnMs ? delay(busyMs) : nextTurn());
+    let pauseMs = 0;
+    while (this.#queue.length > 0 || pauseMs > 0) {
+      await (pauseMs > 0 ? delay(pauseMs) : nextTurn());
       const startMs = performance.now();
       const allowance = new QueuedReadAllowance();
       while (this.#queue.length > 0 && allowance.spentSteps < stepsPerTurn) {
         await this.#queue.shift()?.(allowance);
       }
-      busyMs = Math.min(1_000, performance.now() - startMs);
+      const busyMs = performance.now() - startMs;
+      pauseMs = busyMs > longTurnMs ? Math.min(busyMs, pauseMsMax) : 0;
     }
     this.#isServing = false;
   }

@@ -17,13 +17,13 @@ import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { Broker } from '../pubsub/broker.ts';
 import { Slab } from '../resp/slab.ts';
-import { isGuest, plaintext, principalOf } from '../security/access-level.ts';
+import { isGuest, principalOf, withoutTls } from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { Connection, stalledChecksMax, type SharedResources } from './connection.ts';
-import { GuestPool } from './guest-pool.ts';
+import { SocketPool } from './guest-pool.ts';
 
 export interface RespServerOptions {
   readonly listen: HostPort;
@@ -54,9 +54,9 @@ export class RespServer {
    * - `#operators`: clients beyond the limit that logged in as an admin or sent an admin command.
    */
   readonly #admitted = new Set<Socket>();
-  readonly #guests: GuestPool;
-  readonly #surplus: GuestPool;
-  readonly #operators: GuestPool;
+  readonly #guests: SocketPool;
+  readonly #surplus: SocketPool;
+  readonly #operators: SocketPool;
   readonly #tls: TlsAcceptor | undefined;
   readonly #context: ServerContext;
   readonly #logger: Logger;
@@ -82,15 +82,15 @@ export class RespServer {
     this.#logger = options.logger;
     this.#tls = tls;
     const refusals = new RefusalLog(options.logger);
-    this.#guests = new GuestPool(limits, (socket, reason) => {
+    this.#guests = new SocketPool(limits, (socket, reason) => {
       refusals.add('guest-closed', { remote: this.#connections.get(socket)?.address, reason });
       // Send no error, because the client would mistake it for the reply to its next command.
       socket.destroy();
     });
-    this.#surplus = this.#createSurplusPool(limits.surplusMax, limits.surplusMsMax);
-    this.#operators = this.#createSurplusPool(limits.operatorsMax, limits.stallMs);
+    this.#surplus = this.#createSurplusPool(limits.surplusConnectionsMax, limits.surplusMsMax);
+    this.#operators = this.#createSurplusPool(limits.operatorConnectionsMax, limits.stallMs);
     const budget = new BufferBudget(limits.bufferedBytesMax);
-    this.#shared = { slab: new Slab(), budget, share: new WorkShare() };
+    this.#shared = { slab: new Slab(), budget, workShare: new WorkShare() };
     const bound = server.address();
     const port = typeof bound === 'object' && bound !== null ? bound.port : options.listen.port;
     this.#context = {
@@ -116,7 +116,7 @@ export class RespServer {
     server.on('connection', (socket) => {
       const remote = socket.remoteAddress;
       descriptorBudget.track(socket, () => refusals.add('too-many-open-files', { remote }));
-      if (tls === undefined) this.#accept({ socket, ...plaintext });
+      if (tls === undefined) this.#accept({ socket, ...withoutTls });
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
     server.on('error', (error) => refusals.add('accept-failed', { error: error.message }));
@@ -125,8 +125,8 @@ export class RespServer {
     warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
   }
 
-  #createSurplusPool(guestsMax: number, guestMsMax: number): GuestPool {
-    return new GuestPool({ guestsMax, guestMsMax }, (socket) =>
+  #createSurplusPool(guestsMax: number, guestMsMax: number): SocketPool {
+    return new SocketPool({ guestsMax, guestMsMax }, (socket) =>
       this.#connections.get(socket)?.refuse(),
     );
   }
@@ -188,7 +188,7 @@ export class RespServer {
         admitOperator: () => {
           this.#leavePools(socket);
           this.#operators.add(socket);
-          descriptorBudget.admit(socket);
+          descriptorBudget.protect(socket);
         },
         onRefused: () => this.#onRefused(socket, connection.address),
         countAsGuest: () => {
@@ -219,7 +219,7 @@ export class RespServer {
       this.#admitted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
     if (isFull && !this.#admitted.has(socket)) return false;
     this.#leavePools(socket);
-    descriptorBudget.admit(socket);
+    descriptorBudget.protect(socket); // Never close this socket to free a file descriptor.
     counters.connections = this.#admitted.add(socket).size;
     return true;
   }

@@ -22,7 +22,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
   const { data, electionTimeoutMs, log: nvmLog } = settings;
   if (data === undefined) return [noDataDirectory];
   for (const name of ['log', 'snapshots']) {
-    fs.accessSync(nearestDirectory(join(data, name)), fs.constants.W_OK);
+    fs.accessSync(nearestExistingDirectory(join(data, name)), fs.constants.W_OK);
   }
   if (nvmLog !== undefined) {
     return [skipped('the log is on persistent memory', 'omit --log to measure the disk')];
@@ -35,7 +35,7 @@ export async function checkFsync(settings: DoctorSettings): Promise<readonly Fin
     { fails: p99Ms >= electionTimeoutMs, warns: p99Ms > goodFsyncMsMax },
     {
       message: `p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms in ${directory}`,
-      advice: `every write waits for this; use a local SSD with a p99 below ${goodFsyncMsMax} ms`,
+      advice: `each write waits for fsync; use a local SSD with a p99 below ${goodFsyncMsMax} ms`,
       values: { p50Ms, p99Ms, samples },
     },
   );
@@ -90,7 +90,7 @@ export async function checkFreeSpace(settings: DoctorSettings): Promise<readonly
     const freeBytes = bavail * bsize;
     const nextSnapshotBytes = directory === snapshotVolume ? snapshotBytes : 0;
     const logGrowthBytes = directory === logVolume ? settings.snapshotEveryBytes : 0;
-    // Count the reserve twice: once as the space kept free for elections, and once for commands.
+    // A leader refuses commands if less than `logReserveBytes` is free, so require twice as much.
     const neededBytes = 2 * logReserveBytes + nextSnapshotBytes;
     const advisedBytes = neededBytes + nextSnapshotBytes + logGrowthBytes;
     return gradeMeasurement(
@@ -115,18 +115,20 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
 }
 
 /**
- * Returns an existing directory on the same volume as `data/name`. Names on the same volume as
- * `data` all give the same directory, so that volume is checked only once.
+ * Returns an existing directory on the same volume as `data/name`. If `log` and `snapshots` are
+ * both on the volume of `data`, the result is the same for both.
  */
 function directoryOnVolumeOf(data: string, name: string): string {
-  const [outer, inner] = [nearestDirectory(data), nearestDirectory(join(data, name))];
+  const outer = nearestExistingDirectory(data);
+  const inner = nearestExistingDirectory(join(data, name));
   return fs.statSync(outer).dev === fs.statSync(inner).dev ? outer : inner;
 }
 
 /** Returns `path` or its nearest existing ancestor. Throws if that is a file or a broken link. */
-function nearestDirectory(path: string): string {
+function nearestExistingDirectory(path: string): string {
   const options = { throwIfNoEntry: false };
-  if (fs.lstatSync(path, options) === undefined) return nearestDirectory(dirname(resolve(path)));
+  if (fs.lstatSync(path, options) === undefined)
+    return nearestExistingDirectory(dirname(resolve(path)));
   if (fs.statSync(path, options)?.isDirectory()) return resolve(path);
   throw new Error(`${path} is a file or a broken link, not a directory`);
 }

@@ -82,11 +82,12 @@ async function checkSettings(
   resolve: ResolveSettings,
 ): Promise<readonly Finding[]> {
   const { client, data, id, listen, members } = given;
+  // `start` accepts `--listen` in place of `--members`.
   const missing = Object.entries({ id, client, data, members: members ?? listen })
     .filter(([, value]) => value === undefined)
     .map(([name]) => `--${name}`);
   if (missing.length > 0) {
-    return [skipped(`\`start\` also needs ${missing.join(', ')}`, 'pass its flags or --config')];
+    return [skipped(`\`start\` also needs ${missing.join(', ')}`, 'pass them, or use --config')];
   }
   const settings = resolve();
   const { electionTimeoutMs, group, lease } = settings;

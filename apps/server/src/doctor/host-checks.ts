@@ -44,7 +44,8 @@ function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Findi
   const direction = offsetMs < 0 ? 'behind' : 'ahead of';
   const skew = `${Math.abs(offsetMs)} ± ${uncertaintyMs} ms ${direction}`;
   const message = `member ${status.self} is ${skew} this machine`;
-  if (skewMsMin <= skewWarningMs && skewMsMax > defaultTimings.clockSkewMsMax) {
+  const isInconclusive = skewMsMin <= skewWarningMs && skewMsMax > defaultTimings.clockSkewMsMax;
+  if (isInconclusive) {
     return skipped(message, 'the reply was too slow to compare the clocks; run this command again');
   }
   return gradeMeasurement(
@@ -100,13 +101,12 @@ export function checkCertificates(settings: DoctorSettings): readonly Finding[] 
   const { caExpiresAt, expiresAt } = acceptor.tlsStatus() ?? {};
   acceptor.close();
   if (id === undefined) findings.push(skipped('issuer and identity are unchecked', 'pass --id'));
-  if (expiresAt) findings.push(gradeExpiry('the certificate', expiresAt, 'renew'));
-  if (caExpiresAt) findings.push(gradeExpiry('the CA', caExpiresAt, 'rotate-ca'));
+  if (expiresAt) findings.push(warnIfExpiring('the certificate', expiresAt, 'renew'));
+  if (caExpiresAt) findings.push(warnIfExpiring('the CA', caExpiresAt, 'rotate-ca'));
   return findings;
 }
 
-/** Warns if a certificate expires soon. */
-function gradeExpiry(name: string, expiresAt: Date, subcommand: string): Finding {
+function warnIfExpiring(name: string, expiresAt: Date, subcommand: string): Finding {
   const leftMs = expiresAt.getTime() - Date.now();
   const day = expiresAt.toISOString().slice(0, 10);
   return gradeMeasurement(

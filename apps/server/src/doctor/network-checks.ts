@@ -78,11 +78,13 @@ async function checkPort(
   }
   if (isInUse) {
     const reason = flag === '--client' ? ` (${localError?.message})` : '';
-    const advice = 'free the port; if this member uses it, check --client, --id, --group and TLS';
+    const advice =
+      'free the port, or if this member is running, pass its --client, --id, --group and TLS flags';
     return fail(`${name} is in use${reason}`, advice);
   }
-  // Bind an ephemeral port, because holding the real port could make a starting server fail. A
-  // privileged port is bound directly, to check that this user has permission.
+  // The port is free. Check that this machine can listen on the host, using an ephemeral port so
+  // that a starting server can still take the real one. Only a privileged port is bound itself, to
+  // check that this user has permission.
   const port = address.port < unprivilegedPortMin ? address.port : 0;
   const server = createServer().listen({ host: address.host, port });
   try {

@@ -38,28 +38,33 @@ export interface RunningServers {
 
 export async function findRunningServers(settings: DoctorSettings): Promise<RunningServers> {
   const { client, id } = settings;
-  // `member` is the answer from the server at `--member`.
-  const [local, member] = await Promise.all([
+  const [local, memberAnswer] = await Promise.all([
     queryServer(client, settings, id),
     queryServer(settings.member, settings),
   ]);
-  const knownStatus = (local.server ?? member.server)?.status;
+  const knownStatus = (local.server ?? memberAnswer.server)?.status;
   const members = knownStatus?.members.length ? knownStatus.members : (settings.members ?? []);
   const self = id ?? local.server?.status.self;
   const peers = members.filter((peer) => peer.id !== self);
-  // Only the leader publishes its client address, in `leaderCookie`. Assume that the other members
-  // use the same port as `--client`.
+  // The leader's client port is in `leaderCookie`. The other members' client ports are unknown, so
+  // try the port of `--client`.
   const peerQueries = peers.map(async (peer) => {
-    if (peer.id === member.server?.status.self) return member;
+    if (peer.id === memberAnswer.server?.status.self) return memberAnswer;
     const host = peerHostOf(peer);
     const published = peer.id === knownStatus?.leader ? knownStatus.leaderCookie : undefined;
     const port = (parseAddress(published ?? '') ?? client)?.port;
     return queryServer(host && port ? { host, port } : undefined, settings, peer.id);
   });
-  const others = [...new Set([member, ...(await Promise.all(peerQueries))])]
+  const others = [...new Set([memberAnswer, ...(await Promise.all(peerQueries))])]
     .flatMap(({ server }) => server ?? [])
     .filter(({ offsetMs, status }) => status.self !== self && Number.isFinite(offsetMs));
-  return { local: local.server, localError: local.error, memberError: member.error, peers, others };
+  return {
+    local: local.server,
+    localError: local.error,
+    memberError: memberAnswer.error,
+    peers,
+    others,
+  };
 }
 
 async function queryServer(
@@ -87,5 +92,6 @@ async function readStatus(client: AdminClient): Promise<RunningServer> {
   const sentAtMs = Date.now();
   const status = await client.requestJson<ServerStatus>('RSL.STATUS');
   const uncertaintyMs = Math.ceil((Date.now() - sentAtMs + 1) / 2);
-  return { status, offsetMs: status.server.clockMs - sentAtMs - uncertaintyMs, uncertaintyMs };
+  const roundTripMidpointMs = sentAtMs + uncertaintyMs;
+  return { status, offsetMs: status.server.clockMs - roundTripMidpointMs, uncertaintyMs };
 }

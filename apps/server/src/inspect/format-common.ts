@@ -19,7 +19,7 @@ export function* formatDamage({ damage, damageCount }: DamageReport): Generator<
 export const formatInUseWarning = (usedBy: string): string =>
   `in use by ${usedBy}: the files may have changed while they were read`;
 
-/** Formats a log's move to another store. `phase` is incoming, outgoing, active or retired. */
+/** Formats the status of a log's move to another store. */
 export const formatMigration = ({ from, phase, to }: LogMigration): string =>
   `migration from ${from} to ${to}: this log is ${phase}`;
 

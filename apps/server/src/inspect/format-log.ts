@@ -1,8 +1,6 @@
 /**
  * Formats the summary that `inspect log` prints after the records. A *store* is one replica's
- * durable state, and has a random ID. Its *position* is the number of its last write. Peers record
- * each store's position and how often it was started, so that they notice if an older copy replaces
- * the store.
+ * durable state, and its *position* is the sequence number of its last write.
  */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';
@@ -22,7 +20,7 @@ export function* formatLogReport(report: LogReport): Generator<string> {
   const { spares, tail } = report;
   if (spares.files > 0) yield `spare files: ${spares.files}, ${spares.bytes} bytes`;
   if (tail !== undefined) {
-    const note = tail.torn ? ': followed by a torn, unacknowledged write, which is not damage' : '';
+    const note = tail.torn ? ', followed by a torn, unacknowledged write, which is not damage' : '';
     yield `ends at byte ${tail.offset} of ${path.basename(tail.file)}${note}`;
   }
   for (const store of report.stores) yield* formatStore(store);
@@ -73,7 +71,7 @@ function* formatStore(store: InspectedStore): Generator<string> {
   if (bootstrap !== undefined) yield `  bootstrap ${formatMembership(bootstrap)}`;
   if (start !== undefined) yield `  start ${start.count}, nonce ${start.nonce}`;
   for (const { count, position, store: peerStore } of store.storeVersions) {
-    yield `  last reported by peer store ${peerStore}: start ${count}, position ${position}`;
+    yield `  last reported by peer store ${peerStore}: start count ${count}, position ${position}`;
   }
   if (store.migration !== undefined) yield `  ${formatMigration(store.migration)}`;
   if (store.leaseMs > 0) yield `  may have granted leases of up to ${store.leaseMs} ms`;

@@ -18,9 +18,9 @@ export function formatRecord(record: LogRecord): string {
     // A replica writes this record each time it starts. `count` is the number of starts so far.
     case 'start':
       return `start ${record.count}, nonce ${record.nonce}`;
-    // The start counts and log positions that peers reported, kept to detect a rolled-back log.
+    // Peers report these numbers, which are kept to detect a rolled-back log.
     case 'store-versions':
-      return `store versions of ${record.storeVersions.length} stores`;
+      return `start counts and log positions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
     case 'skipped-slots':
@@ -37,8 +37,9 @@ export function formatRecord(record: LogRecord): string {
       return `lost vote, slot ${record.slot}, ballot ${formatBallot(record.ballot)}`;
     case 'lost-tail':
       return `lost tail, through slot ${record.through}, ballot ${formatBallot(record.ballot)}`;
-    case 'decided-through':
     case 'first-slot':
+      return `first slot ${record.slot}`;
+    case 'decided-through':
     case 'lost-decided':
       return `${record.kind.replace('-', ' ')} slot ${record.slot}`;
   }

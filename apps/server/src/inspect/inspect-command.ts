@@ -36,7 +36,7 @@ export function addInspectCommands(root: Command, actions: InspectActions): void
   inspect
     .command('log')
     .description('Prints and verifies a log. Exits with 1 if it is damaged.')
-    .argument('<directory>', "'log' in the server's --data directory, or nvm:PATH")
+    .argument('<directory>', 'the log directory (<data>/log), or nvm:PATH for persistent memory')
     .option('--json', jsonHelp, false)
     .option('--group <name>', 'if several groups share the log, print only this one')
     .addOption(slotOption('--from <slot>', 'first slot whose records are printed', 0))
@@ -49,7 +49,7 @@ export function addInspectCommands(root: Command, actions: InspectActions): void
   inspect
     .command('snapshots')
     .description('Lists the snapshots in a directory. Exits with 1 if any is damaged.')
-    .argument('<directory>', "the snapshot directory: 'snapshots' in the server's --data directory")
+    .argument('<directory>', 'the snapshot directory (<data>/snapshots)')
     .option('--json', jsonHelp, false)
     .option('--verify', 'read and verify the content of each snapshot', false)
     .action((directory: string, options: Omit<InspectSnapshotsOptions, 'directory'>) =>

@@ -71,6 +71,7 @@ async function printRecords(
 
 function matchesFilter({ group, record }: InspectedRecord, options: InspectLogOptions): boolean {
   if (options.group !== undefined && group !== options.group) return false;
+  // `--from` and `--to` do not apply to records that describe the log as a whole.
   if (!('slot' in record) || record.kind === 'decided-through' || record.kind === 'first-slot') {
     return true;
   }
@@ -87,6 +88,5 @@ function formatLine(file: string, entry: InspectedRecord, options: InspectLogOpt
   return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }
 
-// `bigint` avoids a Node bug: after a non-bigint stat of a pipe, the next import does not resolve
-// symbolic links.
+// Keep `bigint`. Without it, this call triggers a Node bug that can break the next `import`.
 const isStdoutPipe = (): boolean => fstatSync(1, { bigint: true }).isFIFO();

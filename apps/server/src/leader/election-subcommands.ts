@@ -35,7 +35,7 @@ export const electionSubcommands = {
     },
   },
   veto: {
-    description: 'With "on", this server still votes, but gives up and refuses leadership.',
+    description: 'With "on", this server steps down and refuses to lead. It still votes.',
     argNames: ['<on|off>'],
     parse([text = '']: readonly string[]) {
       if (!/^(on|off)$/i.test(text)) throw new InvalidArgumentError('Expected on or off.');
@@ -45,7 +45,7 @@ export const electionSubcommands = {
   },
   evict: {
     description:
-      "Withholds this server's votes from these members. To evict a leader, run it on a majority.",
+      'Stops this server voting for the given members. To evict a leader, run it on a majority.',
     argNames: ['<ids|all|none>'],
     parse([text = '']: readonly string[]) {
       const from = parseTargets(text);

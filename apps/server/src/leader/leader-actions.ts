@@ -6,7 +6,7 @@ import type { LeaderActions } from './leader-command.ts';
 export const leaderActions: LeaderActions = {
   async runLeaderSubcommand({ args, client, name, timeoutMs }) {
     const reply = await withAdminClient(client, (server) =>
-      server.requestWithoutTimeout('RSL.LEADER', name, ...args, 'TIMEOUT', timeoutMs),
+      server.requestWithoutClientTimeout('RSL.LEADER', name, ...args, 'TIMEOUT', timeoutMs),
     );
     printLine(reply.toString());
   },

@@ -18,9 +18,11 @@ const tags = {
   set: 10,
 } as const;
 const headerBytes = 5;
+const numberBytes = 8;
 
 /** Stops a script, with the same reason on every replica. Lua code cannot catch it. */
 export class ScriptAbort extends Error {
+  /** The limit that the script exceeded, or `fault` for any other failure of the engine. */
   readonly reason: 'work' | 'memory' | 'stack' | 'fault';
 
   constructor(reason: ScriptAbort['reason']) {
@@ -54,7 +56,7 @@ export function encodeArguments(words: readonly string[]): Buffer {
 /** Returns the command's name, if there is one, and puts the other words in `args`. */
 export function decodeCommand(bytes: Buffer, args: Args): string | undefined {
   let name: string | undefined;
-  args.clear(bytes);
+  args.resetTo(bytes);
   // Skip the 4-byte count.
   for (let end = 4; end < bytes.length; ) {
     const length = readLength(bytes, end);
@@ -72,7 +74,7 @@ export function decodeList(bytes: Buffer): string[] {
   const items: string[] = [];
   for (let offset = headerBytes; offset < bytes.length; ) {
     const isInteger = bytes[offset] === tags.integer;
-    const length = isInteger ? 8 : readLength(bytes, offset + 1);
+    const length = isInteger ? numberBytes : readLength(bytes, offset + 1);
     const start = checkRange(bytes, offset + headerBytes, length);
     offset = start + length;
     items.push(
@@ -109,13 +111,13 @@ export class LuaReplyWriter implements ReplySink {
   }
 
   integerString(digits: string): void {
-    this.#writeHeader(tags.integer, 8, 8);
+    this.#writeHeader(tags.integer, numberBytes, numberBytes);
     this.length = this.#bytes.writeBigInt64LE(BigInt(digits), this.length);
   }
 
   double(text: string): void {
     if (this.version === 2) return this.bulk(text);
-    this.#writeHeader(tags.double, 8, 8);
+    this.#writeHeader(tags.double, numberBytes, numberBytes);
     this.length = this.#bytes.writeDoubleLE(Number(text.replace('inf', 'Infinity')), this.length);
   }
 
@@ -163,7 +165,7 @@ export class LuaReplyWriter implements ReplySink {
 
   #writeHeader(tag: number, count: number, contentBytes = 0): void {
     const end = this.length + headerBytes + contentBytes;
-    // Grow the buffer: `concat` pads the copy to the given length.
+    // Grow the buffer, with room to spare. `concat` pads the copy to the given length.
     if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.bytes], end + this.length);
     this.#bytes[this.length] = tag;
     this.length = this.#bytes.writeUInt32LE(count, this.length + 1);

@@ -14,9 +14,9 @@ export const engineLayout = {
   toStringFunction: 70,
   /** The string `%.14g`. */
   numberFormatAddress: 4307,
-  /** The top of the C stack, which grows downwards, towards the static data. */
-  stackAddress: 96_800,
-  stackAddressMin: 32_768,
+  /** The C stack grows downwards, from the top address to the bottom address. */
+  stackTopAddress: 96_800,
+  stackBottomAddress: 32_768,
   /** The offset of the read-only flag in a Lua table. */
   readOnlyOffset: 8,
 } as const;

@@ -33,6 +33,10 @@ const op = {
 } as const;
 const types = { none: 0x40, i32: 0x7f, f32: 0x7d, f64: 0x7c } as const;
 const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
+const memoryCount = 1;
+const hasMaximumFlag = 1;
+const mutableFlag = 1;
+const globalExportKind = 3;
 /** The indexes of the globals. The original binary has the first two; this module adds the rest. */
 const globals = {
   stackPointer: 0,
@@ -103,24 +107,31 @@ function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array
   // Appends entries to the section. The entry count is small enough to fit in the first byte.
   const extend = (entries: number[][]): Buffer =>
     Buffer.of((body[0] as number) + entries.length, ...body.subarray(1), ...entries.flat());
-  // The leading bytes 1, 1 declare one memory that has a maximum size.
   if (id === sections.memory)
-    return Buffer.of(1, 1, ...leb(memoryPages.initial), ...leb(memoryPages.max));
+    return Buffer.of(
+      memoryCount,
+      hasMaximumFlag,
+      ...leb(memoryPages.initial),
+      ...leb(memoryPages.max),
+    );
   if (id === sections.export) {
-    // Export kind 3 is a global.
     return extend(
-      Object.entries(globals).map(([name, index]) => [...withLength(Buffer.from(name)), 3, index]),
+      Object.entries(globals).map(([name, index]) => [
+        ...withLength(Buffer.from(name)),
+        globalExportKind,
+        index,
+      ]),
     );
   }
   if (id !== sections.global) return body;
-  // Declare the added globals in the order of `globals`. The 1 makes a global mutable.
-  const integer = [types.i32, 1, ...constant(0), op.end];
+  // Declare the added globals in the order of `globals`.
+  const integer = [types.i32, mutableFlag, ...constant(0), op.end];
   return extend([
-    integer,
-    integer,
-    integer,
-    [types.f32, 1, ...nanF32, op.end],
-    [types.f64, 1, ...nanF64, op.end],
+    integer, // fuel
+    integer, // depthLeft
+    integer, // scratchI32
+    [types.f32, mutableFlag, ...nanF32, op.end],
+    [types.f64, mutableFlag, ...nanF64, op.end],
   ]);
 }
 
@@ -153,7 +164,7 @@ function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer
       unchargedInstructions = 0;
     }
     const bytes = rewriteOperator(code, [...reader.data.subarray(start, reader.position)]);
-    // Where `redis.call` converts a number to a string, use 17 digits as Redis does, not Lua's 14.
+    // As in Redis, `redis.call` converts numbers to strings with 17 digits instead of Lua's 14.
     if (
       index === engineLayout.redisCallFunction &&
       operator.funcIndex === engineLayout.toStringFunction
@@ -187,7 +198,7 @@ function rewriteOperator(code: number, bytes: number[]): number[] {
     ];
   }
   if (code === op.globalSet && bytes[1] === stackPointer) {
-    return [...bytes, ...trapIfBelow(stackPointer, engineLayout.stackAddressMin)];
+    return [...bytes, ...trapIfBelow(stackPointer, engineLayout.stackBottomAddress)];
   }
   if (code === op.memoryCopy || code === op.memoryFill) {
     // Charge one unit of fuel per 4 bytes.

@@ -69,17 +69,18 @@ export class LuaEngine {
 
   constructor() {
     const wasm = this.#wasm;
-    this.#resetGlobals(1_000_000);
+    this.#resetGlobals(/* steps */ 1_000_000);
     wasm.__wasm_call_ctors();
     wasm.set_compat(0); // No `os`, `print` or `server`.
     // Disable the engine's built-in instruction limit, whose error a script could catch. Fuel
     // limits scripts instead.
     wasm.set_limits(2 ** 32 - 1, 0, 0);
     wasm.init();
+    // Run the setup code in prelude.ts, and save the resulting memory.
     this.#evaluate(
       "assert(loadstring(ARGV[1], '=redis'))() collectgarbage() return {}",
       [prelude],
-      0,
+      /* keyCount */ 0,
     );
     this.#image = Buffer.from(this.#memory);
   }
@@ -97,12 +98,14 @@ export class LuaEngine {
   }
 
   /**
-   * Runs a script with a budget of `steps`. `words` holds KEYS followed by ARGV; prelude.ts
-   * describes ARGV and the result. Throws IncompatibleError after a failure that may be specific to
-   * this replica. That error must stop the replica, which could otherwise diverge.
+   * Runs a script with a budget of `steps`. The last two items of `keysAndArgs` are the script's
+   * source and a random seed. See prelude.ts for the format of the result.
+   *
+   * Throws IncompatibleError after a failure that may be specific to this replica. That error must
+   * stop the replica, which could otherwise diverge.
    */
   run(
-    words: readonly string[],
+    keysAndArgs: readonly string[],
     keyCount: number,
     steps: number,
     host: ScriptHost,
@@ -115,17 +118,17 @@ export class LuaEngine {
         this.#memory = Buffer.from(this.#wasm.memory.buffer);
       }
       this.#resetGlobals(steps);
-      this.spend(costs.start + words.length);
+      this.spend(costs.start + keysAndArgs.length);
       this.#memory.set(this.#image);
       // The prelude makes `_G` callable. Calling it runs the script.
-      return this.#evaluate('return _G()', words, keyCount);
+      return this.#evaluate('return _G()', keysAndArgs, keyCount);
     } catch (error) {
       if (error instanceof ScriptAbort) return error;
       if (error !== longjmp && !(error instanceof WebAssembly.RuntimeError))
         throw localFailure(error);
       const { depthLeft, fuel, stackPointer } = this.#wasm;
       if (fuel.value < 0) return new ScriptAbort('work');
-      const isTooDeep = depthLeft.value < 0 || stackPointer.value < engineLayout.stackAddressMin;
+      const isTooDeep = depthLeft.value < 0 || stackPointer.value < engineLayout.stackBottomAddress;
       return new ScriptAbort(isTooDeep ? 'stack' : 'fault');
     } finally {
       this.#host = undefined;
@@ -135,12 +138,12 @@ export class LuaEngine {
   #resetGlobals(steps: number): void {
     this.#wasm.fuel.value = steps * fuelPerStep;
     this.#wasm.depthLeft.value = callDepthMax;
-    this.#wasm.stackPointer.value = engineLayout.stackAddress;
+    this.#wasm.stackPointer.value = engineLayout.stackTopAddress;
     this.#wasm.longjmpValue.value = 0;
   }
 
-  #evaluate(code: string, words: readonly string[], keyCount: number): string[] {
-    const encoded = encodeArguments(words);
+  #evaluate(code: string, keysAndArgs: readonly string[], keyCount: number): string[] {
+    const encoded = encodeArguments(keysAndArgs);
     // The engine stores the address and length of its output here, as two u32 values.
     const resultAddress = this.#wasm.alloc(8);
     const codeAddress = this.#copyIn(Buffer.from(code));
@@ -186,8 +189,9 @@ export class LuaEngine {
       host_redis_pcall: call,
       host_redis_props: (resultAddress) => void this.#view(resultAddress, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setRespVersion(version === 3 ? 3 : 2),
-      // `redis.log` does nothing in a script. During setup, when there is no host, prelude.ts calls
-      // it to set a table's read-only flag. The table is passed as the string "table: <address>".
+      // `redis.log` never logs. Calls from scripts are ignored. The setup code in prelude.ts
+      // borrows the function to make tables read-only: `redis.log(1, 'table: 0x1a2b')` sets the
+      // read-only flag of the table at address 0x1a2b.
       host_redis_log: (flag, address, length) => {
         if (this.#host !== undefined) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));
@@ -199,7 +203,8 @@ export class LuaEngine {
       },
       invoke_vii: (index, first, second) => this.#callProtected(index, first, second),
       _emscripten_throw_longjmp: () => {
-        this.spend(costs.throw + 2 * (callDepthMax - this.#wasm.depthLeft.value));
+        const callDepth = callDepthMax - this.#wasm.depthLeft.value;
+        this.spend(costs.throw + 2 * callDepth);
         throw longjmp;
       },
       emscripten_resize_heap: (bytes) => this.#grow(bytes >>> 0),
@@ -219,7 +224,7 @@ export class LuaEngine {
       if (error !== longjmp) throw error;
       depthLeft.value = depthBefore;
       stackPointer.value = stackBefore;
-      setThrew(1, 0);
+      setThrew(1, 0); // Tells Emscripten that the call ended with a `longjmp`.
     }
   }
 

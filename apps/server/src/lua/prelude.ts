@@ -2,14 +2,19 @@
  * Lua code that completes the `redis` table and defines how a script is run. This code runs once.
  * The Lua engine's memory is then saved, and every script starts from that saved memory.
  *
- * `protect` makes the built-in tables read-only (1) or writable (0). During this setup,
- * `redis.log(flag, table)` does not log: `LuaEngine` handles it by setting the table's read-only
- * flag.
- *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The
  * last two items of ARGV are the script's source and a random seed. If the seed is empty, the
- * script is only compiled. The result is a flat list of pairs, each consisting of a reply kind and
- * a string or integer.
+ * script is only compiled. The result is a flat list of reply kinds and values. For example,
+ * `return {'a', 'b'}` yields `{'array', 2, 'bulk', 'a', 'bulk', 'b'}`.
+ *
+ * In the code below:
+ * - `protect` makes the built-in tables read-only (1) or writable (0). It calls `redis.log`, which
+ *   `LuaEngine` repurposes to set a table's read-only flag.
+ * - `version` is the RESP version that the script has selected.
+ * - `field` returns a table's field if the field has the given type, and false otherwise.
+ * - `count` in `flatten` is the index in `out` at which a container stores its length.
+ * - `unwrap` makes `pcall` return an error `{err = text}` as plain text.
+ * - `locate` searches the call stack for the line of the script that raised an error.
  */
 import { wideIntegerWrappers } from './wide-integers.ts';
 

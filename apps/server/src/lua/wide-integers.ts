@@ -2,6 +2,10 @@
  * Lua code that wraps the library functions that use C's `long`. That type has 32 bits in
  * WebAssembly, so the original functions silently clamp larger numbers, such as a time in
  * milliseconds.
+ *
+ * - `string.format` formats negative and large integers itself.
+ * - `tonumber` parses large non-decimal numbers itself. `parse` is the original `tonumber`.
+ * - `struct` rejects the formats `l`, `L` and `T`, and sizes above 4 bytes, such as `i8` or `I16`.
  */
 export const wideIntegerWrappers = `
 local format, parse, floor = string.format, tonumber, math.floor

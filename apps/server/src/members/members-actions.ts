@@ -23,7 +23,13 @@ export const membersActions: MembersActions = {
     const reply = await withProgress(() => {
       showProgress({ label: 'waiting for all members' });
       return withAdminClient(client, (server) =>
-        server.requestWithoutTimeout('RSL.MEMBERS', 'INIT', list.join(','), 'TIMEOUT', timeoutMs),
+        server.requestWithoutClientTimeout(
+          'RSL.MEMBERS',
+          'INIT',
+          list.join(','),
+          'TIMEOUT',
+          timeoutMs,
+        ),
       );
     });
     printLine(reply.toString());
@@ -36,7 +42,7 @@ export const membersActions: MembersActions = {
     else printLine(formatMembersTable(report));
   },
 
-  async changeMembers({ client, force, name, timeoutMs, args }) {
+  async changeMembers({ client, force, name: subcommand, timeoutMs, args }) {
     if (force) printToStderr(forceWarning);
     const options = [...(force ? ['FORCE'] : []), 'TIMEOUT', timeoutMs];
     const change = (): Promise<Buffer> =>
@@ -44,7 +50,7 @@ export const membersActions: MembersActions = {
         // Check the connection first: a failure at this point means that no change was requested.
         await fetchMembersReport(server);
         return server
-          .requestWithoutTimeout('RSL.MEMBERS', name, ...args, ...options)
+          .requestWithoutClientTimeout('RSL.MEMBERS', subcommand, ...args, ...options)
           .catch((error: unknown) => {
             throw server.isDisconnected ? toUnfinishedError(error) : error;
           });
@@ -59,22 +65,22 @@ export const membersActions: MembersActions = {
 /** Wraps a connection error in an error that says that the change may still be applied. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
-  const message = `the change may still apply; check \`members list\`: ${reason}`;
+  const message = `${reason}; the change may still be applied, so check \`members list\``;
   return new ChangeUnfinishedError(message, { cause: error });
 }
 
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
   const {
-    changeWaitingFor = [], // The members that delay a pending change.
+    changeWaitingFor: delayingChange = [],
     members = [],
-    waitingFor = [], // The members that are still catching up after an applied change.
+    waitingFor: idsBehindAfterChange = [],
   } = (await fetchMembersReport(server)) ?? {};
   const catchingUp = members
-    .filter(({ id }) => waitingFor.includes(id))
+    .filter(({ id }) => idsBehindAfterChange.includes(id))
     .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
   const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
-  const [slowest] = [...changeWaitingFor, ...catchingUp].toSorted((a, b) => lagOf(b) - lagOf(a));
+  const [slowest] = [...delayingChange, ...catchingUp].toSorted((a, b) => lagOf(b) - lagOf(a));
   if (slowest === undefined) return showProgress({ label: 'changing the members' });
   const { behindSlots, id } = slowest;
   if (behindSlots === undefined)
@@ -88,7 +94,8 @@ async function showCatchUp(server: AdminClient): Promise<void> {
     return showProgress({ label, done: transfer.bytes, total: transfer.bytesTotal });
   }
   const fromSlot = catchUp?.fromSlot ?? 0;
-  const total = Math.max(behindSlots, ...members.map(({ through }) => through - fromSlot));
+  const highestSlot = Math.max(...members.map(({ through }) => through));
+  const total = Math.max(behindSlots, highestSlot - fromSlot);
   const done = total - behindSlots;
   showProgress({ label: `member ${id}: catching up`, done, total, unit: 'slots' });
 }
@@ -105,7 +112,7 @@ function createLagPrinter(): (server: AdminClient) => Promise<void> {
 }
 
 const formatLag = ({ behindSlots, id }: LaggingMember): string =>
-  behindSlots === undefined ? `${id}: no contact yet` : `${id}: ${behindSlots} slots behind`;
+  `member ${id} (${behindSlots === undefined ? 'no contact yet' : `${behindSlots} slots behind`})`;
 
 /** Warns if members are still catching up, because they may need data from the removed members. */
 function warnIfCatchingUp(reply: string): void {

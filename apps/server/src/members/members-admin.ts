@@ -20,7 +20,7 @@ export interface MembersState extends GroupStatus {
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
   readonly members: readonly (MembersState['members'][number] & {
-    /** The highest application version that the member lets the group use, if reported. */
+    /** The member's limit on the group's application version. Undefined until it replies. */
     readonly applicationVersion: number | undefined;
   })[];
 }
@@ -29,7 +29,7 @@ export class MembersAdmin {
   /** Implements membership changes. */
   readonly layer: ConfigChange;
   readonly #logger: Logger;
-  /** Progress of a change requested here. A follower may see `group.change` only later. */
+  /** The members that the `change` call in progress is waiting for. */
   #lagging: readonly LaggingMember[] = [];
 
   constructor(layer: ConfigChange, logger: Logger) {

@@ -10,7 +10,7 @@ const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'versi
  * application-defined text that is stored with the configuration.
  */
 export function formatMembersTable(report: MembersReport): string {
-  const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = report;
+  const { change, cookie, firstSlot, members, number } = report;
   const rows = members.map(
     ({ addresses, applicationVersion, lagSlots, id, role, silentMs, store }) => [
       String(id),
@@ -22,14 +22,15 @@ export function formatMembersTable(report: MembersReport): string {
       store,
     ],
   );
-  const laggingIds = changeWaitingFor.map(({ id }) => id);
+  const blockingIds = report.changeWaitingFor.map(({ id }) => id);
+  const catchingUpIds = report.waitingFor;
   return [
     `configuration ${number}, from slot ${firstSlot}`,
     ...formatTable([headings, ...rows]),
     ...(cookie === undefined ? [] : [`cookie: ${JSON.stringify(cookie)}`]),
     ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
-    ...(laggingIds.length === 0 ? [] : [`change is waiting for: ${laggingIds.join(', ')}`]),
-    ...(waitingFor.length === 0 ? [] : [`still catching up: ${waitingFor.join(', ')}`]),
+    ...(blockingIds.length === 0 ? [] : [`change is waiting for: ${blockingIds.join(', ')}`]),
+    ...(catchingUpIds.length === 0 ? [] : [`still catching up: ${catchingUpIds.join(', ')}`]),
     `the group runs application version ${report.settings.applicationVersion}`,
     ...report.alarms.map(({ kind, message }) => `alarm ${kind}: ${message}`),
   ].join('\n');

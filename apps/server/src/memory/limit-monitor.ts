@@ -60,10 +60,11 @@ export class LimitMonitor {
           : { event: 'work-refused' };
       this.#logger.warn({ ...fields, count }, refusalMessages[refusal]);
     }
-    // Also warn if the keys exceed what this member's own heap was planned to hold.
+    // Also warn if the stored data has outgrown this member's heap.
     const { bytesMax, safeBytesMax } = this.#plan;
-    const expectedBytesMax = hardLimitBytesOf(Math.max(bytesMax, safeBytesMax));
-    if (usedBytes <= expectedBytesMax || !this.#allowWarning('heap', nowMs)) return;
+    const plannedBytes = Math.max(bytesMax, safeBytesMax);
+    const isWithinPlan = usedBytes <= hardLimitBytesOf(plannedBytes);
+    if (isWithinPlan || !this.#allowWarning('heap', nowMs)) return;
     this.#logger.warn(
       { event: 'heap-too-small', usedBytes, safeBytesMax, heapBytes: heapBytesFor(usedBytes) },
       "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",

@@ -4,7 +4,7 @@ import { getHeapStatistics } from 'node:v8';
 
 const MiB = 1024 * 1024;
 
-/** An eighth of the heap plus this many bytes is reserved for code, connections and sessions. */
+/** Heap space reserved for code, connections and sessions, on top of an eighth of the heap. */
 const reservedHeapBytes = 16 * MiB;
 /** The maximum memory reserved outside the heap for client, session, peer and log buffers. */
 const bufferBytesMax = 1024 * MiB;

@@ -5,7 +5,7 @@
  * ordered with respect to the messages.
  *
  * A *topic* is a channel or pattern. Its ID is one letter for its kind, followed by its name. Its
- * *weight* is an estimate of its memory and matching cost, in bytes.
+ * *weight* is the number of bytes that it counts toward the server's limit on subscriptions.
  */
 import type { Replica } from '@rsl/core';
 import type { ClientLimits } from '../client-limits.ts';
@@ -79,7 +79,7 @@ export class Broker implements PubSubListener {
     this.#registrar = this.#createRegistrar();
     machine.keyspace.pubsub.listener = this;
     // Periodically renew this server's subscriber counts in the replicated state, so that they do
-    // not expire. The first update also clears any counts from before a restart.
+    // not expire. Also renew right away, to clear any counts from before a restart.
     const renew = (): void => {
       const registration = machine.keyspace.pubsub.counts.registrations.get(replica.id);
       if (this.#topics.size + (registration?.counts.size ?? 0) > 0) this.#registrar.update();
@@ -110,12 +110,13 @@ export class Broker implements PubSubListener {
     this.#havePatternsOverflowed ||= mayMatchPattern;
   }
 
-  onRegistered(token: string, sequence: number): void {
+  /** Queues the confirmations for an update from the `Registrar` that has just been applied. */
+  onCountsUpdated(token: string, sequence: number): void {
     for (const confirm of this.#registrar.takeCallbacks(token, sequence)) this.#enqueue(confirm);
   }
 
   onSnapshotLoaded(): void {
-    this.#disconnectAll('the server loaded a snapshot, which contains no messages');
+    this.#disconnectAll('the server loaded a snapshot and may have missed messages');
   }
 
   /**
@@ -139,16 +140,16 @@ export class Broker implements PubSubListener {
     await new Promise<void>((resolve) => {
       const confirm = (): void => {
         for (const id of ids) {
-          if (subscriber.confirm !== confirm) return; // The subscriber was removed.
+          if (subscriber.confirmPendingChange !== confirm) return; // The subscriber was removed.
           const topic = this.#topics.get(id);
           if (topic !== undefined) this.#applySubscription(subscriber, topic);
           subscriber.pushConfirmation(command, kind, id.slice(1));
         }
-        subscriber.confirm = undefined;
+        subscriber.confirmPendingChange = undefined;
         if (!subscriber.isSubscribed) this.#subscribers.delete(subscriber);
         resolve();
       };
-      subscriber.confirm = confirm;
+      subscriber.confirmPendingChange = confirm;
       this.#registrar.update(confirm);
     });
   }
@@ -159,8 +160,9 @@ export class Broker implements PubSubListener {
    */
   remove(subscriber: Subscriber): void {
     if (!this.#subscribers.delete(subscriber)) return;
-    if (subscriber.confirm !== undefined) this.#registrar.cancel(subscriber.confirm);
-    subscriber.confirm = undefined;
+    if (subscriber.confirmPendingChange !== undefined)
+      this.#registrar.cancel(subscriber.confirmPendingChange);
+    subscriber.confirmPendingChange = undefined;
     for (const topic of subscriber.topics) {
       this.#setRequested(subscriber, topic, false);
       this.#applySubscription(subscriber, topic);
@@ -184,7 +186,8 @@ export class Broker implements PubSubListener {
     if (ids.some((id) => id.length - 1 > nameBytesMax)) {
       throw new CommandError(`ERR a channel or pattern may have at most ${nameBytesMax} bytes`);
     }
-    if (this.#registrar.pendingWeight > 2 * weightMax) {
+    const pendingWeightMax = 2 * weightMax; // Enough to remove all topics and add as many.
+    if (this.#registrar.pendingWeight > pendingWeightMax) {
       throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
     }
     let weight = this.#totalWeight;
@@ -274,7 +277,7 @@ export class Broker implements PubSubListener {
     for (const topic of [...this.#overflowedChannels, ...patterns]) {
       disconnect(
         [...topic.requested, ...topic.confirmed],
-        'messages arrive faster than they are sent',
+        'messages arrive faster than the server can deliver them',
       );
     }
     this.#overflowedChannels.clear();

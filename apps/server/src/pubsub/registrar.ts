@@ -1,21 +1,21 @@
 /**
  * Replicates how many subscribers this server has for each pub/sub topic (channel or pattern). The
  * replicated counts expire unless they are updated regularly. The registrar proposes one numbered
- * update at a time, and retries it until its outcome is known.
+ * update at a time, and retries it until it gets a reply or times out.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
 import { encodeServerBundle } from '../bundle/server-bundle.ts';
 import { type TopicId, weightOf } from '../state/pubsub/subscription-counts.ts';
-import { registerCommand } from '../state-commands/pubsub.ts';
+import { subscriberCountsCommand } from '../state-commands/pubsub.ts';
 
 /** The target size of an update. An update may exceed it by one topic. */
 const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** The total weight (cost to store and match) of the topics in `#pendingCounts`. */
+  /** How much the topics in `#pendingCounts` count toward the limit on topics; see `weightOf`. */
   pendingWeight = 0;
   /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
@@ -77,13 +77,13 @@ export class Registrar {
       this.#pendingCounts.clear();
       this.pendingWeight = 0;
       this.#pendingCallbacks.clear();
-      for (const pairs of updates) {
-        if (pairs === updates.at(-1)) this.#proposedCallbacks = callbacks;
+      for (const topicCounts of updates) {
+        if (topicCounts === updates.at(-1)) this.#proposedCallbacks = callbacks;
         // Once topics are registered, use UPDATE, which fails if their counts have expired. OPEN
         // would silently start a new registration without them.
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
-        const words = [this.#replica.id, this.#token, ++this.#sequence, mode, ...pairs];
-        const reply = await this.#propose(encodeServerBundle(registerCommand, words));
+        const args = [this.#replica.id, this.#token, ++this.#sequence, mode, ...topicCounts];
+        const reply = await this.#propose(encodeServerBundle(subscriberCountsCommand, args));
         // The RESP reply is the number of registered topics, such as `:3`, or an error.
         if (!reply.startsWith(':')) throw new Error(reply.slice(1));
         this.#hasRegisteredTopics = reply !== ':0';
@@ -113,15 +113,15 @@ export class Registrar {
  * so that the server does not temporarily exceed its limit on topics between two updates.
  */
 function splitChanges(changes: ReadonlyMap<TopicId, number>): (number | string)[][] {
-  let pairs: (number | string)[] = [];
-  const updates = [pairs];
+  let topicCounts: (number | string)[] = [];
+  const updates = [topicCounts];
   let bytes = 0;
   for (const [id, count] of [...changes].sort(([, a], [, b]) => a - b)) {
     if (bytes >= updateBytesTarget) {
-      updates.push((pairs = []));
+      updates.push((topicCounts = []));
       bytes = 0;
     }
-    pairs.push(id, count);
+    topicCounts.push(id, count);
     bytes += id.length + 8; // 8 is a rough allowance for the count and the framing.
   }
   return updates;

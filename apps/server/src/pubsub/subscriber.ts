@@ -19,6 +19,8 @@ export interface Topic {
   readonly confirmed: Set<Subscriber>;
 }
 
+const bytesPerSubscription = 128;
+
 export class Subscriber {
   readonly connection: SubscriberConnection;
   /** The topics whose `requested` or `confirmed` set contains this subscriber. */
@@ -26,7 +28,7 @@ export class Subscriber {
   /** The number of confirmed subscriptions to channels (c), patterns (p) and shard channels (s). */
   readonly counts: Record<TopicKind, number> = { c: 0, p: 0, s: 0 };
   /** Completes the subscribe or unsubscribe command that is being replicated, if any. */
-  confirm: (() => void) | undefined;
+  confirmPendingChange: (() => void) | undefined;
 
   constructor(connection: SubscriberConnection) {
     this.connection = connection;
@@ -38,7 +40,7 @@ export class Subscriber {
 
   /** The estimated memory of this subscriber's entries in `topics`, `requested` and `confirmed`. */
   get memoryBytes(): number {
-    return 128 * this.topics.size;
+    return bytesPerSubscription * this.topics.size;
   }
 
   /**

@@ -32,7 +32,7 @@ function formatUncertainSlots({ log, replayResult }: Survivor): readonly string[
     );
   }
   if (omittedSlots > 0) {
-    lines.push(`  Later slots (${omittedSlots}) are omitted because an earlier slot is missing.`);
+    lines.push(`  ${omittedSlots} later slot(s) are omitted because an earlier slot is missing.`);
   }
   return lines;
 }

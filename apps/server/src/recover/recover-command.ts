@@ -19,7 +19,10 @@ export interface RecoverOptions {
   /** `id` and `group` default to those of the surviving replica. */
   readonly id?: number;
   readonly group?: string;
-  /** Slots to skip, in addition to those already marked as skipped in the log. */
+  /**
+   * Slots not to execute, for example because they crash the state machine. Slots that the log
+   * already marks as skipped need not be listed.
+   */
   readonly skipSlot: readonly number[];
   /** Skips the confirmation prompt. */
   readonly yes: boolean;
@@ -38,7 +41,7 @@ export function addRecoverCommand(root: Command, actions: RecoverActions): void 
     .requiredOption('--to <directory>', 'data directory of the new replica (empty or missing)')
     .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
     .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)
-    .option('--skip-slot <n>', 'skip this slot and the recorded ones', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'additional slot to skip (repeatable)', collectSkipSlot, [])
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => actions.recover(options));
 }

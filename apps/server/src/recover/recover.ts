@@ -16,7 +16,7 @@ import { loadSurvivor, type Survivor } from './survivor.ts';
 
 export interface OperatorConsole {
   print(this: void, text: string): void;
-  /** Asks the operator a question. Undefined if there is no terminal. */
+  /** Asks the operator a question. This property is undefined if there is no terminal. */
   readonly prompt: ((this: void, question: string) => Promise<string>) | undefined;
 }
 

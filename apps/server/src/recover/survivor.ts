@@ -25,8 +25,8 @@ export async function loadSurvivor(
   { data, skipSlot: skip }: RecoverOptions,
 ): Promise<Survivor> {
   const directory = join(data, 'snapshots');
-  const snapshots = existsSync(directory) ? directory : undefined;
-  const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
+  const hasDirectory = existsSync(directory);
+  const inspected = hasDirectory ? (await inspectSnapshots(directory)).snapshots : [];
   const newestSnapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
   const log = await reader.openSurvivorLog({
     snapshot: newestSnapshot,
@@ -48,6 +48,6 @@ export async function loadSurvivor(
   if (membership === undefined || membership.number === 0) {
     throw new InvalidOptionError('data', `${data} never joined a group; nothing to recover`);
   }
-  const replayResult = await replay(snapshots === undefined ? options : { ...options, snapshots });
+  const replayResult = await replay(hasDirectory ? { ...options, snapshots: directory } : options);
   return { log, membership, replayResult, keyCount: stateMachine.keyspace.size };
 }

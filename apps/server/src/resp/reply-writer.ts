@@ -8,6 +8,8 @@ export type RespVersion = 2 | 3;
 const reserveBytesMin = 128;
 /** Strings up to this length are copied in a loop, which is faster than a call into C++. */
 const loopCopyLengthMax = 24;
+/** Enough for a type byte, a number and the line endings. */
+const framingBytesMax = 24;
 const [cr, lf, zero, minus] = [0x0d, 0x0a, 0x30, 0x2d];
 const noBytes = Buffer.alloc(0);
 
@@ -85,8 +87,7 @@ export class ReplyWriter implements ReplySink {
   }
 
   bulk(value: string): void {
-    // 24 bytes are enough for the type byte, the length and the line endings.
-    if (!this.#reserve(value.length + 24)) return;
+    if (!this.#reserve(value.length + framingBytesMax)) return;
     this.#writeNumber(0x24, value.length); // '$'
     this.#writeText(value);
     this.#endLine();
@@ -137,7 +138,7 @@ export class ReplyWriter implements ReplySink {
   }
 
   #writeHeader(typeByte: number, value: number): void {
-    if (this.#reserve(24)) this.#writeNumber(typeByte, value);
+    if (this.#reserve(framingBytesMax)) this.#writeNumber(typeByte, value);
   }
 
   #writeRaw(text: string): void {

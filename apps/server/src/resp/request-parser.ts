@@ -55,7 +55,7 @@ export class RequestParser {
 
   /** The estimated memory of the input buffer and argument offsets, including unused capacity. */
   get memoryBytes(): number {
-    // Each argument has two 4-byte offsets, in an array that grows by doubling.
+    // Each argument has two 4-byte offsets. Count them twice, as their array may be half empty.
     return this.#bytes.length + 16 * this.args.count;
   }
 
@@ -110,7 +110,7 @@ export class RequestParser {
     const count = this.#readHeader('invalid multibulk length');
     if (count === undefined) return false;
     if (count > this.limits.argumentsMax) throw new ProtocolError('invalid multibulk length');
-    this.args.clear(this.#bytes);
+    this.args.resetTo(this.#bytes);
     this.#remainingArgs = Math.max(0, count);
     this.#bulkBytes = -1;
     return true;
@@ -126,7 +126,7 @@ export class RequestParser {
     if (this.#hasCommandName) this.args.add(this.#offset, end);
     else {
       this.#hasCommandName = true;
-      this.args.clear(this.#bytes);
+      this.args.resetTo(this.#bytes);
       this.nameStart = this.#offset;
       this.nameEnd = end;
     }
@@ -195,7 +195,7 @@ export class RequestParser {
 
   #setInlineCommand(words: readonly string[]): void {
     const bytes = Buffer.from(words.join(''), 'latin1');
-    this.args.clear(bytes);
+    this.args.resetTo(bytes);
     let start = 0;
     for (const [i, word] of words.entries()) {
       const end = start + word.length;
@@ -213,7 +213,7 @@ export class RequestParser {
   #releaseBuffer(): void {
     this.#commandStart = this.#offset = this.#end = this.#searchOffset = 0;
     this.#bytes = noBytes;
-    this.args.clear(noBytes);
+    this.args.resetTo(noBytes);
   }
 
   /** Moves the buffered bytes to a new buffer with space for at least `extra` more. */

@@ -21,10 +21,13 @@ export class Slab {
     return start;
   }
 
-  /** Moves the end of the latest range. Returns false for any other range, or if out of space. */
+  /**
+   * Grows or shrinks the range that ends at offset `end` in `bytes`. Returns false if it is not the
+   * most recently reserved range, or if the slab is too small.
+   */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
-    // Never resize in an oversized slab. Shrinking would make room for a small range, which would
-    // keep the whole slab alive.
+    // A slab above the normal size holds one large range. Shrinking that range would make room for
+    // a small one, which would then keep the whole slab alive.
     if (bytes.length > slabBytes) return false;
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

@@ -36,8 +36,8 @@ export const member: Principal = { name: 'member', level: 'member' };
 /** A client that connects without TLS to a server that has no users configured. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };
 
-/** What is known about a connection to a server without TLS. */
-export const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
+/** The TLS-related fields of an `AcceptedConnection`, for a server without TLS. */
+export const withoutTls = { identity: undefined, isEncrypted: false, isMember: false };
 
 /** Returns a connection's initial principal, which applies until the client sends a password. */
 export function principalOf(connection: AcceptedConnection, users: Users | undefined): Principal {

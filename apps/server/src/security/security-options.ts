@@ -15,7 +15,7 @@ export interface SecuritySettings extends TlsFiles {
 }
 
 export function addSecurityOptions(command: Command): void {
-  const modeHelp = 'step in moving a running group to TLS (default: tls-only)';
+  const modeHelp = 'for moving a running group to TLS in stages (default: tls-only)';
   const clientCertsHelp =
     '"optional" also accepts clients with only a password (default: required)';
   command
@@ -49,14 +49,14 @@ export function checkSecuritySettings(
     throw new InvalidOptionError('--tls-cert', 'required by the other --tls options');
   }
   if (tlsClientCerts === 'optional' && usersFile === undefined) {
-    const reason = 'optional requires --users-file, to authenticate clients with no certificate';
+    const reason = '"optional" requires --users-file, to authenticate clients with no certificate';
     throw new InvalidOptionError('--tls-client-certs', reason);
   }
   if (settings.allowPlaintext || !acceptsPlaintext(settings)) return;
   for (const [option, address] of Object.entries(addresses)) {
     if (address === undefined || isLoopback(address.host)) continue;
     const problem = usesTls(settings)
-      ? `--tls-mode ${tlsMode} still accepts plaintext. Pass --allow-plaintext until the last step`
+      ? `--tls-mode ${tlsMode} still accepts plaintext. Pass --allow-plaintext with this mode`
       : 'TLS is off. Run `rsl-server certs`, and pass the options that it prints; or, on a fully ' +
         'trusted network, pass --allow-plaintext';
     const reason = `${formatAddress(address)} can be reached from other machines, but ${problem}`;

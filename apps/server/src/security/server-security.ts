@@ -13,7 +13,7 @@ import type { SecuritySettings } from './security-options.ts';
 import { readTlsFiles, toFlagError, usesTls } from './tls-files.ts';
 
 export class ServerSecurity {
-  /** The `tls` option for peers and @rsl/core/client, as of startup. Undefined without TLS. */
+  /** The TLS options that were loaded at startup. Undefined without TLS. */
   readonly tls: TlsOptions | undefined;
   /** Performs the TLS handshakes on the Redis port. Undefined without TLS. */
   readonly tlsAcceptor: TlsAcceptor | undefined;
@@ -38,7 +38,7 @@ export class ServerSecurity {
       // With `acceptsMembers`, a client may also present the certificate of a group member.
       const options = { tls, group, logger, formatRefusal, acceptsMembers: true };
       this.tls = tls;
-      this.tlsAcceptor = this.registerPort(tlsAcceptor(options));
+      this.tlsAcceptor = this.registerForTlsReload(tlsAcceptor(options));
     } catch (error) {
       throw toFlagError(error);
     }
@@ -52,11 +52,13 @@ export class ServerSecurity {
     const tls = { ...this.tls, requiresClientCertificate: false };
     const { group } = this.#settings;
     const logger = this.#logger;
-    return this.registerPort(tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }));
+    return this.registerForTlsReload(
+      tlsAcceptor({ ...options, tls, group, logger, acceptsMembers: true }),
+    );
   }
 
   /** Registers `port` to receive the new certificates on every reload, and returns it. */
-  registerPort<Port extends TlsControl>(port: Port): Port {
+  registerForTlsReload<Port extends TlsControl>(port: Port): Port {
     this.#ports.push(port);
     return port;
   }

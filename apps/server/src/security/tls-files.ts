@@ -67,6 +67,7 @@ export function toFlagError(error: unknown): unknown {
     text
       .replaceAll(/\btls\.(cert|key|ca)\b/g, '--tls-$1')
       .replaceAll(/\btls\.(members|clients)\b/g, '--tls-identities $1')
+      // The flags do take paths, so remove the library's advice against passing one.
       .replace('; pass the contents of the file, not its path', '')
       .replace("; if this is a path, pass the file's contents instead", '');
   const reason = error.message.slice(`${error.option}: `.length);

@@ -40,7 +40,7 @@ export const loginCommands: readonly LoginCommand[] = [
     arity: -1,
     summary: 'Selects the protocol version, authenticates, and returns server properties.',
     differenceFromRedis:
-      'Reports the role `master` on every replica. A syntax error does not quote the option.',
+      'Reports the role `master` on every replica. A syntax error does not name the bad option.',
     parse: parseHello,
   },
 ];
@@ -54,7 +54,7 @@ export const aclCommand: ConnectionCommand = {
   group: 'server',
   role: 'read-only',
   summary: 'Returns the name of the current user. Only WHOAMI is supported.',
-  differenceFromRedis: 'Has only `WHOAMI`. Manage users with `rsl-server users`.',
+  differenceFromRedis: 'Supports only `WHOAMI`. Manage users with `rsl-server users`.',
   run({ principal }, args, reply) {
     if (args.count === 1 && args.is(0, 'WHOAMI')) return reply.bulk(toLatin1(principal.name));
     throw new CommandError('ERR only ACL WHOAMI is supported; use `rsl-server users` instead');

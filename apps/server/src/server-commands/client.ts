@@ -12,30 +12,35 @@ const textBytesMax = 256;
 
 type Subcommand = (context: ClientContext, args: Args, reply: ReplySink) => void;
 
-type SubcommandSpec = readonly [
-  role: Role,
-  requiredArgs: number,
-  run: Subcommand,
-  optionalArgs?: number,
-];
+interface SubcommandSpec {
+  readonly role: Role;
+  readonly requiredArgs: number;
+  readonly optionalArgs?: number;
+  readonly run: Subcommand;
+}
 
 const subcommands: Readonly<Record<string, SubcommandSpec>> = {
-  ID: ['read-only', 0, ({ id }, _, reply) => reply.integer(id)],
-  SETNAME: ['read-only', 1, handleSetName],
-  GETNAME: [
-    'read-only',
-    0,
-    ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name)),
-  ],
-  SETINFO: ['read-only', 2, setInfo],
-  INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
-  LIST: ['admin', 0, listClients],
-  KILL: ['admin', 2, killClients],
-  UNBLOCK: ['admin', 1, unblockClient, Infinity], // The handler rejects extra arguments itself.
-  'NO-EVICT': ['read-only', 1, acceptOnOrOff],
-  'NO-TOUCH': ['read-only', 1, acceptOnOrOff],
-  'RSL-READ': ['read-only', 1, setReadLevel, 1],
-  HELP: ['read-only', 0, help],
+  ID: { role: 'read-only', requiredArgs: 0, run: ({ id }, _, reply) => reply.integer(id) },
+  SETNAME: { role: 'read-only', requiredArgs: 1, run: handleSetName },
+  GETNAME: {
+    role: 'read-only',
+    requiredArgs: 0,
+    run: ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name)),
+  },
+  SETINFO: { role: 'read-only', requiredArgs: 2, run: setInfo },
+  INFO: {
+    role: 'read-only',
+    requiredArgs: 0,
+    run: (context, _, reply) => reply.verbatim(formatClientInfo(context)),
+  },
+  LIST: { role: 'admin', requiredArgs: 0, run: listClients },
+  KILL: { role: 'admin', requiredArgs: 2, run: killClients },
+  // `unblockClient` rejects extra arguments itself.
+  UNBLOCK: { role: 'admin', requiredArgs: 1, optionalArgs: Infinity, run: unblockClient },
+  'NO-EVICT': { role: 'read-only', requiredArgs: 1, run: acceptOnOrOff },
+  'NO-TOUCH': { role: 'read-only', requiredArgs: 1, run: acceptOnOrOff },
+  'RSL-READ': { role: 'read-only', requiredArgs: 1, optionalArgs: 1, run: setReadLevel },
+  HELP: { role: 'read-only', requiredArgs: 0, run: help },
 };
 
 export const clientCommand: ConnectionCommand = {
@@ -45,22 +50,23 @@ export const clientCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['noscript', 'loading', 'stale'],
   group: 'connection',
-  role: (args) => subcommands[args.text(0).toUpperCase()]?.[0] ?? 'read-only',
+  role: (args) => subcommands[args.text(0).toUpperCase()]?.role ?? 'read-only',
   summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
   differenceFromRedis:
-    `Has only ${Object.keys(subcommands)
+    `Supports only ${Object.keys(subcommands)
       .map((name) => `\`${name}\``)
       .join(', ')}. ` +
-    '`KILL` takes one filter (`ID`, `ADDR` or `USER`), and `LIST` none. `LIST` and `INFO` ' +
+    '`KILL` takes one filter (`ID`, `ADDR` or `USER`), and `LIST` takes none. `LIST` and `INFO` ' +
     'have fewer fields. A name has at most 256 characters.',
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
-    const [, required, run, optional = 0] = subcommands[name] ?? [];
-    if (required === undefined || run === undefined) {
+    const subcommand = subcommands[name];
+    if (subcommand === undefined) {
       throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try CLIENT HELP.`);
     }
+    const { requiredArgs, optionalArgs = 0, run } = subcommand;
     const argCount = args.count - 1;
-    if (argCount < required || argCount > required + optional) {
+    if (argCount < requiredArgs || argCount > requiredArgs + optionalArgs) {
       throw new CommandError(formatWrongArity(`client|${name.toLowerCase()}`));
     }
     run(context, args, reply);
@@ -100,10 +106,10 @@ function listClients({ server }: ClientContext, _: Args, reply: ReplySink): void
 
 /** Handles CLIENT KILL ID | ADDR | USER. As in Redis, the caller's own connection stays open. */
 function killClients(context: ClientContext, args: Args, reply: ReplySink): void {
-  const filter = killFilters[args.text(1).toUpperCase()];
-  if (filter === undefined) throw new CommandError(syntaxError);
+  const fieldOf = killFilterFields[args.text(1).toUpperCase()];
+  if (fieldOf === undefined) throw new CommandError(syntaxError);
   const matches = [...context.server.clients].filter(
-    (client) => client !== context && filter(client) === args.text(2),
+    (client) => client !== context && fieldOf(client) === args.text(2),
   );
   for (const client of matches) client.closeAfterReplies();
   reply.integer(matches.length);
@@ -128,7 +134,7 @@ function unblockClient({ server }: ClientContext, args: Args, reply: ReplySink):
   );
 }
 
-const killFilters: Readonly<Record<string, (client: ClientContext) => string>> = {
+const killFilterFields: Readonly<Record<string, (client: ClientContext) => string>> = {
   ID: ({ id }) => String(id),
   ADDR: ({ address }) => address,
   USER: (client) => userOf(client),
@@ -136,7 +142,10 @@ const killFilters: Readonly<Record<string, (client: ClientContext) => string>> =
 
 /** Returns the user name, escaped because a name from a certificate may contain any character. */
 const userOf = ({ principal }: ClientContext): string =>
-  principal.name.replace(/[^!-~]+/g, (text) => encodeURIComponent(Buffer.from(text).toString()));
+  principal.name.replace(/[^!-~]+/g, (text) => encodeURIComponent(toWellFormed(text)));
+
+/** Replaces unpaired surrogates, on which `encodeURIComponent` would throw. */
+const toWellFormed = (text: string): string => Buffer.from(text).toString();
 
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);

@@ -33,7 +33,8 @@ export function keysOfCommand(command: CommandSpec, words: readonly string[]): s
  */
 function keysAfterNumkeys({ flags, group, keys }: CommandSpec, words: readonly string[]): string[] {
   const isScript = group === 'scripting';
-  const index = isScript || flags.includes('blocking') || keys[0] > 0 ? 2 : 1;
+  const isNumkeysSecond = isScript || flags.includes('blocking') || keys[0] > 0;
+  const index = isNumkeysSecond ? 2 : 1;
   const count = Number(words[index]);
   if (count >= 1 && index + count < words.length) return words.slice(index + 1, index + 1 + count);
   if (isScript) return [];

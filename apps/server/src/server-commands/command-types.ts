@@ -57,7 +57,7 @@ export interface TransactionCommand extends ServerCommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** Subscribes or unsubscribes. The connection pauses parsing until the change is confirmed. */
+/** Subscribes or unsubscribes. The connection parses no later command until this one is done. */
 export interface SubscriptionCommand extends ServerCommandSpec, SubscriptionChange {
   readonly kind: 'subscription';
 }
@@ -115,18 +115,20 @@ export interface ClientContext {
 export interface ServerContext {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
+  /** Delivers pub/sub messages. */
   readonly broker: Broker;
   /** Undefined if snapshots are disabled. */
   readonly snapshots: SnapshotAdmin | undefined;
   /** Undefined if membership changes are disabled. */
   readonly members: MembersAdmin | undefined;
-  /** Undefined if monitoring is disabled. */
+  /** The handler from `@rsl/admin`, which reports this server's status. */
   readonly admin: AdminHandler | undefined;
   /** Undefined if there is no `--users-file`. */
   readonly users: Users | undefined;
   /** Undefined without TLS. */
   readonly tls: TlsControl | undefined;
   readonly refusals: RefusalLog;
+  /** The blocking commands, such as BLPOP, that are waiting for an item. */
   readonly waiters: Waiters;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
@@ -134,7 +136,7 @@ export interface ServerContext {
   /** The address on which the server listens for Redis clients, as `host:port`. */
   readonly address: string;
   /** Turns a listen address, whose host may be a wildcard, into one that clients can use. */
-  readonly advertise: (bound: string) => string;
+  readonly advertise: (listenAddress: string) => string;
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
 }

@@ -19,8 +19,8 @@ export const configCommand: AsyncCommand = {
   role: 'admin',
   summary: 'Returns settings, or sets `notify-keyspace-events` for the whole group.',
   differenceFromRedis:
-    'Has only `GET`, for a few settings, and `SET notify-keyspace-events`, which is durable. ' +
-    'The event classes `e`, `m`, `t` and `d` are accepted, but have no events.',
+    'Supports only `GET`, for a few settings, and `SET notify-keyspace-events`, which is durable. ' +
+    'Eviction (`e`), key-miss (`m`), stream (`t`) and module (`d`) events never fire.',
   async run(server, args) {
     if (args.is(0, 'GET')) return await getSettings(server, args.texts(1));
     if (args.is(0, 'SET')) return await setSettings(server, args.texts(1));

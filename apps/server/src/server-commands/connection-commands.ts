@@ -6,7 +6,6 @@ import type { ConnectionCommand, SlotCommand } from './command-types.ts';
 
 const commonFields = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
 
-/** `role` is the least privileged role that may run the command. */
 export const connectionCommands: readonly ConnectionCommand[] = [
   {
     ...commonFields,
@@ -86,7 +85,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-/** Has no `run`: the connection replies itself, once its earlier commands have finished. */
+/** Needs no `run`, because the connection answers it after the client's earlier commands. */
 export const slotCommand: SlotCommand = {
   kind: 'slot',
   name: 'rsl.slot',
@@ -95,5 +94,5 @@ export const slotCommand: SlotCommand = {
   flags: ['loading', 'stale', 'fast'],
   group: 'connection',
   role: 'read-only',
-  summary: 'Returns a slot that reflects all earlier replies. Pass it to CLIENT RSL-READ AT-LEAST.',
+  summary: 'Returns a slot at least as new as any earlier reply, for CLIENT RSL-READ AT-LEAST.',
 };

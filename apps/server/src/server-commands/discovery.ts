@@ -27,25 +27,32 @@ interface ServerInfo extends HostPort {
 type Value = string | number | Value[] | { readonly [field: string]: Value };
 
 interface Subcommand {
-  /** The name of the only argument, if there is one. */
-  readonly argument?: string;
-  /** Set if the reply does not direct clients to this server, so no majority check is needed. */
-  readonly isLocal?: true;
+  /** Absent if the subcommand takes no argument. */
+  readonly argumentName?: string;
+  /** Set if the reply does not direct clients to this server. */
+  readonly skipsMajorityCheck?: true;
   readonly format?: 'simple' | 'verbatim';
   answer(self: ServerInfo, argument: string): Value;
 }
 
-const myId: Subcommand = { isLocal: true, answer: ({ id }) => id };
-const emptyList = (argument: string): Subcommand => ({ argument, isLocal: true, answer: () => [] });
+const myId: Subcommand = { skipsMajorityCheck: true, answer: ({ id }) => id };
+const emptyListSubcommand = (argumentName: string): Subcommand => ({
+  argumentName,
+  skipsMajorityCheck: true,
+  answer: () => [],
+});
 
 const sentinelSubcommands: Readonly<Record<string, Subcommand>> = {
-  'get-master-addr-by-name': { argument: 'name', answer: ({ host, port }) => [host, `${port}`] },
-  master: { argument: 'name', answer: describeMaster },
+  'get-master-addr-by-name': {
+    argumentName: 'name',
+    answer: ({ host, port }) => [host, `${port}`],
+  },
+  master: { argumentName: 'name', answer: describeMaster },
   masters: { answer: (self) => [describeMaster(self, self.group)] },
-  ckquorum: { argument: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
-  replicas: emptyList('name'),
-  slaves: emptyList('name'),
-  sentinels: emptyList('name'),
+  ckquorum: { argumentName: 'name', format: 'simple', answer: () => 'OK a majority is reachable' },
+  replicas: emptyListSubcommand('name'),
+  slaves: emptyListSubcommand('name'),
+  sentinels: emptyListSubcommand('name'),
   myid: myId,
 };
 
@@ -59,12 +66,12 @@ const clusterSubcommands: Readonly<Record<string, Subcommand>> = {
   },
   info: { format: 'verbatim', answer: describeCluster },
   keyslot: {
-    argument: 'key',
-    isLocal: true,
+    argumentName: 'key',
+    skipsMajorityCheck: true,
     answer: (_, key) => calculateSlot(Buffer.from(key, 'latin1')),
   },
-  replicas: emptyList('node-id'),
-  slaves: emptyList('node-id'),
+  replicas: emptyListSubcommand('node-id'),
+  slaves: emptyListSubcommand('node-id'),
   myid: myId,
 };
 
@@ -83,7 +90,7 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     name: 'sentinel',
     summary: 'Names this server as the master, if it can reach a majority.',
     differenceFromRedis:
-      'Supports only discovery. Accepts any master name, and lists no other servers.',
+      'Only lets clients find a server. Accepts any master name, and lists no other servers.',
     run: createRunner('sentinel', sentinelSubcommands),
   },
   {
@@ -91,7 +98,7 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     name: 'cluster',
     summary: 'Names this server as the owner of all hash slots, if it can reach a majority.',
     differenceFromRedis:
-      'Supports only discovery. Each server reports itself as the only cluster node.',
+      'Only lets clients find a server. Each server reports itself as the only cluster node.',
     run: createRunner('cluster', clusterSubcommands),
   },
 ];
@@ -101,14 +108,14 @@ function createRunner(
   subcommands: Readonly<Record<string, Subcommand>>,
 ): AsyncCommand['run'] {
   const usage = Object.entries(subcommands).map(
-    ([name, { argument }]) => name.toUpperCase() + (argument ? ` <${argument}>` : ''),
+    ([name, { argumentName }]) => name.toUpperCase() + (argumentName ? ` <${argumentName}>` : ''),
   );
   const table = new Map(Object.entries(subcommands));
-  table.set('help', { isLocal: true, answer: () => usage });
+  table.set('help', { skipsMajorityCheck: true, answer: () => usage });
   return async (server, args) => {
     const subcommand = findSubcommand(command, table, args);
     const argument = args.count > 1 ? args.text(1) : '';
-    if (!subcommand.isLocal) {
+    if (!subcommand.skipsMajorityCheck) {
       const timeoutMs = Math.min(majorityWaitMsMax, server.limits.timeoutMs);
       await server.replica.barrier('linearizable', { timeoutMs });
     }
@@ -124,7 +131,7 @@ function findSubcommand(command: string, table: Map<string, Subcommand>, args: A
   if (subcommand === undefined) {
     throw new CommandError(`ERR unknown subcommand '${given}'. Try ${command.toUpperCase()} HELP.`);
   }
-  if (args.count !== (subcommand.argument === undefined ? 1 : 2)) {
+  if (args.count !== (subcommand.argumentName === undefined ? 1 : 2)) {
     throw new CommandError(`ERR wrong number of arguments for '${command}|${name}' command`);
   }
   return subcommand;

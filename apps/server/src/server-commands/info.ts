@@ -45,14 +45,14 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     arity: 1,
     role: 'read-only',
     summary: 'Returns the role `master` and the last executed slot.',
-    differenceFromRedis: 'Every replica accepts writes, so each reports a master without replicas.',
+    differenceFromRedis: 'Every server accepts writes, and calls itself a master with no replicas.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
     ...commonSpec,
     name: 'rsl.status',
     arity: 1,
-    role: 'member', // Open to the group's members, and to clients with any role.
+    role: 'member', // The minimum: a group member's certificate. Every client role ranks higher.
     summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
       const { counters, address, machine, refusals, snapshots, tls } = server;
@@ -147,7 +147,7 @@ const sections: Readonly<
     pubsub_channels: keyspace.pubsub.counts.totals(topicKinds.channel).size,
     pubsub_patterns: keyspace.pubsub.counts.totals(topicKinds.pattern).size,
     pubsubshard_channels: keyspace.pubsub.counts.totals(topicKinds.shard).size,
-    // Commands that were refused for exceeding a limit on execution steps or reply size.
+    // Commands refused as too costly, either on their own or together with recent commands.
     work_refusals: refusals['too-costly'] + refusals.busy,
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,

@@ -18,7 +18,7 @@ export const commandCommand: ConnectionCommand = {
   role: 'read-only',
   summary: `Describes the commands: ${subcommands.join(', ')}.`,
   differenceFromRedis:
-    'Has no `GETKEYSANDFLAGS` or `LIST FILTERBY`. Replies omit arguments, tips, key ' +
+    'Has no `GETKEYSANDFLAGS` or `LIST FILTERBY`. Command descriptions omit arguments, tips, key ' +
     'specifications and subcommands, and have one ACL category.',
   run({ server }, args, reply) {
     const { commands } = server;
@@ -66,6 +66,7 @@ function describe(command: CommandSpec, reply: ReplySink): void {
   reply.integer(command.arity);
   reply.set(command.flags.length);
   for (const flag of command.flags) reply.simple(flag);
+  // The positions of the first and last key, and the step between keys. All 0 without keys.
   for (const position of command.keys) reply.integer(position);
   reply.set(1);
   reply.simple(`@${command.group}`);

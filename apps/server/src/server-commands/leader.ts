@@ -11,7 +11,7 @@ export const leaderCommand: AsyncCommand = {
   kind: 'async',
   name: 'rsl.leader',
   arity: -1,
-  keys: [0, 0, 0],
+  keys: [0, 0, 0], // No key arguments.
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',

@@ -98,8 +98,8 @@ async function change(
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
   const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
     const { group } = admin.layer;
-    // The 'is-change' rule refuses an edit that changes nothing. Report success anyway for a new
-    // address (`move`), because the member has usually registered that address when it restarted.
+    // Setting a member's address (`move`) to its current value is not an error. This case is
+    // common, because a member registers its new address itself when it restarts.
     const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };

@@ -10,7 +10,7 @@ export const resetTimeCommand: AsyncCommand = {
   flags: ['admin', 'noscript'],
   group: 'server',
   role: 'admin',
-  summary: 'Sets replicated time back to the clocks of a quorum. Keys keep their time to live.',
+  summary: 'Sets replicated time back to the time that a quorum agrees on. Keys keep their TTL.',
   async run({ limits, replica }) {
     const previousTimeMs = replica.status().timeMs;
     await replica.resetTime({ timeoutMs: limits.timeoutMs });

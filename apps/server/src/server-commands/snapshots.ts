@@ -72,7 +72,7 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     name: 'rsl.snapshot',
     arity: -2,
     summary:
-      'Runs SAVE, FETCH, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes> on snapshots.',
+      'Manages snapshots: SAVE, FETCH, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes>.',
     async run(server, args) {
       const name = args.text(0).toUpperCase();
       const [argCount, run] = subcommands[name] ?? [];
@@ -125,6 +125,7 @@ async function readChunk(
   const [offset, bytes] = [parseInteger(args.text(2)), parseInteger(args.text(3))];
   const isValid = (value: unknown): value is number => typeof value === 'number' && value >= 0;
   if (!isValid(offset) || !isValid(bytes)) throw new CommandError(notAnInteger);
+  // Stay well below `outputBytesMax`, because a reply that exceeds it closes the connection.
   const bytesMax = Math.min(bytes, readBytesMax, Math.floor(limits.outputBytesMax / 2));
   const chunk = await admin.read(args.text(1), offset, bytesMax);
   return (reply) => reply.bulk(Buffer.from(chunk).toString('latin1'));

@@ -11,6 +11,9 @@ const families = [
   ['s', topicKinds.shard, 'shard channels'],
 ] as const;
 
+const noKeys = [0, 0, 0] as const;
+const everyArgument = [1, -1, 1] as const;
+
 export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun]) =>
   [true, false].map(
     (isSubscribe): SubscriptionCommand => ({
@@ -18,8 +21,8 @@ export const subscriptionCommands = families.flatMap(([prefix, topicKind, noun])
       name: `${prefix}${isSubscribe ? '' : 'un'}subscribe`,
       topicKind,
       isSubscribe,
-      arity: isSubscribe ? -2 : -1,
-      keys: topicKind === topicKinds.shard ? [1, -1, 1] : [0, 0, 0],
+      arity: isSubscribe ? -2 : -1, // −n means at least n words, including the name.
+      keys: topicKind === topicKinds.shard ? everyArgument : noKeys,
       flags: ['pubsub', 'noscript', 'loading', 'stale'],
       group: 'pubsub',
       role: 'read-only',

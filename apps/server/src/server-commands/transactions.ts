@@ -25,7 +25,7 @@ export const transactionCommands: readonly TransactionCommand[] = [
     kind: 'watch',
     name: 'watch',
     arity: -2,
-    keys: [1, -1, 1],
+    keys: [1, -1, 1], // Every argument is a key.
     summary: 'Makes the next EXEC fail if any of the keys changes.',
     differenceFromRedis:
       'If you watch a key that does not exist, EXEC can fail even though the key was never ' +

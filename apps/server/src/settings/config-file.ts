@@ -66,12 +66,14 @@ function toSection(value: unknown, source: string): Section {
 }
 
 function explainBadKey(scope: string, key: string, flagsByScope: FlagsByScope): string {
+  // The key may be a command, or a subcommand of `scope`.
   const command = `${scope} ${key}`.trim();
   if (flagsByScope.has(command)) return `this is a command; name its section commands.${command}`;
-  const [scopeWithKey] =
-    [...flagsByScope].find(([name, flags]) => name.startsWith(scope) && flags.has(key)) ?? [];
-  if (scopeWithKey !== undefined)
-    return `must be set for one command, as in commands.${scopeWithKey}.${key}`;
+  const commandWithFlag = [...flagsByScope.keys()].find(
+    (name) => name.startsWith(scope) && flagsByScope.get(name)?.has(key),
+  );
+  if (commandWithFlag !== undefined)
+    return `must be set per command, as in commands.${commandWithFlag}.${key}`;
   const keys = [...(flagsByScope.get(scope) ?? []), ...(scope === '' ? ['commands'] : [])];
   return `unknown key; ${suggestBriefly(key, keys)}`;
 }

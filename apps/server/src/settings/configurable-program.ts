@@ -10,6 +10,8 @@ import { type ConfigFile, describeKey, readConfigFile } from './config-file.ts';
 import { fullNameOf, listFlagsByScope, runnableCommandsOf, scopesOf } from './scopes.ts';
 import { unknownVariableWarnings, readVariable, variableOf } from './variables.ts';
 
+const globalScope = '';
+
 /** A flag's value, taken from an environment variable or the config file. */
 interface Setting {
   readonly value: unknown;
@@ -61,7 +63,8 @@ export class ConfigurableProgram extends Command {
     for (const warning of unknownVariableWarnings(flagsByScope)) this.#warn(warning);
     const { config } = this.opts<{ config?: string }>();
     const path = config ?? readVariable('RSL_CONFIG');
-    if (path !== config) this.#sourceByFlag.set('--config', 'RSL_CONFIG');
+    if (config === undefined && path !== undefined)
+      this.#sourceByFlag.set('--config', 'RSL_CONFIG');
     const file = path === undefined ? undefined : await readConfigFile(path, flagsByScope);
     for (const option of command.options) {
       if (command.getOptionValueSource(option.attributeName()) === 'cli') continue;
@@ -72,7 +75,7 @@ export class ConfigurableProgram extends Command {
         command.setOptionValue(option.attributeName(), parseSetting(option, setting));
         this.#sourceByFlag.set(`--${flag}`, setting.source);
       } else if (this.#requiredOptions.has(option)) {
-        const variable = variableOf(scopes.at(-1) ?? '', flag);
+        const variable = variableOf(scopes.at(-1) ?? globalScope, flag);
         const advice = `pass it, set ${variable}, or add it to the config file`;
         command.error(`required option '${option.flags}' not specified; ${advice}`);
       }
@@ -100,9 +103,9 @@ function findConfigKey(
   flag: string,
   file: ConfigFile,
 ): Setting | undefined {
-  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set. This
-  // does not apply to `users add`, whose flag of that name lacks the global scope ''.
-  const isLoginPasswordFile = flag === 'password-file' && scopes.includes('');
+  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set. The
+  // exception is `users add`, where `--password-file` holds the new user's password.
+  const isLoginPasswordFile = flag === 'password-file' && scopes.includes(globalScope);
   if (isLoginPasswordFile && readVariable('RSL_PASSWORD') !== undefined) return undefined;
   return scopes
     .map((scope) => ({
@@ -149,7 +152,7 @@ function formatHelp(command: Command): string {
   // `fullNameOf` returns '' for the root command, whose help uses `status` as the example.
   const name = fullNameOf(command) || 'status';
   const perCommandFlags = command.options
-    .filter((option) => !scopesOf(command, option.name()).includes(''))
+    .filter((option) => !scopesOf(command, option.name()).includes(globalScope))
     .map((option) => option.long);
   return [
     '',

@@ -5,6 +5,8 @@
  */
 import type { Command } from 'commander';
 
+const allCommandsScope = '';
+
 /** Flags that must be set per command, not in a wider scope. */
 const unsharedFlags = new Set([
   // These override a safety check or grant access, so no command may inherit them.
@@ -47,9 +49,9 @@ export function scopesOf(command: Command, flag: string): readonly string[] {
   const checkedByDoctor = (name === 'doctor' ? (command.parent?.commands ?? []) : [])
     .filter((other) => ['start', 'join'].includes(other.name()))
     .filter((other) => other.options.some((option) => option.name() === flag));
-  return [
-    ...new Set([command, ...checkedByDoctor, command.parent ?? command].map(fullNameOf)).add(''),
-  ];
+  const family = command.parent ?? command;
+  const scopes = [command, ...checkedByDoctor, family].map(fullNameOf);
+  return [...new Set(scopes).add(allCommandsScope)];
 }
 
 export function listFlagsByScope(root: Command): FlagsByScope {

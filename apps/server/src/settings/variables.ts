@@ -43,9 +43,9 @@ function explainUnknown(
   for (const [scope, flags] of flagsByScope) {
     const flag = [...flags].find((candidate) => variableOf('', candidate) === name);
     if (flag === undefined) continue;
-    return `--${flag} must be set for one command, as in ${variableOf(scope, flag)}`;
+    return `--${flag} must be set per command, as in ${variableOf(scope, flag)}`;
   }
-  return `no flag has this variable; ${suggestBriefly(name, known)}`;
+  return `it matches no flag; ${suggestBriefly(name, known)}`;
 }
 
 /** Suggests a similar name. If there is none, points to `--help` instead of listing all names. */

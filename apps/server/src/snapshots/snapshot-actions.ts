@@ -13,7 +13,7 @@ import type { SnapshotActions } from './snapshot-command.ts';
 import type { SnapshotStatus } from './snapshot-tracker.ts';
 
 const chunkBytes = 256 * 1024;
-/** How often to try copying the newest snapshot, which the server may delete during the copy. */
+/** The server may delete a snapshot while it is being copied. The copy then starts again. */
 const copyAttemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {
@@ -68,7 +68,9 @@ const requestSnapshotList = (server: AdminClient): Promise<readonly SnapshotMeta
 
 function requestWithProgress(client: ServerAddress, subcommand: 'SAVE' | 'FETCH'): Promise<Buffer> {
   const request = (): Promise<Buffer> =>
-    withAdminClient(client, (server) => server.requestWithoutTimeout('RSL.SNAPSHOT', subcommand));
+    withAdminClient(client, (server) =>
+      server.requestWithoutClientTimeout('RSL.SNAPSHOT', subcommand),
+    );
   if (!canShowProgress()) return request();
   const kind = subcommand === 'SAVE' ? 'saving' : 'copying';
   const label = `${kind} a snapshot`;

@@ -30,9 +30,10 @@ export class SnapshotAdmin {
     setInterval(() => this.#closeIdleReaders(), readerIdleTimeoutMs / 2).unref();
   }
 
-  /** The `onProgress` option for `snapshots()`. Pass the result of `snapshots()` to `attach`. */
+  /** Pass this as the `onProgress` option of `snapshots()`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
+  /** Call this with the result of `snapshots()`. */
   attach(snapshots: Snapshots): void {
     this.#snapshots = snapshots;
   }

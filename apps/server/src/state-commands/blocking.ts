@@ -12,7 +12,12 @@ import { List } from '../state/list.ts';
 import { planSortedPop } from './collections/sorted-pops.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { estimatePop, move, parseMove, popFirst } from './lists/ends.ts';
-import { estimateWith, findFirst, type PopRequest, parseMultiPop } from './lists/requests.ts';
+import {
+  estimateWith,
+  findFirstExisting,
+  type PopRequest,
+  parseMultiPop,
+} from './lists/requests.ts';
 import {
   longDoubleLengthMax,
   longDoubleSteps,
@@ -35,14 +40,15 @@ const sortedSets: typeof lists = {
   countItems: (value) => (value instanceof SortedSet ? value.size : 0),
 };
 
-/** Builds a blocking command from a pop operation. `timeoutAt` locates the timeout argument. */
+/** Builds a blocking command from a pop operation. */
 function blockingPop<Request extends PopRequest>(
   { countItems, estimate, group }: typeof lists,
-  timeoutAt: 'first' | 'last',
+  syntax: 'timeout-first' | 'timeout-last',
   parsePop: (args: Args) => Request,
   pop: (keyspace: Keyspace, request: Request, reply: ReplySink) => void,
 ): Pick<StateCommand, 'kind' | 'group' | 'parseBlocking' | 'estimate' | 'execute'> {
-  const timeoutOf = (args: Args): string => args.text(timeoutAt === 'first' ? 0 : args.count - 1);
+  const timeoutOf = (args: Args): string =>
+    args.text(syntax === 'timeout-first' ? 0 : args.count - 1);
   const estimateItems = estimateWith(parsePop, estimate);
   const parse = (args: Args) => ({
     ...parsePop(args),
@@ -59,7 +65,7 @@ function blockingPop<Request extends PopRequest>(
     },
     execute(keyspace, args, reply) {
       const request = parse(args);
-      const source = findFirst(keyspace, request.keys);
+      const source = findFirstExisting(keyspace, request.keys);
       pop(keyspace, request, reply);
       if (source !== undefined) keyspace.keyObserver?.onServed(source.key);
     },
@@ -70,7 +76,7 @@ function parseTimeoutMs(text: string): number {
   const seconds = text.length > longDoubleLengthMax ? undefined : parseSeconds(text);
   if (seconds === undefined) throw new CommandError('ERR timeout is not a float or out of range');
   const ms = Math.ceil(seconds * 1_000);
-  // Redis also reports a timeout that overflows 64 bits as negative.
+  // As in Redis, a timeout that overflows 64 bits gets the same error as a negative one.
   if (ms < 0 || ms >= 2 ** 63) throw new CommandError('ERR timeout is negative');
   return ms;
 }
@@ -85,7 +91,8 @@ function parseSeconds(text: string): number | undefined {
 }
 
 /**
- * Returns a parser for keys followed by a timeout. A sorted set's `left` end is its lowest score.
+ * Returns a parser for `key... timeout`. `end` is the end to pop from. In a sorted set, `left`
+ * means the lowest score.
  */
 const parseKeys =
   (end: ListEnd) =>
@@ -95,14 +102,15 @@ const popItem = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): voi
   popFirst(keyspace, request, 'item', reply);
 
 const popMember = (keyspace: Keyspace, request: PopRequest, reply: ReplySink): void =>
-  planSortedPop(keyspace, request, 'key-and-item').execute(reply);
+  planSortedPop(keyspace, request, 'key-member-score').execute(reply);
 
 // How these commands differ from Redis.
 const orderDifference = 'Clients of different servers are not served in strict order of arrival.';
-const wakeDifference = 'A woken client checks all of its keys again, in order.';
+const wakeDifference = 'A client that is woken by one key may pop from another of its keys.';
 const differenceFromRedis = `${orderDifference} ${wakeDifference}`;
 const flags = ['write', 'noscript', 'blocking'];
 const popSpec = { arity: -3, keys: [1, -2, 1], flags, differenceFromRedis } as const;
+const indexAfterTimeout = 1;
 const multiPopSpec = {
   arity: -5,
   keys: [0, 0, 0],
@@ -110,7 +118,7 @@ const multiPopSpec = {
   differenceFromRedis,
 } as const;
 const moveSpec = {
-  ...blockingPop(lists, 'last', parseMove, move),
+  ...blockingPop(lists, 'timeout-last', parseMove, move),
   keys: [1, 2, 1],
   flags: ['write', 'denyoom', 'noscript', 'blocking'],
   differenceFromRedis: orderDifference,
@@ -123,7 +131,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 201,
     version: 1,
     summary: 'Waits until one of the lists has items, and pops its first item.',
-    ...blockingPop(lists, 'last', parseKeys('left'), popItem),
+    ...blockingPop(lists, 'timeout-last', parseKeys('left'), popItem),
   },
   {
     ...popSpec,
@@ -131,7 +139,7 @@ export const blockingCommands: readonly StateCommand[] = [
     id: 202,
     version: 1,
     summary: 'Waits until one of the lists has items, and pops its last item.',
-    ...blockingPop(lists, 'last', parseKeys('right'), popItem),
+    ...blockingPop(lists, 'timeout-last', parseKeys('right'), popItem),
   },
   {
     ...moveSpec,
@@ -157,8 +165,8 @@ export const blockingCommands: readonly StateCommand[] = [
     summary: 'Waits until one of the lists has items, and pops up to a given number of them.',
     ...blockingPop(
       lists,
-      'first',
-      (args) => parseMultiPop(args, 1),
+      'timeout-first',
+      (args) => parseMultiPop(args, indexAfterTimeout),
       (keyspace, request, reply) => popFirst(keyspace, request, 'array', reply),
     ),
   },
@@ -169,7 +177,7 @@ export const blockingCommands: readonly StateCommand[] = [
     version: 1,
     flags: [...flags, 'fast'],
     summary: 'Waits until one of the sorted sets has members, and pops the lowest one.',
-    ...blockingPop(sortedSets, 'last', parseKeys('left'), popMember),
+    ...blockingPop(sortedSets, 'timeout-last', parseKeys('left'), popMember),
   },
   {
     ...popSpec,
@@ -178,7 +186,7 @@ export const blockingCommands: readonly StateCommand[] = [
     version: 1,
     flags: [...flags, 'fast'],
     summary: 'Waits until one of the sorted sets has members, and pops the highest one.',
-    ...blockingPop(sortedSets, 'last', parseKeys('right'), popMember),
+    ...blockingPop(sortedSets, 'timeout-last', parseKeys('right'), popMember),
   },
   {
     ...multiPopSpec,
@@ -188,8 +196,8 @@ export const blockingCommands: readonly StateCommand[] = [
     summary: 'Waits until one of the sorted sets has members, and pops up to a given number.',
     ...blockingPop(
       sortedSets,
-      'first',
-      (args) => parseMultiPop(args, 1, ['MIN', 'MAX']),
+      'timeout-first',
+      (args) => parseMultiPop(args, indexAfterTimeout, ['MIN', 'MAX']),
       (keyspace, request, reply) =>
         planSortedPop(keyspace, request, 'key-and-pairs').execute(reply),
     ),
@@ -197,11 +205,11 @@ export const blockingCommands: readonly StateCommand[] = [
 ];
 
 /**
- * An internal command that a server proposes for one of its blocked clients. All servers then
- * briefly delay the clients that blocked on the same key later. The arguments are the key and the
- * slot at which the client began to wait.
+ * An internal command that lets a long-waiting client go first. Suppose that a client has been
+ * blocked on `jobs` since slot 100. Its server proposes `RSL.CLAIM jobs 100`, and all servers then
+ * briefly hold back the clients that blocked on `jobs` after slot 100.
  */
-export const claimCommand: StateCommand = {
+export const claimPriorityCommand: StateCommand = {
   name: 'rsl.claim',
   id: 214,
   version: 1,
@@ -212,7 +220,7 @@ export const claimCommand: StateCommand = {
   group: 'server',
   role: 'admin',
   summary: 'Asks all servers to leave the next item of a key to a client that has waited longer.',
-  estimate: 'arguments',
+  estimate: 'argument-size-only',
   execute(keyspace, args, reply) {
     const sinceSlot = Number(requireInteger(args.text(1)));
     keyspace.keyObserver?.onClaimed(args.text(0), sinceSlot);

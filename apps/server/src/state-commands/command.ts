@@ -22,8 +22,10 @@ export interface CommandSpec {
   readonly subcommandArities?: Readonly<Record<string, number>>;
   readonly keys: KeyPositions;
   /**
-   * The flags that COMMAND INFO reports. A command that can grow the keyspace needs `denyoom`,
-   * which makes it fail when memory is full. A `fast` command visits at most one item per argument.
+   * The flags that COMMAND INFO reports. Some also affect execution, in particular:
+   * - `denyoom`: the command fails when memory is full. Set it if the command can grow the
+   *   keyspace.
+   * - `fast`: the command is assumed to be cheap. It must visit at most one item per argument.
    */
   readonly flags: readonly string[];
   /** The Redis command category, such as `string` or `hash`. */
@@ -44,17 +46,17 @@ export interface StateCommand extends CommandSpec {
   readonly kind: 'write' | 'timed-read' | 'read' | 'pure';
   /** Identifies the command in the log (1 to 255). Never change or reuse an ID. */
   readonly id: number;
-  /** The application version that introduced the command. A group at a lower version refuses it. */
+  /** The application version that introduced the command. Lower versions refuse it. */
   readonly version: number;
   /** The role required to run the command, if it differs from the default for `kind`. */
   readonly role?: Role;
   /**
    * Adds the cost of running `execute` in the current state to `work`. The cost includes the items
    * visited, the stored strings returned, and any memory growth beyond the size of the arguments.
-   * Must be cheap, change nothing and never throw. The value `'arguments'` means that the command
+   * Must be cheap, change nothing and never throw. `'argument-size-only'` means that the command
    * costs nothing beyond its arguments.
    */
-  readonly estimate: 'arguments' | ((keyspace: Keyspace, args: Args, work: Work) => void);
+  readonly estimate: 'argument-size-only' | ((keyspace: Keyspace, args: Args, work: Work) => void);
   /**
    * Writes exactly one reply, or throws CommandError before replying or changing anything. Must be
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.
@@ -96,12 +98,14 @@ export function matchesArity({ arity }: Pick<CommandSpec, 'arity'>, count: numbe
 /** Estimates memory growth, assuming that all keys are new and all non-key arguments are stored. */
 export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
   const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
-  // `keys` is [first, last, step]. A negative `last` counts from the end of the arguments.
-  const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
-  // Add 20 bytes, because the number that a command like INCR stores can outgrow its arguments.
+  const first = keys[0];
+  const last = keys[1];
+  const step = keys[2];
+  const keyCount = last < 0 ? Math.ceil(args.count / step) : last - first + 1;
+  // Add 20 bytes for a 64-bit number in decimal: `INCR key` stores one that is not in `args`.
   const textBytes = withHeapOverhead(args.end(args.count - 1) - args.start(0) + 20);
   if (group === 'string') return keyCount * keyBytes + textBytes;
-  // For every type of collection, charge each argument after the first as one set member.
+  // Use `setMemberBytes` for all collection types, because none needs more per argument.
   return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
 }
 

@@ -1,7 +1,7 @@
 /**
  * The commands that read or set a key's time to live. Expiry times use the clock `keyspace.timeMs`,
- * which comes from timestamps in the log and is therefore the same on all replicas. On that clock,
- * the Unix epoch is at `keyspace.timeOffsetMs`.
+ * which comes from timestamps in the log and is therefore the same on all replicas. To convert an
+ * expiry time to Unix time, subtract `keyspace.timeOffsetMs`.
  */
 import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
@@ -28,7 +28,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in seconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createExpire('expire', 'EX'),
     differenceFromRedis: expiryCapDifference,
   },
@@ -39,7 +39,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in milliseconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createExpire('pexpire', 'PX'),
     differenceFromRedis: expiryCapDifference,
   },
@@ -50,7 +50,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(toSeconds(expiryRelativeTo(keyspace.timeMs, keyspace, args))),
   },
@@ -61,7 +61,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(expiryRelativeTo(keyspace.timeMs, keyspace, args)),
   },
@@ -72,7 +72,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Removes the time to live of a key.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const existing = keyspace.find(args.text(0));
       reply.integer(existing !== undefined && persist(keyspace, existing) ? 1 : 0);
@@ -86,7 +86,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     differenceFromRedis: expiryCapDifference,
     summary: 'Sets the expiry of a key to a Unix time in seconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createExpire('expireat', 'EXAT'),
   },
   {
@@ -97,7 +97,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: -3,
     differenceFromRedis: expiryCapDifference,
     summary: 'Sets the expiry of a key to a Unix time in milliseconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createExpire('pexpireat', 'PXAT'),
   },
   {
@@ -107,7 +107,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in seconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(toSeconds(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args))),
   },
@@ -118,7 +118,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in milliseconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args)),
   },

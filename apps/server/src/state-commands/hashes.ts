@@ -7,7 +7,7 @@ import { formatWrongArity, wouldOverflow } from '../state/error-messages.ts';
 import { addInt64, parseInteger } from '../state/integers.ts';
 import { framingBytes, type Work } from '../state/work.ts';
 import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
-import { planStringPerItem, planScan } from './collections/listing.ts';
+import { planListAll, planScan } from './collections/listing.ts';
 import { planned } from './collections/plan.ts';
 import { planRandom } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
@@ -30,7 +30,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets one or more fields of a hash; returns how many are new.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(setFields(keyspace, args, 'hset')),
   },
   {
@@ -83,7 +83,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly', 'fast'],
     summary: 'Returns the number of fields of a hash.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(hashOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
@@ -95,7 +95,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets one or more fields of a hash; returns OK.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       setFields(keyspace, args, 'hmset');
       reply.simple('OK');
@@ -109,7 +109,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Sets a field of a hash unless the field exists.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(
         findField(keyspace, args) === undefined ? setFields(keyspace, args, 'hsetnx') : 0,
@@ -138,7 +138,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Returns 1 if a hash has the field, and 0 otherwise.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(findField(keyspace, args) === undefined ? 0 : 1),
   },
@@ -150,7 +150,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Returns the length in bytes of the value of a field.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => reply.integer(findField(keyspace, args)?.length ?? 0),
   },
   {
@@ -161,7 +161,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the fields of a hash, without their values.',
-    ...planned(planStringPerItem(HashValue, (fields, position) => fields.nameAt(position))),
+    ...planned(planListAll(HashValue, (fields, position) => fields.nameAt(position))),
   },
   {
     ...read,
@@ -171,7 +171,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly'],
     summary: 'Lists the values of a hash, without their fields.',
-    ...planned(planStringPerItem(HashValue, (fields, position) => fields.valueAt(position))),
+    ...planned(planListAll(HashValue, (fields, position) => fields.valueAt(position))),
   },
   {
     ...write,
@@ -181,7 +181,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds an integer to a field. A missing field counts as 0.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: addInteger,
   },
   {
@@ -231,7 +231,10 @@ function estimateFields(keyspace: Keyspace, args: Args, work: Work): void {
   for (let i = 1; i < args.count; i++) work.addString(fields.get(args.text(i)));
 }
 
-/** Estimates HDEL. A small hash keeps its order, so deleting a field moves all later fields. */
+/**
+ * Estimates HDEL. A hash of up to `smallItemsMax` fields keeps them in order, so deleting a field
+ * moves all later fields.
+ */
 function estimateDeletion(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   if (!(fields instanceof HashValue)) return;
@@ -273,7 +276,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
   const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
-  // An operand with more digits costs more steps, so estimate the sum's length from `steps`.
+  // A generous bound: 300 bytes for ordinary operands, and over 15,000 with one such as 1e4900.
   const sumBytesMax = 3 * steps;
   work.itemSteps += steps;
   work.replyBytes += sumBytesMax + framingBytes;
@@ -286,8 +289,7 @@ function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (delta === 'infinite') throw new CommandError('ERR value is NaN or Infinity');
   const old = parseLongDouble(findField(keyspace, args) ?? '0');
   if (old === undefined) throw new CommandError('ERR hash value is not a float');
-  // Copy the string, so that the stored value does not keep a longer parent string alive.
-  const sum = Buffer.from(addLongDoubles(old, delta), 'latin1').toString('latin1');
+  const sum = addLongDoubles(old, delta);
   storeSum(keyspace, args, sum, 'hincrbyfloat');
   reply.bulk(sum);
 }

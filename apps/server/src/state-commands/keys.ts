@@ -38,7 +38,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: -2,
     keys: [1, -1, 1],
     summary: 'Deletes one or more keys.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: deleteKeys,
   },
   {
@@ -50,7 +50,7 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [1, -1, 1],
     flags: ['write', 'fast'],
     summary: 'Deletes one or more keys, like DEL.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: deleteKeys,
   },
   {
@@ -62,7 +62,7 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [1, -1, 1],
     flags: ['readonly', 'fast'],
     summary: 'Counts how many of the keys exist. A repeated key counts each time.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: countExisting,
   },
   {
@@ -74,7 +74,7 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [1, -1, 1],
     flags: ['readonly', 'fast'],
     summary: 'Counts how many of the keys exist, like EXISTS.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: countExisting,
   },
   {
@@ -85,7 +85,7 @@ export const keyCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly', 'fast'],
     summary: 'Returns the type of the value of a key, or none.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const entry = keyspace.find(args.text(0));
       reply.simple(entry === undefined ? 'none' : typeOf(entry));
@@ -101,7 +101,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'server',
     summary: 'Returns the number of keys.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, _, reply) => reply.integer(keyspace.size),
   },
   {
@@ -111,7 +111,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Removes all keys.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: flush,
   },
   {
@@ -121,7 +121,7 @@ export const keyCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Removes all keys, like FLUSHALL.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: flush,
   },
   {
@@ -174,7 +174,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: ['write', 'fast'],
     differenceFromRedis: 'Always fails, because only database 0 exists.',
     summary: 'Moves a key to another database.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: move,
   },
   {
@@ -287,7 +287,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: [],
     group: 'server',
     differenceFromRedis:
-      'Has only USAGE and HELP. USAGE returns the bytes counted towards `--max-memory`.',
+      'Supports only USAGE and HELP. USAGE returns the bytes counted towards `--max-memory`.',
     summary: 'Returns the memory that a key takes.',
     estimate: estimateObjectOrMemory,
     execute: describeMemory,

@@ -54,7 +54,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 50,
     version: 1,
     summary: 'Prepends one or more items to a list; creates the key if it does not exist.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => push(keyspace, args, 'left', reply),
   },
   {
@@ -63,7 +63,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 51,
     version: 1,
     summary: 'Appends one or more items to a list; creates the key if it does not exist.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => push(keyspace, args, 'right', reply),
   },
   {
@@ -93,7 +93,7 @@ export const listCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly', 'fast'],
     summary: 'Returns the length of a list.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(listOf(keyspace.find(args.text(0)))?.length ?? 0),
   },
@@ -115,7 +115,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 190,
     version: 1,
     summary: 'Prepends items to a list, unless the key is missing.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'left', reply),
   },
   {
@@ -124,7 +124,7 @@ export const listCommands: readonly StateCommand[] = [
     id: 191,
     version: 1,
     summary: 'Appends items to a list, unless the key is missing.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => pushIfExists(keyspace, args, 'right', reply),
   },
   {

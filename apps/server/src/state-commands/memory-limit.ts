@@ -17,7 +17,7 @@ export const memoryLimitCommand: StateCommand = {
   group: 'server',
   role: 'admin',
   summary: 'Sets the memory limit of a member, and forgets the limits of former members.',
-  estimate: 'arguments',
+  estimate: 'argument-size-only',
   execute(keyspace, args, reply) {
     if (args.count > 2 + membersMax) throw new CommandError('ERR too many members');
     const [member = 0, bytes = 0, ...members] = args.texts(0).map(requirePositive);

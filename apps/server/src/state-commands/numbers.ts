@@ -14,16 +14,15 @@ import {
   notAFloat,
   parseLongDouble,
 } from './parsing/floats.ts';
-import { requireInteger, checkKeyLimit, stringOf, stringOrEmpty } from './values.ts';
+import { requireInteger, checkRoomForKeys, stringOf, stringOrEmpty } from './values.ts';
 
 const sharedSpec = {
   kind: 'write',
-  keys: [1, 1, 1],
+  keys: [1, 1, 1], // The positions of the key arguments: [first, last, step].
   flags: ['write', 'denyoom', 'fast'],
   group: 'string',
 } as const;
 
-/** `estimate: 'arguments'` means that a command's cost depends only on its arguments. */
 export const numberCommands: readonly StateCommand[] = [
   {
     ...sharedSpec,
@@ -32,7 +31,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Increments the integer value of a key by one. A missing key counts as 0.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, 1, reply),
   },
   {
@@ -42,7 +41,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     summary: 'Increments the integer value of a key by a number.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, requireInteger(args.text(1)), reply),
   },
   {
@@ -52,7 +51,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Decrements the integer value of a key by one. A missing key counts as 0.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) => addTo(keyspace, args, -1, reply),
   },
   {
@@ -62,7 +61,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     summary: 'Decrements the integer value of a key by a number.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const delta = negateInt64(requireInteger(args.text(1)));
       if (delta === undefined) throw new CommandError('ERR decrement would overflow');
@@ -86,7 +85,7 @@ function addTo(keyspace: Keyspace, args: Args, delta: Integer, reply: ReplySink)
   const oldValue = stringOf(keyspace.find(key));
   const newValue = addInt64(oldValue === undefined ? 0 : requireInteger(oldValue), delta);
   if (newValue === undefined) throw new CommandError(wouldOverflow);
-  if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+  if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
   const digits = String(newValue);
   keyspace.put(key, digits);
   keyspace.notify('string', 'incrby', key);
@@ -106,7 +105,7 @@ function addFloat(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const [a, b] = [parseLongDouble(oldValue ?? '0'), parseLongDouble(args.text(1))];
   if (a === undefined || b === undefined) throw new CommandError(notAFloat);
   const sum = addLongDoubles(a, b);
-  if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+  if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
   keyspace.put(key, sum);
   keyspace.notify('string', 'incrbyfloat', key);
   reply.bulk(sum);

@@ -30,7 +30,7 @@ export const pubsubCommands: readonly StateCommand[] = [
       'The returned number of subscribers can be too high. After a server fails, its subscribers ' +
       'are still counted for up to 15 s. If matching the channel against the subscribed patterns ' +
       'is too costly, every pattern subscription is counted, whether or not it matches.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: publish(topicKinds.channel),
   },
   {
@@ -41,7 +41,7 @@ export const pubsubCommands: readonly StateCommand[] = [
     keys: [1, 1, 1],
     flags,
     summary: 'Sends a message to the subscribers of a shard channel, and returns their number.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: publish(topicKinds.shard),
   },
   {
@@ -60,8 +60,8 @@ export const pubsubCommands: readonly StateCommand[] = [
     arity: -2,
     flags: [],
     summary: 'Lists channels or counts subscribers, across all replicas.',
-    estimate: estimateInspection,
-    execute: inspect,
+    estimate: estimatePubsub,
+    execute: executePubsub,
   },
 ];
 
@@ -69,7 +69,7 @@ const internalDefaults = {
   ...defaults,
   flags: ['write', 'admin'],
   role: 'admin',
-  estimate: 'arguments',
+  estimate: 'argument-size-only',
 } as const;
 
 /**
@@ -83,7 +83,7 @@ const internalDefaults = {
  *   and UPDATE fails.
  * - Pairs of a topic and its new count.
  */
-export const registerCommand: StateCommand = {
+export const subscriberCountsCommand: StateCommand = {
   ...internalDefaults,
   name: 'rsl.subscriptions',
   id: 218,
@@ -97,7 +97,7 @@ export const eventFlagsCommand: StateCommand = {
   name: 'rsl.keyspace-events',
   id: 219,
   arity: 2,
-  summary: 'Sets notify-keyspace-events to a bit set.',
+  summary: 'Sets notify-keyspace-events from a bit mask of event types.',
   execute({ pubsub }, args, reply) {
     pubsub.eventFlags = requireUnsigned(args, 0);
     reply.simple('OK');
@@ -107,8 +107,7 @@ export const eventFlagsCommand: StateCommand = {
 function publish(kind: TopicKind): StateCommand['execute'] {
   return ({ pubsub }, args, reply) => {
     const channel = args.text(0);
-    // Deliver even if no subscribers are counted. This server's registration may have expired while
-    // its subscribers are still connected.
+    // Deliver without consulting `counts`, which may expire while subscribers are still connected.
     pubsub.listener?.onMessage(kind, channel, args.text(1));
     reply.integer(pubsub.counts.countReceivers(kind, channel));
   };
@@ -123,24 +122,27 @@ const usages = [
   'HELP',
 ];
 const sortStepsPerName = 4;
+const replyBytesPerItem = 32;
+const replyOverheadBytesPerName = 16;
+const subcommandLengthMax = 128;
 
-function estimateInspection({ pubsub: { counts } }: Keyspace, args: Args, work: Work): void {
+function estimatePubsub({ pubsub: { counts } }: Keyspace, args: Args, work: Work): void {
   const isShard = args.is(0, 'SHARDCHANNELS');
   if (!isShard && !args.is(0, 'CHANNELS')) {
     const itemCount = args.is(0, 'HELP') ? usages.length : args.count;
     work.itemSteps += itemCount;
-    work.replyBytes += 32 * itemCount;
+    work.replyBytes += replyBytesPerItem * itemCount;
     return;
   }
   const kind = isShard ? topicKinds.shard : topicKinds.channel;
   const [{ size }, bytes] = [counts.totals(kind), counts.nameBytes[kind]];
   work.itemSteps += sortStepsPerName * size;
   if (args.count > 1) work.itemSteps += globSteps(args.text(1), size, bytes);
-  work.replyBytes += bytes + 16 * size;
+  work.replyBytes += bytes + replyOverheadBytesPerName * size;
 }
 
-function inspect({ pubsub: { counts } }: Keyspace, args: Args, reply: ReplySink): void {
-  const given = args.text(0).slice(0, 128);
+function executePubsub({ pubsub: { counts } }: Keyspace, args: Args, reply: ReplySink): void {
+  const given = args.text(0).slice(0, subcommandLengthMax);
   const subcommand = given.toLowerCase();
   const rest = args.texts(1);
   const kind = subcommand.startsWith('shard') ? topicKinds.shard : topicKinds.channel;
@@ -188,26 +190,28 @@ function register({ pubsub, timeMs }: Keyspace, args: Args, reply: ReplySink): v
   const token = args.text(1);
   const sequence = requireUnsigned(args, 2);
   const changes = parseChanges(args);
-  const existing = counts.registrations.get(member);
-  const current = existing?.token === token ? existing : undefined;
+  const stored = counts.registrations.get(member);
+  const current = stored?.token === token ? stored : undefined;
   if (current === undefined && !args.is(3, 'OPEN')) {
     throw new CommandError('ERR the subscriptions of this server have expired');
   }
   if (current && sequence <= current.sequence) return reply.integer(current.counts.size);
-  // Compute the member's new total weight, a measure of what its topics cost to store and match. A
-  // topic contributes once if it has any subscribers.
+  // Compute the member's new weight: the cost of storing and matching its subscribed topics.
   let weight = current?.weight ?? 0;
   for (const [id, count] of changes) {
-    weight += (Math.sign(count) - Math.sign(current?.counts.get(id) ?? 0)) * weightOf(id);
+    const oldCount = current?.counts.get(id) ?? 0;
+    if (oldCount === 0 && count > 0) weight += weightOf(id);
+    if (oldCount > 0 && count === 0) weight -= weightOf(id);
   }
-  if (weight > weightMax || (!existing && counts.registrations.size >= registrationsMax)) {
+  const isNewMember = stored === undefined;
+  if (weight > weightMax || (isNewMember && counts.registrations.size >= registrationsMax)) {
     throw new CommandError('ERR too many subscriptions');
   }
   const registration = current ?? counts.open(member, token);
   registration.sequence = sequence;
   registration.expireAtMs = timeMs + lifetimeMs;
   for (const [id, count] of changes) counts.setCount(registration, id, count);
-  pubsub.listener?.onRegistered(token, sequence);
+  pubsub.listener?.onCountsUpdated(token, sequence);
   reply.integer(registration.counts.size);
 }
 

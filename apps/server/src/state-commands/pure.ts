@@ -3,10 +3,10 @@ import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
-const defaults = { kind: 'pure', keys: [0, 0, 0], flags: ['fast'], group: 'connection' } as const;
+const noKeys = [0, 0, 0] as const;
+const defaults = { kind: 'pure', keys: noKeys, flags: ['fast'], group: 'connection' } as const;
 
-/** `estimate: 'arguments'` means that a command's cost depends only on its arguments. */
-export const pureCommands: readonly StateCommand[] = [
+export const statelessCommands: readonly StateCommand[] = [
   {
     ...defaults,
     name: 'ping',
@@ -14,7 +14,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Returns PONG, or the argument if there is one.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(_, args, reply) {
       if (args.count > 1) throw new CommandError(formatWrongArity('ping'));
       if (args.count === 0) reply.simple('PONG');
@@ -28,7 +28,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the argument.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (_, args, reply) => reply.bulk(args.text(0)),
   },
   {
@@ -40,7 +40,7 @@ export const pureCommands: readonly StateCommand[] = [
     flags: ['noscript', 'fast'],
     group: 'transactions',
     summary: 'Stops watching all keys.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (_, _args, reply) => reply.simple('OK'),
   },
   {
@@ -51,7 +51,7 @@ export const pureCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Selects a database.',
     differenceFromRedis: 'Only database 0 exists.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(_, args, reply) {
       const database = parseInteger(args.text(0));
       if (database === undefined) throw new CommandError(notAnInteger);

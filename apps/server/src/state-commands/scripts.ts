@@ -16,6 +16,7 @@ import type { FindCommand } from './scripts/script-calls.ts';
  */
 const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'scripting' } as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
+const sha1HexLength = 40;
 const noScript = 'NOSCRIPT No matching script. Please use EVAL.';
 
 const evalVariants = [
@@ -43,7 +44,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       'The script cache has a size limit, and survives restarts. `SCRIPT KILL` always replies ' +
       'that no script is running. `SCRIPT DEBUG` is not supported.',
     estimate({ scripts }, args, work) {
-      work.replyBytes += 4 * args.count;
+      work.replyBytes += 4 * args.count; // EXISTS replies `:0\r\n` or `:1\r\n` per argument.
       if (args.count === 2 && args.is(0, 'LOAD'))
         work.isScriptThrottled ||= !scripts.canStart(sha1OfArg(args, 1));
     },
@@ -64,7 +65,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
-      // `keyspace.timeMs` never goes back, so subtract how far operators have set the time back.
+      // Convert from the clock for key expiry to Unix time.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));
@@ -95,7 +96,7 @@ function createEval(
     },
     execute(keyspace, args, reply) {
       const sha = shaOf(args);
-      if (sha.length !== 40) throw new CommandError(noScript);
+      if (sha.length !== sha1HexLength) throw new CommandError(noScript);
       const keyCount = requireKeyCount(args);
       const source = isBySha ? keyspace.scripts.find(sha)?.source : args.text(0);
       if (source === undefined) throw new CommandError(noScript);

@@ -12,7 +12,7 @@ import {
   type TimeFormat,
   timeFormats,
 } from './parsing/expiry-time.ts';
-import { checkKeyLimit, estimateString, stringOf } from './values.ts';
+import { checkRoomForKeys, estimateString, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
@@ -28,7 +28,7 @@ export const setStringCommand: StateCommand = {
   version: 1,
   kind: 'write',
   arity: -3,
-  keys: [1, 1, 1],
+  keys: [1, 1, 1], // First key, last key, step.
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
@@ -37,7 +37,8 @@ export const setStringCommand: StateCommand = {
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
-    if (keyspace.isFull && keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+    // Testing `isFull` first usually saves the lookup.
+    if (keyspace.isFull && keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
     if (entry.expireAtMs !== 0) keyspace.expiries.setExpiry(entry, 0);
     keyspace.notify('string', 'set', key);
@@ -57,10 +58,10 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const key = args.text(0);
   const oldEntry = keyspace.find(key);
   const oldValue = options.returnsOldValue ? stringOf(oldEntry) : undefined;
-  // NX skips the write if the key exists, and XX skips it if the key is missing.
-  const isSkipped = options.condition === (oldEntry === undefined ? 'XX' : 'NX');
+  const keyExists = oldEntry !== undefined;
+  const isSkipped = keyExists ? options.condition === 'NX' : options.condition === 'XX';
   if (!isSkipped) {
-    if (oldEntry === undefined) checkKeyLimit(keyspace, 1);
+    if (!keyExists) checkRoomForKeys(keyspace, 1);
     setString(keyspace, key, args.text(1), options.expiry === 'KEEPTTL' ? 'keep' : expireAtMs);
   }
   if (oldValue !== undefined) reply.bulk(oldValue);
@@ -91,7 +92,7 @@ export function createSetEx(command: string, format: TimeFormat): StateCommand['
   return (keyspace, args, reply) => {
     const key = args.text(0);
     const expireAtMs = parsePositiveExpiry(keyspace, args.text(1), format, command);
-    if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+    if (keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
     setString(keyspace, key, args.text(2), expireAtMs);
     reply.simple('OK');
   };

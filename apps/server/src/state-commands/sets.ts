@@ -9,13 +9,9 @@ import { planScan } from './collections/listing.ts';
 import { type Plan, planned, replyOnly } from './collections/plan.ts';
 import { planRandom, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
-import { checkItemLimit, checkKeyLimit, estimateAllItems, setOf } from './values.ts';
+import { checkItemLimit, checkRoomForKeys, estimateAllItems, setOf } from './values.ts';
 
-// The less obvious fields of a command:
-// - `keys` gives the positions of the key arguments: [first, last, step].
-// - `id` identifies the command in the log, and `version` is the version that introduced it.
-// - `estimate: 'arguments'` means that the cost depends only on the size of the arguments.
-// - `planned` builds both `estimate` and `execute` from one function that parses the arguments.
+// `StateCommand` documents the fields. `keys` locates the key arguments: [first, last, step].
 const read = { kind: 'read', keys: [1, 1, 1], group: 'set' } as const;
 const write = { ...read, kind: 'write' } as const;
 
@@ -28,7 +24,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds one or more members to a set; returns how many are new.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(addMembers(keyspace, args.text(0), args.texts(1))),
   },
@@ -40,7 +36,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Removes one or more members from a set, and the key if no members remain.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(removeItems(keyspace, args.text(0), SetValue, args.texts(1), 'srem')),
   },
@@ -69,7 +65,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly', 'fast'],
     summary: 'Returns the number of members of a set.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(setOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
@@ -81,7 +77,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Returns 1 if the member belongs to the set, and 0 otherwise.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(setOf(keyspace.find(args.text(0)))?.has(args.text(1)) === true ? 1 : 0),
   },
@@ -93,7 +89,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['readonly', 'fast'],
     summary: 'For each member, returns 1 if it belongs to the set, and 0 otherwise.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const members = setOf(keyspace.find(args.text(0)));
       reply.array(args.count - 1);
@@ -217,7 +213,7 @@ export const setCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Counts the members that are in all of the sets.',
-    ...planned(planCombination('set', 'inter', 'card')),
+    ...planned(planCombination('set', 'inter', 'count')),
   },
 ];
 
@@ -236,7 +232,7 @@ function planMove(keyspace: Keyspace, args: Args): Plan {
   const target = source && setOf(keyspace.find(to));
   if (source?.has(member) !== true) return replyOnly((reply) => reply.integer(0));
   if (from === to) return replyOnly((reply) => reply.integer(1));
-  if (target === undefined) checkKeyLimit(keyspace, 1);
+  if (target === undefined) checkRoomForKeys(keyspace, 1);
   else checkItemLimit(target.size + 1);
   return {
     estimate(work) {

@@ -15,14 +15,13 @@ import {
   planRangeStore,
 } from './collections/ranges.ts';
 import { addScores, findRank, writeScore } from './collections/scores.ts';
-import { planPopFrom, planSortedPop } from './collections/sorted-pops.ts';
+import { sortedPopPlanner, planSortedPop } from './collections/sorted-pops.ts';
 import type { StateCommand } from './command.ts';
 import { parseMultiPop } from './lists/requests.ts';
 import { sortedSetOf } from './values.ts';
 
 // As in Redis, `keys` gives the positions of the key arguments as [first, last, step], and an
-// `arity` of −n means at least n arguments, including the command's name. `planned` builds a
-// command's `estimate` and `execute` from one function that parses its arguments.
+// `arity` of −n means at least n arguments, including the command's name.
 const read = { kind: 'read', keys: [1, 1, 1], group: 'sorted-set' } as const;
 const write = { ...read, kind: 'write' } as const;
 
@@ -42,9 +41,9 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -4,
     flags: ['write', 'denyoom', 'fast'],
     differenceFromRedis:
-      'A score of -0 is always stored as 0. Redis does that only in small sorted sets.',
+      'A score of -0 is always stored as 0. Redis keeps the sign in large sorted sets.',
     summary: 'Sets the scores of members of a sorted set; returns how many are new.',
-    estimate: estimateTreeUpdates(2),
+    estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
     execute: addScores(),
   },
   {
@@ -55,7 +54,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['write', 'denyoom', 'fast'],
     summary: 'Adds a number to the score of a member. A missing member counts as 0.',
-    estimate: estimateTreeUpdates(2),
+    estimate: estimateTreeUpdates(/* argumentsPerMember */ 2),
     execute: addScores('INCR'),
   },
   {
@@ -66,7 +65,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -3,
     flags: ['write', 'fast'],
     summary: 'Removes members from a sorted set, and the key if no members remain.',
-    estimate: estimateTreeUpdates(1),
+    estimate: estimateTreeUpdates(/* argumentsPerMember */ 1),
     execute: (keyspace, args, reply) =>
       reply.integer(removeItems(keyspace, args.text(0), SortedSet, args.texts(1), 'zrem')),
   },
@@ -78,7 +77,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 2,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members of a sorted set.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       reply.integer(sortedSetOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
@@ -90,7 +89,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Returns the score of a member, or null.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: (keyspace, args, reply) =>
       writeScore(reply, sortedSetOf(keyspace.find(args.text(0)))?.get(args.text(1))?.score),
   },
@@ -120,7 +119,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members that sort before a member.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: findRank('ascending'),
   },
   {
@@ -131,7 +130,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 3,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members that sort after a member.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: findRank('descending'),
   },
   {
@@ -142,6 +141,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: 4,
     flags: ['readonly', 'fast'],
     summary: 'Counts the members between two scores.',
+    // `planned` builds both `estimate` and `execute` from one function that parses the arguments.
     ...planned(planRangeCount('score')),
   },
   {
@@ -263,7 +263,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort first.',
-    ...planned(planPopFrom('left')),
+    ...planned(sortedPopPlanner('left')),
   },
   {
     ...write,
@@ -273,7 +273,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort last.',
-    ...planned(planPopFrom('right')),
+    ...planned(sortedPopPlanner('right')),
   },
   {
     ...write,
@@ -380,6 +380,6 @@ export const sortedSetCommands: readonly StateCommand[] = [
     flags: ['readonly', 'movablekeys'],
     keys: [0, 0, 0],
     summary: 'Counts the members that are in all of the sorted sets.',
-    ...planned(planCombination('zset', 'inter', 'card')),
+    ...planned(planCombination('zset', 'inter', 'count')),
   },
 ];

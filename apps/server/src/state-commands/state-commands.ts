@@ -1,5 +1,5 @@
 /** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
-import { blockingCommands, claimCommand } from './blocking.ts';
+import { blockingCommands, claimPriorityCommand } from './blocking.ts';
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
@@ -7,15 +7,15 @@ import { keyCommands } from './keys.ts';
 import { listCommands } from './lists.ts';
 import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
-import { eventFlagsCommand, pubsubCommands, registerCommand } from './pubsub.ts';
-import { pureCommands } from './pure.ts';
+import { eventFlagsCommand, pubsubCommands, subscriberCountsCommand } from './pubsub.ts';
+import { statelessCommands } from './pure.ts';
 import { createScriptCommands } from './scripts.ts';
 import { setCommands } from './sets.ts';
 import { sortedSetCommands } from './sorted-sets.ts';
 import { stringCommands } from './strings.ts';
 
 export const stateCommands: readonly StateCommand[] = [
-  ...pureCommands,
+  ...statelessCommands,
   ...pubsubCommands,
   ...stringCommands,
   ...numberCommands,
@@ -35,7 +35,11 @@ const stateCommandByName = new Map(stateCommands.map((command) => [command.name,
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) =>
-    [...stateCommands, claimCommand, memoryLimitCommand, registerCommand, eventFlagsCommand].find(
-      (command) => command.id === id,
-    ),
+    [
+      ...stateCommands,
+      claimPriorityCommand,
+      memoryLimitCommand,
+      subscriberCountsCommand,
+      eventFlagsCommand,
+    ].find((command) => command.id === id),
 );

@@ -1,4 +1,7 @@
-/** The string commands. SET is in set-string.ts, and command.ts explains the fields. */
+/**
+ * The string commands, except that SET is defined in set-string.ts. As in Redis, `keys` is
+ * `[first, last, step]`. See command.ts for the other fields.
+ */
 import type { Args } from '../args.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { stateLimits } from '../state/state-limits.ts';
@@ -9,7 +12,7 @@ import { expiryCapDifference } from './parsing/expiry-time.ts';
 import { createSetEx, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
-import { checkKeyLimit, estimateString, stringOf } from './values.ts';
+import { checkRoomForKeys, estimateString, stringOf } from './values.ts';
 
 const write = {
   kind: 'write',
@@ -48,11 +51,11 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Sets the string value of a key only if the key does not exist.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const key = args.text(0);
       if (keyspace.find(key) !== undefined) return reply.integer(0);
-      checkKeyLimit(keyspace, 1);
+      checkRoomForKeys(keyspace, 1);
       setString(keyspace, key, args.text(1));
       reply.integer(1);
     },
@@ -71,7 +74,7 @@ export const stringCommands: readonly StateCommand[] = [
     execute(keyspace, args, reply) {
       const key = args.text(0);
       const oldValue = stringOf(keyspace.find(key));
-      if (oldValue === undefined) checkKeyLimit(keyspace, 1);
+      if (oldValue === undefined) checkRoomForKeys(keyspace, 1);
       setString(keyspace, key, args.text(1));
       if (oldValue === undefined) reply.null();
       else reply.bulk(oldValue);
@@ -87,7 +90,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Appends a string to the value of a key; creates the key if it does not exist.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       const key = args.text(0);
       const current = keyspace.find(key);
@@ -95,7 +98,7 @@ export const stringCommands: readonly StateCommand[] = [
       const length = (oldValue?.length ?? 0) + args.length(1);
       if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
       if (current === undefined || oldValue === undefined) {
-        checkKeyLimit(keyspace, 1);
+        checkRoomForKeys(keyspace, 1);
         keyspace.put(key, args.text(1));
       } else {
         const entry = keyspace.makeWritable(current);
@@ -116,7 +119,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'string',
     summary: 'Returns the length of a string value.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       reply.integer(stringOf(keyspace.find(args.text(0)))?.length ?? 0);
     },
@@ -151,7 +154,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     group: 'string',
     summary: 'Sets the string values of one or more keys.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('mset'));
       setPairs(keyspace, args);
@@ -166,7 +169,7 @@ export const stringCommands: readonly StateCommand[] = [
     arity: -3,
     keys: [1, -1, 2],
     summary: 'Sets the string values of one or more keys only if none of them exists.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute(keyspace, args, reply) {
       if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('msetnx'));
       for (let i = 0; i < args.count; i += 2) {
@@ -184,7 +187,7 @@ export const stringCommands: readonly StateCommand[] = [
     arity: 4,
     differenceFromRedis: expiryCapDifference,
     summary: 'Sets the string value of a key, and its time to live in seconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createSetEx('setex', 'EX'),
   },
   {
@@ -195,7 +198,7 @@ export const stringCommands: readonly StateCommand[] = [
     arity: 4,
     differenceFromRedis: expiryCapDifference,
     summary: 'Sets the string value of a key, and its time to live in milliseconds.',
-    estimate: 'arguments',
+    estimate: 'argument-size-only',
     execute: createSetEx('psetex', 'PX'),
   },
   {
@@ -254,7 +257,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 87,
     version: 1,
     arity: 4,
-    differenceFromRedis: 'Takes time in proportion to the whole string, which has at most 32 MiB.',
+    differenceFromRedis: 'Takes O(N) time for a string of N bytes. Strings are limited to 32 MiB.',
     summary: 'Writes into a string at an offset, and fills any gap with zero bytes.',
     estimate: estimateSetRange,
     execute: setRange,
@@ -266,7 +269,7 @@ export const stringCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     keys: [1, 2, 1],
-    differenceFromRedis: 'The work limit allows two strings of about 4,200 bytes each.',
+    differenceFromRedis: 'The work limit allows two strings of up to about 4,200 bytes each.',
     summary: 'Returns the longest common subsequence of two strings.',
     estimate: estimateLcs,
     execute: lcs,
@@ -274,7 +277,7 @@ export const stringCommands: readonly StateCommand[] = [
 ];
 
 function setPairs(keyspace: Keyspace, args: Args): void {
-  checkKeyLimit(keyspace, args.count / 2);
+  checkRoomForKeys(keyspace, args.count / 2);
   for (let i = 0; i < args.count; i += 2) setString(keyspace, args.text(i), args.text(i + 1));
 }
 

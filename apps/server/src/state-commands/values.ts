@@ -67,7 +67,7 @@ export function requireInteger(text: string): Integer {
   return value;
 }
 
-export function checkKeyLimit(keyspace: Keyspace, newKeys: number): void {
+export function checkRoomForKeys(keyspace: Keyspace, newKeys: number): void {
   if (keyspace.size + newKeys > stateLimits.keysMax) throw new CommandError(tooManyKeys);
 }
 

@@ -13,11 +13,8 @@ const shardEntries = 1 << shardBits;
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /**
-   * For each shard, the value of `#viewsOpened` when the shard was created or last copied. Only
-   * views opened after that share the shard.
-   */
-  #generations: number[] = [];
+  /** For each shard, the value of `#viewsOpened` when the shard was created or last copied. */
+  #viewsOpenedAtCopy: number[] = [];
   #size = 0;
   #viewsOpened = 0;
 
@@ -44,12 +41,12 @@ export class EntryTable {
     if (last !== entry) this.#put(last, entry.tableIndex);
     if (index % shardEntries > 0) return;
     this.#shards.pop();
-    this.#generations.pop();
+    this.#viewsOpenedAtCopy.pop();
   }
 
   clear(): void {
     this.#shards = [];
-    this.#generations = [];
+    this.#viewsOpenedAtCopy = [];
     this.#size = 0;
   }
 
@@ -66,12 +63,11 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // Copy the shard if a view was opened since its last copy. Closed views are not tracked,
-    // because an unnecessary copy takes only microseconds.
-    if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
+    // If no view has been opened since the shard was last copied, no view shares it.
+    if (shard !== undefined && this.#viewsOpenedAtCopy[index] === this.#viewsOpened) return shard;
     const copy = shard?.slice() ?? [];
     this.#shards[index] = copy;
-    this.#generations[index] = this.#viewsOpened;
+    this.#viewsOpenedAtCopy[index] = this.#viewsOpened;
     return copy;
   }
 }

@@ -3,7 +3,7 @@ import type { HashValue, SetValue } from './collections/item-table.ts';
 import type { SortedSet } from './collections/sorted-set.ts';
 import { List } from './list.ts';
 import {
-  fragmentsFitEstimate,
+  fitsEstimatedSize,
   itemBytesByType,
   memoryModel,
   withHeapOverhead,
@@ -76,7 +76,7 @@ export class Entry implements ReadonlyEntry {
 
   append(text: string): void {
     let value = (this.value as string) + text;
-    if (!fragmentsFitEstimate(value.length, ++this.fragmentCount)) {
+    if (!fitsEstimatedSize(value.length, ++this.fragmentCount)) {
       // V8 keeps a concatenated string as a tree of fragments. Flatten it to limit the overhead.
       value = Buffer.from(value, 'latin1').toString('latin1');
       this.fragmentCount = 0;
@@ -133,10 +133,10 @@ export class Entry implements ReadonlyEntry {
   }
 
   /**
-   * Returns a copy to replace this entry. A collection's lookup index moves to the copy, so
-   * afterwards the original may be used only to save snapshots.
+   * Returns a writable clone that replaces this entry. Afterwards, use the original only to save
+   * snapshots, because the clone of a collection takes over the index that finds items by name.
    */
-  copy(generation: number): Entry {
+  cloneForWriting(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
   }
 

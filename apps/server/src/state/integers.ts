@@ -11,7 +11,7 @@ export type Integer = number | bigint;
 
 /** Returns undefined on overflow, whitespace, a plus sign or leading zeros, as Redis does. */
 export function parseInteger(text: string): Integer | undefined {
-  // Check the length first, because V8 would copy a long concatenated string to run the regex.
+  // Check the length first, because running the regex on a huge string can be slow.
   if (text.length > charactersMax || !integerPattern.test(text)) return undefined;
   if (text.length <= safeCharactersMax) return Number(text);
   const value = BigInt(text);

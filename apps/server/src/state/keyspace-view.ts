@@ -10,7 +10,7 @@ type CopiedField = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' 
 
 export class KeyspaceView {
   readonly timeMs: number;
-  /** How far operators have set the replicated clock back, in total. */
+  /** How far `timeMs`, the clock for key expiry, is ahead of the timestamps in the log. */
   readonly timeOffsetMs: number;
   /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;
@@ -19,12 +19,8 @@ export class KeyspaceView {
   readonly memoryLimits: MemoryLimits;
   /** The encoded history of recently removed keys, which WATCH needs. */
   readonly removedKeys: readonly number[];
-  /** The snapshot records of pub/sub and scripting. */
-  readonly records: readonly (readonly (number | string)[])[];
-  /**
-   * The state of the `WorkMeter`, a rate limiter for commands: the levels of its main leaky bucket
-   * and of its bucket for cheap commands.
-   */
+  readonly pubsubAndScriptRecords: readonly (readonly (number | string)[])[];
+  /** The two counters of the `WorkMeter`, which limits the rate of commands. */
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
@@ -52,7 +48,7 @@ export class KeyspaceView {
     this.removedKeys = source.removedKeys.save();
     this.meteredSteps = source.workMeter.steps;
     this.meteredCheapSteps = source.workMeter.cheapSteps;
-    this.records = [...source.pubsub.toRecords(), ...source.scripts.toRecords()];
+    this.pubsubAndScriptRecords = [...source.pubsub.toRecords(), ...source.scripts.toRecords()];
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

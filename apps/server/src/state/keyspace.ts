@@ -41,7 +41,9 @@ export interface KeyObserver {
   onChanged(key: string): void;
   /** A blocking command from any server has popped from the key. */
   onServed(key: string): void;
-  /** A client on some server, blocked since `sinceSlot`, has asked for priority on the key. */
+  /**
+   * A client has been blocked on the key since `sinceSlot`. Later clients should let it go first.
+   */
   onClaimed(key: string, sinceSlot: number): void;
   /** A snapshot has replaced all keys. */
   onLoaded(): void;
@@ -111,8 +113,9 @@ export class Keyspace {
   hasChangedSince(key: string, version: number): boolean {
     const entry = this.#index.get(key);
     if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-    // The key is missing now, so it has changed only if it existed at or after WATCH. A key that
-    // was removed before WATCH has `lastVersion < version`, since removals increment `changes`.
+    // The key is missing now, so it has changed only if it existed at or after WATCH. For example,
+    // removing a key of version 7 raises `changes` to at least 8. A later WATCH thus gets a
+    // `version` above 7, and sees no change.
     const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
     return lastVersion > 0 && lastVersion >= version;
   }
@@ -121,7 +124,7 @@ export class Keyspace {
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
     if (entry.generation >= this.#openViewGeneration) return entry;
-    return this.#replace(entry, entry.copy(this.#viewsOpened));
+    return this.#replace(entry, entry.cloneForWriting(this.#viewsOpened));
   }
 
   /**
@@ -163,7 +166,7 @@ export class Keyspace {
   }
 
   /** Like `adopt`, but emits the `new` event even if the key exists, as Redis does. */
-  adoptAsNew(key: string, source: Entry, expireAtMs: number): void {
+  adoptAsNewKey(key: string, source: Entry, expireAtMs: number): void {
     if (this.find(key) !== undefined) this.pubsub.notify('new', 'new', key);
     this.adopt(key, source, expireAtMs);
   }
@@ -201,8 +204,8 @@ export class Keyspace {
   }
 
   clear(): void {
-    // Record the removals for WATCH. `removedKeys` is only sure to hold `rememberedKeysMin` keys,
-    // so do not list more than that.
+    // Record the removals for WATCH. If there are too many keys to list, record only that any key
+    // may have been removed.
     if (this.size > rememberedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
@@ -267,7 +270,7 @@ export class Keyspace {
   }
 
   /** Opens a view of the current state. The view can be iterated once, and must then be closed. */
-  freeze(): KeyspaceView {
+  openView(): KeyspaceView {
     this.#openViewGeneration = ++this.#viewsOpened;
     const view = new KeyspaceView(this, this.#table.freeze(), this.#openViewGeneration, () => {
       this.#views.delete(view);

@@ -11,6 +11,10 @@ import { snapshotEntryKinds } from './save.ts';
 
 /** Blocks are normally about 64 KiB, but can be far larger, because an item is never split. */
 const blockBytesMax = 128 * 1024 * 1024;
+/** Each block starts with its length. */
+const lengthBytes = 4;
+/** An entry's generation is the number of snapshots that its keyspace had started before it. */
+const firstGeneration = 0;
 
 /**
  * Loads a keyspace from `chunks`, which may be split anywhere. Before loading any key, calls
@@ -23,7 +27,7 @@ export async function loadKeyspace(
 ): Promise<Keyspace> {
   const loader = new Loader(checkSize);
   let buffer = Buffer.alloc(0);
-  let neededBytes = 4; // Each block starts with a 4-byte length.
+  let neededBytes = lengthBytes;
   const pendingChunks: Uint8Array[] = [];
   let pendingBytes = 0;
   for await (const chunk of chunks) {
@@ -33,7 +37,7 @@ export async function loadKeyspace(
     buffer = Buffer.concat([buffer, ...pendingChunks.splice(0)]);
     pendingBytes = 0;
     while (buffer.length >= (neededBytes = firstBlockEnd(buffer))) {
-      loader.readBlock(buffer, 4, neededBytes);
+      loader.readBlock(buffer, lengthBytes, neededBytes);
       buffer = buffer.subarray(neededBytes);
     }
   }
@@ -41,14 +45,14 @@ export async function loadKeyspace(
   return loader.finish();
 }
 
-/** Returns the offset where the first block ends, or 4 if the length prefix is incomplete. */
+/** Returns the offset where the first block ends, or `lengthBytes` if its length is incomplete. */
 function firstBlockEnd(buffer: Buffer): number {
-  if (buffer.length < 4) return 4;
+  if (buffer.length < lengthBytes) return lengthBytes;
   const length = buffer.readUInt32LE(0);
   if (length === 0 || length > blockBytesMax) {
     throw new MalformedError(`invalid block length ${length} in snapshot`);
   }
-  return 4 + length;
+  return lengthBytes + length;
 }
 
 class Loader {
@@ -57,7 +61,7 @@ class Loader {
   /** The number of keys according to the header, or −1 until the header has been read. */
   #keyCount = -1;
   /** The entry being read. If it is a collection, `#remainingItems` items are still to come. */
-  #entry = new Entry('', '', 0);
+  #entry = new Entry('', '', firstGeneration);
   #remainingItems = 0;
   #hasEnded = false;
   readonly #checkSize: (usedBytes: number) => void;
@@ -109,15 +113,15 @@ class Loader {
     if (kind === snapshotEntryKinds.end) return this.#readEnd();
     if (kind === snapshotEntryKinds.removedKeys)
       return this.#keyspace.removedKeys.load(this.#cursor);
-    if (this.#keyspace.scripts.readRecord(kind, this.#cursor)) return;
-    if (this.#keyspace.pubsub.readRecord(kind, this.#cursor)) return;
+    if (this.#keyspace.scripts.tryReadRecord(kind, this.#cursor)) return;
+    if (this.#keyspace.pubsub.tryReadRecord(kind, this.#cursor)) return;
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();
     const value =
       kind === snapshotEntryKinds.string ? this.#cursor.readString() : createCollection(kind);
     this.#remainingItems = kind === snapshotEntryKinds.string ? 0 : this.#cursor.readVarint();
-    this.#entry = new Entry(key, value, 0);
+    this.#entry = new Entry(key, value, firstGeneration);
     this.#entry.version = version;
     this.#keyspace.restore(this.#entry, expireAtMs);
   }
@@ -152,10 +156,8 @@ function createCollection(kind: number): Value {
     case snapshotEntryKinds.list:
       return new List();
     case snapshotEntryKinds.hash:
-    case snapshotEntryKinds.largeHash:
       return new HashValue();
     case snapshotEntryKinds.set:
-    case snapshotEntryKinds.largeSet:
       return new SetValue();
     case snapshotEntryKinds.zset:
       return new SortedSet();

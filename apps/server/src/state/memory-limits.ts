@@ -27,9 +27,9 @@ export class MemoryLimits {
     return this.byMember.size === 0 ? 0 : this.bytesMax;
   }
 
-  /** Returns a copy with the limits of `members` only, plus the new limit of `member`. */
-  with(member: number, bytes: number, members: readonly number[]): MemoryLimits {
-    const kept = [...this.byMember].filter(([id]) => members.includes(id));
+  /** Returns a copy in which `member` has the limit `bytes`. Drops the limits of former members. */
+  with(member: number, bytes: number, currentMembers: readonly number[]): MemoryLimits {
+    const kept = [...this.byMember].filter(([id]) => currentMembers.includes(id));
     return new MemoryLimits([...kept, [member, bytes]]);
   }
 }

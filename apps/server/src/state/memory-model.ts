@@ -7,16 +7,16 @@
 /** A string's 16-byte header, plus up to 8 bytes of padding. */
 const stringHeaderBytes = 24;
 /** The cost of a Map entry: four 28-byte slots, because a Map may be only a quarter full. */
-const mapSlotBytes = 112;
-/** An item of a hash, set or sorted set: a string header, a Map entry, and three array slots. */
-const tableItemBytes = stringHeaderBytes + mapSlotBytes + 48;
+const mapEntryBytes = 112;
+/** An item of a hash, set or sorted set: a string header, a Map entry and 48 bytes in an array. */
+const tableItemBytes = stringHeaderBytes + mapEntryBytes + 48;
 
 export const memoryModel = {
   /**
    * The overhead of one key: an `Entry`; one slot each in the key Map, the entry table and the
    * expiry heap; and the string headers of the key and the value.
    */
-  keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
+  keyBytes: 192 + mapEntryBytes + 2 * stringHeaderBytes,
   /** An empty list, hash, set or sorted set. */
   collectionBytes: 768,
   /** A string header and four 8-byte array slots, because the array may be only a quarter full. */
@@ -33,7 +33,7 @@ export const itemBytesByType = {
   zset: memoryModel.sortedSetMemberBytes,
 } as const;
 
-/** Adds 1/16 to a size, to allow for partly used heap pages and the string fragments of APPEND. */
+/** Adds 1/16 to a size, to allow for partly used heap pages and for concatenated strings. */
 export const withHeapOverhead = (textBytes: number): number =>
   textBytes + Math.floor(textBytes / 16);
 
@@ -44,5 +44,5 @@ const fragmentBytes = 32 + stringHeaderBytes;
  * Returns whether a string with this many fragments still fits in its estimated size. If not, the
  * caller must copy the string into one piece.
  */
-export const fragmentsFitEstimate = (length: number, fragmentCount: number): boolean =>
+export const fitsEstimatedSize = (length: number, fragmentCount: number): boolean =>
   length + fragmentCount * fragmentBytes <= withHeapOverhead(length);

@@ -11,8 +11,8 @@ function mix(value: number): number {
  * A generator that is reseeded for each command in the log, from the command's position and its
  * slot's time. Snapshots therefore need not store the generator.
  *
- * A read that bypasses the log draws further numbers from the latest command's sequence. Only some
- * replicas execute such a read, but it cannot affect the next command, which reseeds.
+ * A read that runs on only one replica may also draw numbers. This cannot make replicas diverge,
+ * because the next command reseeds the generator.
  */
 export class ReplicatedRandom {
   #slotSeed = 0;

@@ -11,9 +11,6 @@ export const snapshotEntryKinds = {
   list: 2,
   hash: 3,
   set: 4,
-  /** `largeHash` and `largeSet` are loaded like `hash` and `set`, but are never written. */
-  largeHash: 5,
-  largeSet: 6,
   zset: 7,
   removedKeys: 10,
 } as const;
@@ -26,29 +23,27 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are varints
  * and strings are length-prefixed. The content has these parts, with one entry per key:
  *
- *     header  application version, expiry clock, its offset from replicated time, number of
- *             changes so far, key count, used memory, the two counters of the `WorkMeter`,
- *             count of memory limits, (member ID, bytes) per limit
- *     entry   kind, key, version (change count at its last write), expiry (0 for never), value
- *     value   a string; or an item count and the items (field and value for a hash, member and
- *             decimal score for a sorted set)
- *     removed kind 10, then the output of `RemovedKeys.save`; present once a key has been removed
- *     pub/sub the records of `PubSubState`, which have the kinds 14 and 15
- *     scripts the records of `ScriptState`, which have the kinds 16 and 17
- *     end     kind 0, key count
- *
- * The parameter `version` is the application version for the header. It does not affect the format.
+ *     header   application version; the `KeyspaceView` fields timeMs, timeOffsetMs, changes, size,
+ *              usedBytes, meteredSteps and meteredCheapSteps; the count of memory limits, and a
+ *              member ID and bytes for each limit
+ *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
+ *     value    a string; or an item count and the items (field and value for a hash, member and
+ *              decimal score for a sorted set)
+ *     removed  kind 10, then the output of `RemovedKeys.save`, if a key has ever been removed
+ *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
+ *     scripts  the records of `ScriptState`, which have the kinds 16 and 17
+ *     end      kind 0, key count
  */
-export const saveKeyspace = (keyspace: Keyspace, version: number): Iterable<Uint8Array> =>
-  encodeBlocks(keyspace.freeze(), version);
+export const saveKeyspace = (keyspace: Keyspace, appVersion: number): Iterable<Uint8Array> =>
+  encodeBlocks(keyspace.openView(), appVersion);
 
 function* encodeBlocks(
   view: KeyspaceView,
-  version: number,
+  appVersion: number,
 ): Generator<Uint8Array, void, undefined> {
   try {
     const writer = new BlockWriter();
-    writer.number(version);
+    writer.number(appVersion);
     writer.number(view.timeMs);
     writer.number(view.timeOffsetMs);
     writer.number(view.changes);
@@ -66,7 +61,7 @@ function* encodeBlocks(
     }
     if (view.removedKeys.length > 0) writer.number(snapshotEntryKinds.removedKeys);
     for (const number of view.removedKeys) writer.number(number);
-    for (const record of view.records) {
+    for (const record of view.pubsubAndScriptRecords) {
       for (const field of record) {
         if (typeof field === 'string') writer.text(field);
         else writer.number(field);

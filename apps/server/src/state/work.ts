@@ -15,15 +15,14 @@ export const workLimits = {
   stepsMax: 1_500_000,
   /**
    * The limit on the total reply size of one *bundle*, a group of commands that are executed
-   * together. It is needed because replies are copied several times. The longest allowed string
-   * still fits.
+   * together. It leaves room for the longest allowed string.
    */
   replyBytesMax: 40 * 1024 * 1024,
   /** The sustained rate of work that is allowed for replicated commands. */
   stepsPerMs: 2_000,
   /**
-   * An extra allowance for each slot, so that commands can run even while the group's clock is not
-   * advancing and `stepsPerMs` adds nothing.
+   * An extra allowance for each slot, so that commands can run even if many slots have the same
+   * timestamp.
    */
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
@@ -36,11 +35,12 @@ export const workLimits = {
   cheapStepsPerMs: 20_000,
   /**
    * Replicas compare a bundle's replies to detect divergence. Once a bundle exceeds this many
-   * steps, they compare only a summary: the step count, and counters of the keyspace.
+   * steps, they compare its step count instead.
    */
   comparedStepsMax: 4_096,
 } as const;
 
+/** Replying with this many bytes costs one step. */
 export const bytesPerStep = 64;
 /** The bytes charged for a string's RESP header and line ending. */
 export const framingBytes = 16;
@@ -121,6 +121,7 @@ export class WorkMeter {
     return Math.max(0, workLimits.stepsMax - this.steps);
   }
 
+  /** Lowers both buckets. Without `cheapSteps`, the bucket for cheap commands is emptied. */
   drain(steps: number, cheapSteps = Infinity): void {
     this.steps = Math.max(0, this.steps - steps);
     this.cheapSteps = Math.max(0, this.cheapSteps - cheapSteps);

@@ -53,7 +53,8 @@ async function requestDocument<T extends GroupOverview | ReplicaStatus>(
   server: AdminClient,
   command: string,
 ): Promise<T> {
-  const text = String(await server.requestWithoutTimeout(command));
+  // `askEndpoint` already has one timeout for the whole exchange.
+  const text = String(await server.requestWithoutClientTimeout(command));
   const document = text.startsWith('{') ? (JSON.parse(text) as T) : undefined;
   if (Array.isArray(document?.members)) return document;
   throw new Error('the reply is not from an rsl-server; check --client');

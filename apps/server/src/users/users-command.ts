@@ -16,7 +16,7 @@ export function addUsersCommands(root: Command): void {
     'add',
     'Adds a user, and creates the file if missing. Prompts for a password or reads stdin.',
   )
-    .argument('<name>', '`default` is the user of AUTH without a name', parseUsername)
+    .argument('<name>', 'user name; `AUTH <password>` logs in as `default`', parseUsername)
     .addOption(roleOption())
     .option('--password-file <path>', 'read the password from this file')
     .option('--replace', 'change the password and role of an existing user', false)

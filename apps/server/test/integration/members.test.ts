@@ -83,7 +83,7 @@ test('reports an illegal, unfinished or malformed change with its own exit code'
   );
   expect(timedOut.exitCode).toBe(3);
   expect(timedOut.stderr).toMatch(
-    /^waiting for 2: no contact yet\nrsl-server: RSL_CHANGE_UNFINISHED: /,
+    /^waiting for member 2 \(no contact yet\)\nrsl-server: RSL_CHANGE_UNFINISHED: /,
   );
   const malformed = await group.runCli(1, 'members', 'add', 'two');
   expect(malformed.exitCode).toBe(2);

@@ -95,7 +95,7 @@ test('a server on a wildcard address advertises the host by which peers know it'
   await withAdminClient(address, async (client) => {
     const readInfo = async () => String(await client.request('INFO'));
     expect(await readInfo()).toContain(`rsl_leader_cookie:"localhost:${address.port}"`);
-    await client.requestWithoutTimeout('RSL.MEMBERS', 'ADDRESS', 1, `127.0.0.1:${peerPort}`);
+    await client.requestWithoutClientTimeout('RSL.MEMBERS', 'ADDRESS', 1, `127.0.0.1:${peerPort}`);
     expect(await readInfo()).toContain(`rsl_leader_cookie:"127.0.0.1:${address.port}"`);
   });
   expect((await server.waitForEvent('ready'))['admin']).toMatch(/^http:\/\/localhost:\d+\/$/);

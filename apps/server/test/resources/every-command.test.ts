@@ -1,6 +1,6 @@
 /** Checks the accounting of memory and work for every state command, including future ones. */
 import { expect, test } from 'vitest';
-import { estimateCommand, mayTakeSteps, isFarFromLimit } from '../../src/bundle/estimate.ts';
+import { estimateCommand, mayTakeSteps, isFarFromMemoryLimit } from '../../src/bundle/estimate.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
 import { MemoryLimits } from '../../src/state/memory-limits.ts';
@@ -221,10 +221,10 @@ test('every command stays within its estimate, and counts memory as a load does'
     // The shortcuts admit only what the estimate admits.
     expect(mayTakeSteps(command, args) || work.steps === 0, title).toBe(true);
     keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
-    expect(!mayTakeSteps(command, args) && isFarFromLimit(keyspace, args), title).toBe(false);
+    expect(!mayTakeSteps(command, args) && isFarFromMemoryLimit(keyspace, args), title).toBe(false);
     keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
-    keyspace.freeze();
+    keyspace.openView();
     const reply = database.replica.executeNow(bundleOf(line));
     expect(keyspace.usedBytes - usedBefore, title).toBeLessThanOrEqual(work.growthBytes);
     expect(reply.length, title).toBeLessThanOrEqual(work.replyBytes + 100);

@@ -1,6 +1,6 @@
 /** Commands and key patterns that could take much longer than their size suggests. */
 import { expect, test } from 'vitest';
-import { isFastById } from '../../src/bundle/estimate.ts';
+import { isFastCommandById } from '../../src/bundle/estimate.ts';
 import { NameIndex } from '../../src/state/collections/name-index.ts';
 import { ReplicatedRandom } from '../../src/state/random.ts';
 import { Database, stateCommandNamed } from '../database.ts';
@@ -68,5 +68,5 @@ test.each([
 });
 
 test('a local ZMSCORE is not exempt from the work limit', () => {
-  expect(isFastById[stateCommandNamed('zmscore').id]).toBe(false);
+  expect(isFastCommandById[stateCommandNamed('zmscore').id]).toBe(false);
 });

@@ -45,7 +45,8 @@ async function checkPassword(
   try {
     const options = { remote, signal: abandoned.signal };
     const user = await users.authenticate(name, credentials.subarray(colon + 1), options);
-    if (!user.revoked.aborted) return { name, role: user.role };
+    const isRevoked = user.revoked.aborted;
+    if (!isRevoked) return { name, role: user.role };
   } catch (error) {
     if (!(error instanceof RslError)) throw error;
     if (error.code === 'RSL_OVERLOADED') throw new HttpError(429, error.message);

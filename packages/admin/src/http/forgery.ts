@@ -13,7 +13,7 @@ import { isIP } from 'node:net';
  *   indicate another origin. Only browsers send these headers. Go's `CrossOriginProtection` uses
  *   the same approach.
  */
-export function findForgery(
+export function findRequestForgery(
   { headers, method, socket }: IncomingMessage,
   hosts: readonly string[] = [],
 ): string | undefined {
@@ -27,13 +27,13 @@ export function findForgery(
   }
   if (method === 'GET' || method === 'HEAD') return undefined;
   const { origin, 'sec-fetch-site': site } = headers;
-  // Prefer `Sec-Fetch-Site`, because `Origin` does not match a Host that a proxy has rewritten.
+  // Prefer `Sec-Fetch-Site`. Comparing `Origin` with `Host` fails if a proxy rewrites `Host`.
   const isSameOrigin =
     site === undefined
       ? origin === undefined || origin.replace(/^https?:\/\//, '') === authority.toLowerCase()
       : site === 'same-origin';
   if (isSameOrigin) return undefined;
-  return 'Cross-site requests are not allowed. A proxy must pass the Host header on unchanged.';
+  return 'Cross-site requests are not allowed. A proxy must not change the Host header.';
 }
 
 /** Removes the port, the brackets of an IPv6 address, and the final dot of an absolute name. */

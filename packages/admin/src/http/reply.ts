@@ -48,8 +48,10 @@ export function send(request: IncomingMessage, response: ServerResponse, reply: 
   // Destroy an HTTP/2 stream after the response if its request body was only partly read. Otherwise
   // Node would keep the stream open until that body ends.
   const { stream } = request as Partial<Pick<Http2ServerRequest, 'stream'>>;
-  if (request.httpVersionMajor === 2 && request.readableFlowing !== null && !request.complete)
-    stream?.once('wantTrailers', () => setImmediate(() => stream.destroy()));
+  const hasStartedReading = request.readableFlowing !== null;
+  const responseQueuedEvent = 'wantTrailers';
+  if (request.httpVersionMajor === 2 && hasStartedReading && !request.complete)
+    stream?.once(responseQueuedEvent, () => setImmediate(() => stream.destroy()));
 }
 
 const hasUnreadBody = ({ complete, headers, httpVersionMajor }: IncomingMessage): boolean =>

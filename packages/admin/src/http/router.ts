@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import type { AdminOptions, AdminTarget } from '../api.ts';
 import { identify } from './authentication.ts';
 import { checkBodySize } from './body.ts';
-import { findForgery } from './forgery.ts';
+import { findRequestForgery } from './forgery.ts';
 import { HttpError, json, type Reply } from './reply.ts';
 import type { Route } from './routes.ts';
 
@@ -40,7 +40,7 @@ export class Router {
     // Refuse unknown host names and cross-site requests. Metrics scrapers are exempt, because they
     // may use any host name from service discovery.
     const forgery =
-      route.kind === 'scrape' ? undefined : findForgery(request, this.#allowedHosts());
+      route.kind === 'scrape' ? undefined : findRequestForgery(request, this.#allowedHosts());
     if (forgery !== undefined) throw new HttpError(403, forgery);
     const redirect = routePath === '/' ? redirectToTrailingSlash(request) : undefined;
     if (redirect !== undefined) return redirect;

@@ -48,14 +48,14 @@ export function createRoutes({
     return json({ message: 'ok' });
   };
   const readyz = async (): Promise<Reply> => {
-    const error = await monitor.tryRead();
+    const readError = await monitor.tryRead();
     const isMember = replica.status().members.some(({ id }) => id === replica.id);
-    // Report a removed member as not ready: it can still read, but will soon drop its clients.
-    if (error === undefined && !isMember)
+    // A removed member can still read, so check the membership too.
+    if (readError === undefined && !isMember)
       throw new HttpError(503, 'The replica is not a member of the group.');
-    if (error === undefined) return json({ message: 'ok' });
+    if (readError === undefined) return json({ message: 'ok' });
     // Reveal only the code: the message lists member addresses, and this route is open to anyone.
-    const code = error instanceof RslError ? error.code : error.name;
+    const code = readError instanceof RslError ? readError.code : readError.name;
     throw new HttpError(503, `A linearizable read failed (${code}). See /status for the cause.`);
   };
   const metrics = coalesce(async () => ({

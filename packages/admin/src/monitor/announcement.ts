@@ -7,8 +7,8 @@ import type { Measurements, MemberReport, TimelineEvent } from '../overview.ts';
 
 export interface Announcement {
   /**
-   * The sender's uptime when it wrote this document. If the uptime stops increasing, peers know
-   * that the sender's thread is blocked.
+   * The sender's uptime when it wrote this document. If no document with a higher uptime follows,
+   * peers conclude that the sender's thread is blocked.
    */
   readonly uptimeMs: number;
   readonly report: MemberReport;

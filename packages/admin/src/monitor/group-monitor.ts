@@ -138,10 +138,10 @@ export class GroupMonitor {
   #ownRecord(status: ReplicaStatus): ReplicaRecord {
     const { executedThrough, self: id } = status;
     const announcedAtMs = performance.now();
-    const run = { version: this.version, startedAtMs: this.#startedAtMs };
+    const processInfo = { version: this.version, startedAtMs: this.#startedAtMs };
     const announcement = {
       uptimeMs: Math.round(announcedAtMs),
-      report: { ...ownReportOf(this.#target, status), ...run },
+      report: { ...ownReportOf(this.#target, status), ...processInfo },
       measurements: this.#measurements,
       events: this.timeline.announced,
       lagSlots: lagSlotsOf(status),
@@ -194,8 +194,8 @@ export class GroupMonitor {
     const gap = Math.max(0, decidedThrough - executedThrough);
     if (!this.#isReachable(member)) return { executedThrough, lagSlots: gap };
     const previousCatchUp = this.#members.find((other) => other.id === id)?.catchUp;
-    // An old reply says little about the current lag. Rely on it only if the member was already
-    // catching up.
+    // An old reply makes any member seem to lag, so require a recent reply before first reporting a
+    // member as catching up.
     const canJudgeLag = ageMs < sampleIntervalMs || previousCatchUp !== undefined;
     // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,
     // and only if it lags by more than `slotsInFlightMax`.

@@ -37,11 +37,12 @@ export function judgeHealth(
     return verdict('no-quorum', `${count}, so it cannot serve writes or linearizable reads.`);
   }
   const isBehind = members.some(({ catchUp, id }) => id === self && catchUp !== undefined);
+  const cannotRead = `Member ${self} cannot serve linearizable reads`;
+  if (isBehind) return verdict('unavailable', `${cannotRead} yet.`);
   // The error may end with a heading and a list of connections. Remove both, because `problems`
   // already describes the connections.
   const failure = readError.message.replace(/\. [^.]*:\n.*/s, '');
-  const cause = isBehind ? ' yet' : `: ${status.noLeaderReason ?? failure}`;
-  return verdict('unavailable', `Member ${self} cannot serve linearizable reads${cause}.`);
+  return verdict('unavailable', `${cannotRead}: ${status.noLeaderReason ?? failure}.`);
 }
 
 function describeProblems(member: MemberOverview, _: number, all: readonly MemberOverview[]) {

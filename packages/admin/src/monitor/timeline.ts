@@ -74,8 +74,9 @@ export class Timeline {
 
   /** Adds the events that are new in a peer's latest announcement, which is `ageMs` old. */
   onAnnouncement(latest: Announcement, previous: Announcement | undefined, ageMs: number): void {
-    const hasSameStartTime = previous?.report.startedAtMs === latest.report.startedAtMs;
-    const lastKnownNumber = (hasSameStartTime ? previous.events.at(-1)?.number : undefined) ?? 0;
+    // A peer numbers its events from 1 again after a restart.
+    const isSameProcess = previous?.report.startedAtMs === latest.report.startedAtMs;
+    const lastKnownNumber = (isSameProcess ? previous.events.at(-1)?.number : undefined) ?? 0;
     for (const { number, uptimeMs, ...entry } of latest.events)
       if (number > lastKnownNumber)
         this.#add(entry, ageMs + Math.max(0, latest.uptimeMs - uptimeMs));
@@ -120,7 +121,8 @@ export class Timeline {
       const { code = event.error.name } = event.error as { code?: string };
       this.#announce('snapshot', 'warning', `failed to save a snapshot (${code}); see its log`);
     } else if (kind === 'no-source') {
-      this.#announce('snapshot', 'warning', `found no snapshot with slot ${event.neededSlot}`);
+      const phrase = `could not fetch a snapshot of slot ${event.neededSlot} or later`;
+      this.#announce('snapshot', 'warning', phrase);
     }
   }
 
@@ -137,8 +139,9 @@ export class Timeline {
     const atMs = Math.max(0, Date.now() - ageMs);
     const index = ageMs === 0 ? 0 : events.findIndex((event) => event.atMs <= atMs);
     events.splice(index < 0 ? events.length : index, 0, { ...entry, atMs });
-    const surplus = events.filter(({ kind }) => kind === entry.kind)[eventsPerKindMax];
-    if (surplus !== undefined) events.splice(events.indexOf(surplus), 1);
+    const ofSameKind = events.filter(({ kind }) => kind === entry.kind);
+    const overLimit = ofSameKind[eventsPerKindMax];
+    if (overLimit !== undefined) events.splice(events.indexOf(overLimit), 1);
   }
 }
 

@@ -41,7 +41,7 @@ const votersOf = ({ members }: Reading) => members.filter(({ role }) => role ===
 
 export const scalars: Readonly<Record<string, ScalarDefinition>> = {
   rsl_info: {
-    help: 'Always 1. The label is the release of the program.',
+    help: 'Always 1. The label holds the version of the program.',
     label: 'version',
     read: ({ monitor }) => [[monitor.version ?? 'unknown', 1]],
   },
@@ -98,7 +98,7 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     read: ({ executedThrough }) => executedThrough,
   },
   rsl_commands_executed_total: {
-    help: 'Commands executed, without the replay at startup. Every replica executes each command.',
+    help: 'Commands executed by this replica, excluding those replayed at startup.',
     read: ({ histograms }) => histograms.batchCommands.sum,
   },
   rsl_pending_commands: {
@@ -134,7 +134,7 @@ export const scalars: Readonly<Record<string, ScalarDefinition>> = {
     read: ({ monitor }) => Object.entries(monitor.timeline.snapshotCounts),
   },
   rsl_certificate_expiry_timestamp_seconds: {
-    help: "When the member's certificate, or the first of the trusted CAs, expires.",
+    help: "The expiry time of the member's certificate, and of the trusted CA that expires first.",
     label: 'certificate',
     read({ target }) {
       const tls = target.tlsStatus?.();
@@ -171,7 +171,7 @@ const bytes = { bounds: powers(4, 3, 13), divisor: 1 };
 export const histograms: Readonly<Record<keyof ReplicaHistograms, HistogramDefinition>> = {
   commandUs: {
     name: 'rsl_command_duration_seconds',
-    help: 'The time from a proposal on this replica to its result, for one proposal in 64.',
+    help: 'The time from a proposal on this replica to its result. One proposal in 64 is timed.',
     ...seconds,
   },
   decideUs: {
@@ -201,7 +201,7 @@ export const histograms: Readonly<Record<keyof ReplicaHistograms, HistogramDefin
   },
   turnUs: {
     name: 'rsl_engine_turn_duration_seconds',
-    help: "The duration of a pass of the protocol's loop that handles a timer tick.",
+    help: "The duration of one pass of the protocol's loop, sampled at each timer tick.",
     ...seconds,
   },
   turnDelayUs: {

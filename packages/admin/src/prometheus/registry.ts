@@ -89,7 +89,7 @@ let processRegistry: Registry | undefined;
 
 function createProcessRegistry(): Registry {
   const register = new Registry();
-  // Sample the event loop only once a minute, because those metrics are removed below.
+  // The event-loop metrics are not needed, so make their sampling timer fire only once a minute.
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: 60_000 });
   // Omit some default metrics: counting active handles is slow with many connections, and the
   // replica already measures the event loop's delay.

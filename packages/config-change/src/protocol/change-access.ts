@@ -8,11 +8,11 @@ import {
   type MessageAccess,
   type PeerClasses,
   type PeerIdentity,
-  readerClasses as readers,
-  sourceClasses as sources,
+  logReaderClasses as readers,
+  trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
 import type { ConfigMessage } from '../messages.ts';
-import { anyStore, isRenewalOf } from './change-rules.ts';
+import { anyStore, changesOnlyStoreIdOf } from './change-rules.ts';
 
 const members: PeerClasses = ['member'];
 /** Includes former members, which must learn that they were removed and when they can shut down. */
@@ -27,7 +27,7 @@ const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
   change: { from: members, to: members },
   progress: { from: members, to: readers },
   refused: { from: members, to: readers },
-  // Only members may send this, because the receiver then lets the new replicas read its log.
+  // This message grants the replicas being added access to the log, so only members may send it.
   'change-status': { from: members, to: readers },
 };
 
@@ -39,13 +39,13 @@ export function sendersOf(
   sender: PeerIdentity,
   current: Membership,
 ): PeerClasses {
-  // A peer may report only its own store ID (its log's random ID) or the placeholder `anyStore`.
+  // A peer may report only its own store ID (its log's random ID), or `anyStore` to report none.
   if ('store' in message && message.store !== sender.store && message.store !== anyStore) return [];
-  // Only `sources` may claim that a later configuration exists.
+  // Only `sources` may claim that a configuration with a higher number exists.
   if (message.kind === 'announce' && message.membership.number > current.number) return sources;
   if (message.kind === 'status' && message.number > current.number) return sources;
   // A member that has lost its log may request only one change: recording its new store ID.
   if (message.kind === 'change' && !message.isForced)
-    if (isRenewalOf(sender.id, message.target, current)) return ['member', 'new-store'];
+    if (changesOnlyStoreIdOf(sender.id, message.target, current)) return ['member', 'new-store'];
   return messageAccess[message.kind].from;
 }

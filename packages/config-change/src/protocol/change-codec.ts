@@ -30,6 +30,7 @@ const kindsByCode = new Map(
 
 /** The limit for each UTF-8 string in a `refused` message. */
 const textBytesMax = 1_024;
+const storeIdBytes = 8;
 /** The wire value for a lag (`behindSlots`) that is unknown. No real lag is this large. */
 const unknownLag = Number.MAX_SAFE_INTEGER;
 
@@ -58,7 +59,7 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
       return out.bytes(encodeMembership(message.membership));
     case 'status':
     case 'poll':
-      fields.u32(message.number);
+      fields.u32(message.number); // The sender's configuration number.
       fields.raw(Buffer.from(message.store, 'hex'));
       return fields.u64(message.through);
     case 'handed-over':
@@ -91,7 +92,7 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
     case 'status':
     case 'poll': {
       const number = fields.u32();
-      const store = Buffer.from(fields.raw(8)).toString('hex');
+      const store = Buffer.from(fields.raw(storeIdBytes)).toString('hex');
       return { kind, number, store, through: fields.slot() };
     }
     case 'handed-over':

@@ -3,7 +3,6 @@
  * members to catch up, and then proposes a *stop*: the log value that ends the configuration.
  */
 import {
-  isVoter,
   type Membership,
   memberOf,
   type ReplicaId,
@@ -30,7 +29,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
-  /** Whether to restore a member automatically when it returns with a new store (log). */
+  /** Whether a member that returns with a new, empty log is readmitted automatically. */
   readonly renewsLostStores: boolean;
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */
@@ -69,7 +68,7 @@ export class ChangeCoordinator {
     return this.#change && { target: this.#change.target, lagging: this.#lagging };
   }
 
-  /** True if `decidedThrough` has grown since the last call. A new leader compares it with 0. */
+  /** True if `decidedThrough` has grown since the last call in this period as leader. */
   checkForNewDecisions(decidedThrough: Slot): boolean {
     const hasAdvanced = decidedThrough > this.#lastSeenDecided;
     this.#lastSeenDecided = decidedThrough;
@@ -138,7 +137,7 @@ export class ChangeCoordinator {
     if (refusal !== undefined && canRefuse) return this.#refuse(change, refusal, nowMs);
     const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
     if (isReady && context.freeSlots > 0 && !this.#isAwaitingCapabilities(change, context)) {
-      if (this.#handOverFirst(change, context)) return;
+      if (this.#tryHandOver(change, context)) return;
       return this.#context.propose(change.createStopValue(context), nowMs);
     }
     if (nowMs - this.#progressSentAtMs < progressIntervalMs) return;
@@ -153,9 +152,11 @@ export class ChangeCoordinator {
    * then makes the change. Returns true while waiting for the transfer. If the transfer times out,
    * returns false, so that this leader proposes the stop itself.
    */
-  #handOverFirst({ target }: MembershipChange, { current, nowMs, self }: ChangeContext): boolean {
+  #tryHandOver({ target }: MembershipChange, { current, nowMs, self }: ChangeContext): boolean {
     const remainingVoters = target.members
-      .filter(({ id, role, store }) => role === 'voter' && isVoter(current, { self: id, store }))
+      .filter(
+        ({ id, role, store }) => role === 'voter' && memberOf(current, id, store)?.role === 'voter',
+      )
       .map(({ id }) => id);
     if (remainingVoters.length === 0 || remainingVoters.includes(self)) return false;
     if (this.#transferStartedAtMs === undefined) {
@@ -172,7 +173,7 @@ export class ChangeCoordinator {
    */
   refuseIfIncompatible(current: Membership, freeSlots: number, nowMs: number): boolean {
     const change = this.#change;
-    // If `freeSlots` is 0, the stop may already be in flight, so it is too late to refuse.
+    // If the leader cannot propose, the stop may already be in flight, so it is too late to refuse.
     if (change === undefined || freeSlots === 0) return false;
     const refusal = checkCompatibility(current, change.target, this.#context);
     if (refusal !== undefined) this.#refuse(change, refusal, nowMs);

@@ -48,8 +48,8 @@ export interface Refusal {
 export const isRefusal = (result: Membership | Refusal): result is Refusal => 'rule' in result;
 
 /**
- * Returns the edited membership, or a refusal if the edit breaks a rule. The membership's `group`,
- * `firstSlot` and new store IDs are placeholders.
+ * Returns the edited membership, or a refusal if the edit breaks a rule. In the result, `group` and
+ * `firstSlot` are placeholders, and added or renewed members have the store ID `anyStore`.
  */
 export function applyEdit(
   current: Membership,
@@ -109,7 +109,11 @@ export function matchesTarget(next: Membership, target: Membership, current: Mem
 }
 
 /** True if `target` differs from `current` only in giving member `id` a new store ID. */
-export function isRenewalOf(id: ReplicaId, target: Membership, current: Membership): boolean {
+export function changesOnlyStoreIdOf(
+  id: ReplicaId,
+  target: Membership,
+  current: Membership,
+): boolean {
   const renewed = applyEdit(current, { renew: [id] }, Infinity);
   return !isRefusal(renewed) && isEquivalentMembership(renewed, target);
 }

@@ -17,9 +17,9 @@ export function checkCompatibility(
   target: Membership,
   { capabilitiesOf, groupSettings }: CompatibilityContext,
 ): Refusal | undefined {
-  const running = current.members.flatMap(({ id }) => capabilitiesOf(id) ?? []);
-  const sharedLayers = (running[0]?.layers ?? []).filter((name) =>
-    running.every(({ layers }) => layers.includes(name)),
+  const knownCapabilities = current.members.flatMap(({ id }) => capabilitiesOf(id) ?? []);
+  const sharedLayers = (knownCapabilities[0]?.layers ?? []).filter((name) =>
+    knownCapabilities.every(({ layers }) => layers.includes(name)),
   );
   for (const { id } of [...current.members, ...target.members]) {
     const capabilities = capabilitiesOf(id);

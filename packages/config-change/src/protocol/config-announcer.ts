@@ -2,6 +2,8 @@
  * Announces a configuration until each member confirms that it has all *earlier slots* (those of
  * past configurations) on disk. Until then, the previous members must stay up to serve those slots.
  * A replica resumes announcing after a restart, because it may be the only announcer left.
+ *
+ * IDs such as (R5) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
 import { Quorum } from '@rsl/core/internal';
@@ -33,15 +35,12 @@ export class ConfigAnnouncer {
     this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /**
-   * Marks the sender as confirmed if it has all earlier slots. The sender must be in this
-   * configuration or a later one. If it is in this one, its `store` (the ID of its log) must match
-   * the membership.
-   */
+  /** Marks the sender as confirmed if it has all earlier slots. */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
-    const isMember = memberOf(this.#membership, from, store) !== undefined || number > ownNumber;
-    const isCaughtUp = isMember && number >= ownNumber && through >= firstSlot - 1;
+    const isMember = memberOf(this.#membership, from, store) !== undefined;
+    const hasReachedConfiguration = number > ownNumber || (number === ownNumber && isMember);
+    const isCaughtUp = hasReachedConfiguration && through >= firstSlot - 1;
     if (isCaughtUp) this.#unconfirmed.delete(from);
     ensures(
       () => !this.#unconfirmed.has(from),
@@ -62,7 +61,7 @@ export class ConfigAnnouncer {
 
   /**
    * Returns true, at most once, when this replica has all earlier slots but is still unconfirmed.
-   * The replica then sends a status report to itself, which arrives once those slots are durable.
+   * The caller must then pass this replica's own status to `onStatus`, once the slots are durable.
    */
   takeOwnStatusIfDue(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;

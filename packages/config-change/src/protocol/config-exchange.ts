@@ -25,7 +25,7 @@ import type {
   ChangeNotification,
   ConfigMessage,
 } from '../messages.ts';
-import { anyStore, applyEdit, isRefusal, isRenewalOf } from './change-rules.ts';
+import { anyStore, applyEdit, isRefusal, changesOnlyStoreIdOf } from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
 import { PollTimer } from './poll-timer.ts';
 import { ConfigAnnouncer } from './config-announcer.ts';
@@ -92,7 +92,7 @@ export class ConfigExchange {
     this.#membership = membership;
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
-    this.#pending = new PendingChanges((event) => outbox.toApplication(event));
+    this.#pending = new PendingChanges((event) => outbox.sendToApplication(event));
     this.#extraPeers = new ExtraPeers({
       peers: this.#peers,
       lingerMs: context.lingerMs,
@@ -132,16 +132,17 @@ export class ConfigExchange {
     if (!this.#isMember && !this.#isOwnRenewal(call)) {
       const reason = `replica ${self} is not a member; request the change on a member`;
       const refusal = { requestId: call.requestId, rule: 'from-member', reason };
-      return this.#context.outbox.toApplication({ kind: 'refused', ...refusal });
+      return this.#context.outbox.sendToApplication({ kind: 'refused', ...refusal });
     }
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
   /** True if the change only updates this replica's store ID in the configuration. */
   #isOwnRenewal({ edit, isForced }: ChangeSubmission): boolean {
-    const target = applyEdit(this.#membership, edit, Infinity);
+    const membersMax = Infinity;
+    const target = applyEdit(this.#membership, edit, membersMax);
     if (isForced || isRefusal(target)) return false;
-    return isRenewalOf(this.#context.layerContext.self, target, this.#membership);
+    return changesOnlyStoreIdOf(this.#context.layerContext.self, target, this.#membership);
   }
 
   /**
@@ -163,7 +164,7 @@ export class ConfigExchange {
   onConfigurationStarted(next: Membership, nowMs: number): void {
     const { self, store } = this.#context.layerContext;
     const isMember = memberOf(next, self, store) !== undefined;
-    if (isMember && !this.#isMember) this.#context.outbox.toApplication({ kind: 'rejoined' });
+    if (isMember && !this.#isMember) this.#context.outbox.sendToApplication({ kind: 'rejoined' });
     this.#isRetiring = !isMember && (this.#isRetiring || this.#isMember);
     this.#isMember = isMember;
     this.#isRetired = this.#isRetired && !isMember;
@@ -287,14 +288,16 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    // This replica counts as caught up only once its writes are durable. `#sendStatus` waits for
-    // that, so the replica sends its own status to itself.
+    // This replica counts as caught up only once its writes are durable. To wait for that, it sends
+    // itself a `status`, which is delivered after those writes.
     if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
-    const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
-    for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
+    if (leader !== undefined) {
+      const due = this.#pending.takeDueRequests(leader.ballot, nowMs);
+      for (const request of due) this.#send(leader.id, request, nowMs);
+    }
     this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
     this.#admitJoiners(view, nowMs);
     const isDown = (id: ReplicaId): boolean =>
@@ -303,12 +306,12 @@ export class ConfigExchange {
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
       this.#isRetired = true;
-      this.#context.outbox.toApplication({ kind: 'retired', membership: this.#membership });
+      this.#context.outbox.sendToApplication({ kind: 'retired', membership: this.#membership });
     }
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
     if (!this.#areAllMembersCaughtUp) this.#onAllMembersCaughtUp();
-    this.#extraPeers.onHandedOver(nowMs);
+    this.#extraPeers.onTickAfterHandover(nowMs);
   }
 
   /**
@@ -377,7 +380,7 @@ export class ConfigExchange {
     }
     this.#reportHandOver();
     const groupView = { membership: this.#membership, peers, waitingFor, change };
-    outbox.toApplication({ kind: 'group-view', view: groupView });
+    outbox.sendToApplication({ kind: 'group-view', view: groupView });
   }
 
   /** Broadcasts and returns the change that this replica is driving as leader, if any. */

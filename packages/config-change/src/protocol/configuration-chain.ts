@@ -7,6 +7,8 @@
  * to the next configuration only by reaching the stop in its log, or by loading a snapshot that
  * includes the stop. Until then, peers may need the voter's votes to learn what was decided. A
  * non-voter moves as soon as a peer announces the change.
+ *
+ * IDs such as (R6) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import { readStop } from '@rsl/core/internal';
@@ -53,6 +55,8 @@ interface DispatchedStop {
   readonly wasLeader: boolean;
 }
 
+const noSlot: Slot = 0;
+
 export class ConfigurationChain implements Protocol {
   readonly #options: ConfigurationChainOptions;
   readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
@@ -83,7 +87,7 @@ export class ConfigurationChain implements Protocol {
       lingerMs: options.lingerMs,
       view: () => this.#inner.view,
       stepProtocol: (input, nowMs) => this.#stepInner(input, nowMs),
-      adoptConfiguration: (next, nowMs) => this.#startConfiguration(next, 0, nowMs),
+      adoptConfiguration: (next, nowMs) => this.#startConfiguration(next, noSlot, nowMs),
     });
   }
 
@@ -204,15 +208,16 @@ export class ConfigurationChain implements Protocol {
     // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
     // configuration discards votes, so record those slots as decided. Slots that came from a
     // snapshot may be missing from the log, so they must not be recorded.
-    this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
+    const areSlotsInLog = stateThrough === dispatchedThrough;
+    this.#persistConfiguration(next, areSlotsInLog ? dispatchedThrough : noSlot);
     // Keep only the promise. Votes for slots after the stop are discarded.
     const kept = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
     // A new voter with an existing log waits to vote until its peers confirm that the log has not
     // been replaced by an older copy.
-    const isAwaitingAdmission =
+    const isAwaitingRollbackCheck =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
-    this.#inner = createProtocol(next, { ...kept, ...slots, isAwaitingAdmission });
+    this.#inner = createProtocol(next, { ...kept, ...slots, isAwaitingRollbackCheck });
     this.#membership = next;
     this.#lastHeartbeatMs = -Infinity;
     this.#exchange.onConfigurationStarted(next, nowMs);
@@ -229,7 +234,7 @@ export class ConfigurationChain implements Protocol {
    * ordered, so `next` is durable before any promise or vote made in that configuration.
    */
   #persistConfiguration(next: Membership, through: Slot): void {
-    const decided = through === 0 ? [] : [{ kind: 'decided-through', slot: through } as const];
+    const decided = through === noSlot ? [] : [{ kind: 'decided-through', slot: through } as const];
     const records = [...decided, { kind: 'configuration', membership: next } as const];
     this.#outbox.add({ kind: 'persist', records, then: [] });
     if (this.#isLeader) this.#outbox.add({ kind: 'following', leader: undefined });

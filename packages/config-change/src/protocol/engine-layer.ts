@@ -5,18 +5,17 @@ import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * Whether to re-add a member automatically after its data was lost or rolled back. Such a replica
-   * gets a new store ID (the random ID of its log). The configuration still lists the old ID, so
-   * the replica is no longer a member. If true, the replica is re-added once it has caught up. If
-   * false (the default), you must call `change({ renew })`.
+   * A replica stops being a member if its data is lost or rolled back. If this option is true, the
+   * replica is added back automatically once it has caught up. If false (the default), you must
+   * call `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
   /**
    * How long a removed replica keeps running, so that its pending commands can complete. The period
    * starts once no member needs the replica's log. The replica then stops with RSL_RETIRED.
    *
-   * Use the same value everywhere, because the other members keep serving the removed replica for
-   * their own `lingerMs`. From 0 to 3,600,000 ms; defaults to 5,000.
+   * This is also how long a member keeps serving a removed replica, so use the same value
+   * everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs: number;
 }

@@ -60,9 +60,9 @@ export class ExtraPeers {
 
   /**
    * Revokes each leaving member's access once it disconnects, or once `lingerMs` plus the peer
-   * timeout have passed. Called on each tick after the hand-over.
+   * timeout have passed.
    */
-  onHandedOver(nowMs: number): void {
+  onTickAfterHandover(nowMs: number): void {
     this.#handedOverAtMs = Math.min(this.#handedOverAtMs, nowMs);
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;

@@ -26,12 +26,12 @@ export class LagTracker {
   }
 
   /**
-   * Whether a replica that had the slots up to `through` at `atMs` was at most `lagMsMax` behind. A
-   * replica that has reached the leader's `decidedThrough` is always caught up.
+   * Whether a replica is at most `lagMsMax` behind. For example, a replica that reports its
+   * progress at 2,000 ms must have every slot that was decided by 1,500 ms.
    */
-  isCaughtUp(through: Slot, atMs: number, decidedThrough: Slot): boolean {
+  isCaughtUp(through: Slot, reportedAtMs: number, decidedThrough: Slot): boolean {
     if (through >= decidedThrough) return true;
-    const baseline = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);
+    const baseline = this.#samples.findLast((sample) => sample.atMs <= reportedAtMs - lagMsMax);
     return baseline !== undefined && through >= baseline.through;
   }
 }

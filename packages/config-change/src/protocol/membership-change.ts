@@ -5,6 +5,8 @@
  *
  * A configuration lists each member's *store ID*, the random ID of its log. In the target
  * configuration, the placeholder `anyStore` stands for a store ID that the leader must find out.
+ *
+ * IDs such as (R3) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import { Quorum, createStopValue } from '@rsl/core/internal';
@@ -23,7 +25,10 @@ import { anyStore, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
-/** The leader abandons a change if no replica has repeated the request for this long. */
+/**
+ * A replica resends its request while it waits for the change. The leader abandons the change if no
+ * request has arrived for this long.
+ */
 const requestTtlMs = 2_000;
 
 export interface MembershipChangeOptions {
@@ -77,7 +82,7 @@ export class MembershipChange {
   checkQuorum(context: ChangeContext): Refusal | undefined {
     if (this.isForced) return undefined;
     const { size, voters } = new Quorum(this.target);
-    const down = voters.filter((id) => !this.#isNewVoter(id, context) && !this.#isUp(id, context));
+    const down = voters.filter((id) => this.#isVoterNow(id, context) && !this.#isUp(id, context));
     if (voters.length - down.length >= size) return undefined;
     const subject = `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} not up`;
     const reason = `${subject}, so the next configuration would have no quorum`;
@@ -95,8 +100,8 @@ export class MembershipChange {
       .filter((member) => !this.#isReady(member, context) || blocking.includes(member.id))
       .map(({ id }) => {
         const through = peers.get(id)?.through;
-        const behindSlots = through === undefined ? undefined : decidedThrough - through;
-        return { id, behindSlots: behindSlots && Math.max(0, behindSlots) };
+        if (through === undefined) return { id, behindSlots: undefined };
+        return { id, behindSlots: Math.max(0, decidedThrough - through) };
       });
   }
 
@@ -113,16 +118,17 @@ export class MembershipChange {
     return createStopValue({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
-  /** True if the current configuration has no voter with this ID and the target's store ID. */
-  #isNewVoter(id: ReplicaId, { current }: ChangeContext): boolean {
-    return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
+  /** True if the replica is a voter now. A replica whose log has been replaced does not count. */
+  #isVoterNow(id: ReplicaId, { current }: ChangeContext): boolean {
+    return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role === 'voter';
   }
 
   /** True if the store ID is known. Unless forced, a new voter must also have caught up. */
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
     const isStoreKnown = store !== anyStore || resolveStore(id, context) !== undefined;
-    if (!this.#isNewVoter(id, context) || !isStoreKnown) return isStoreKnown;
+    if (!isStoreKnown) return false;
+    if (this.#isVoterNow(id, context)) return true;
     if (role === 'observer' || this.isForced) return true;
     return this.#isCaughtUp(id, context);
   }
@@ -150,7 +156,7 @@ export class MembershipChange {
 
 /**
  * Returns the store ID that the peer reported, to replace `anyStore`. Returns undefined if:
- * - The current configuration already lists that store ID. `anyStore` must resolve to a new log.
+ * - The current configuration already lists that store ID, so the peer still has its old log.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */
@@ -162,8 +168,8 @@ function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): 
 
 /**
  * Chooses the next configuration's first leader. Prefers the current leader, and then the most
- * up-to-date of the existing voters that are up. New voters come last, because they do not learn
- * promptly that the stop has been decided.
+ * up-to-date of the existing voters that are up. New voters come last: they do not vote on the
+ * stop, and so learn later that it has been decided.
  */
 function chooseNextLeader(members: readonly Member[], context: ChangeContext): ReplicaId {
   const voters = members.filter(({ role }) => role === 'voter');

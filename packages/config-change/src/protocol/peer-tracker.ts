@@ -32,7 +32,7 @@ export class PeerTracker {
     this.#timings = timings;
   }
 
-  /** How long a peer may be silent before it is considered down. Can change at run time. */
+  /** How long a peer may be silent before it is considered down. */
   get peerTimeoutMs(): number {
     return Math.max(peerTimeoutMsMin, this.#timings.electionTimeoutMsMin);
   }
@@ -109,7 +109,7 @@ export class PeerTracker {
     return nowMs - peer.lastContactMs < this.peerTimeoutMs;
   }
 
-  /** Non-members that are replicating the group's log. */
+  /** Peers that follow the group's log without being members, such as replicas that are joining. */
   get nonMembers(): ReadonlySet<ReplicaId> {
     return this.#nonMembers;
   }

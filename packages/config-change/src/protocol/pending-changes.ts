@@ -27,7 +27,7 @@ export const pendingChangesMax = 64;
 
 interface PendingChange {
   readonly requestId: ChangeRequestId;
-  /** The configuration that the edit was applied to. */
+  /** The configuration that was current when `change` was called. */
   readonly base: Membership;
   readonly target: Membership;
   readonly isForced: boolean; // The leader does not wait for new members to catch up.
@@ -49,14 +49,13 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
-  // `latest` records the previous members but not the previous cookie (opaque application data). If
-  // only the cookie differs from the target, the outcome is unknown: either a competing change won,
-  // or this change won and the next one replaced its cookie.
+  // `latest` does not record the previous cookie (opaque application data). Suppose that `previous`
+  // has the requested members, but this change asked for cookie A and `latest` has B. Either a
+  // competing change set B, or this change set A and the next change replaced it.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
-  // `candidate` is the target with the cookie of `latest`.
-  const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
-  const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, candidate, base);
+  const withLatestCookie = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
+  const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, withLatestCookie, base);
   return isAmbiguous ? undefined : previous;
 }
 
@@ -66,10 +65,11 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
  * waits for all members, because the caller may shut down the removed member afterwards.
  */
 function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
-  const keepsAllMembers = base.members.every(
-    (old) => memberOf(target, old.id, old.store) !== undefined,
+  const removesMember = base.members.some(
+    (old) => memberOf(target, old.id, old.store) === undefined,
   );
-  return !isDown || !keepsAllMembers || !base.members.some((old) => old.id === id);
+  const isNewMember = !base.members.some((old) => old.id === id);
+  return !isDown || removesMember || isNewMember;
 }
 
 export class PendingChanges {

@@ -1,6 +1,6 @@
 /** One replica of a `TestCluster`, which performs effects in place of the engine. */
 import { defaultLimits, type Timings } from '@rsl/core';
-import { fingerprintOf, instantLinks, MultiPaxos } from '@rsl/core/internal';
+import { fingerprintOf, zeroDelayLinks, MultiPaxos } from '@rsl/core/internal';
 import {
   type Effect,
   type Input,
@@ -66,7 +66,7 @@ export class ChainNode {
   readonly reads = new Map<ReadId, Slot>();
   readonly completedReads = new Set<ReadId>();
   /** The replica became a voter, and must confirm that its store was not rolled back (S2a). */
-  isAwaitingAdmission = false;
+  isAwaitingRollbackCheck = false;
   /** The store was created by the current run. */
   #isNewStore = true;
   /** While set, `TestCluster.settle` does not complete this replica's writes. */
@@ -127,7 +127,7 @@ export class ChainNode {
         limits,
         timings,
         randomInt,
-        links: () => instantLinks,
+        links: () => zeroDelayLinks,
         ...allCompatible,
       },
       renewsLostStores: this.#options.renewsLostStores,
@@ -141,7 +141,7 @@ export class ChainNode {
     this.chain = undefined;
     this.connected.clear();
     this.#isNewStore = false;
-    this.isAwaitingAdmission = false;
+    this.isAwaitingRollbackCheck = false;
     this.reads.clear();
     this.extraPeers = [];
   }
@@ -214,7 +214,7 @@ export class ChainNode {
         );
         const identity = { self: this.id, store };
         const becameVoter = !isVoter(membership, identity) && isVoter(effect.membership, identity);
-        if (becameVoter && !this.#isNewStore) this.isAwaitingAdmission = true;
+        if (becameVoter && !this.#isNewStore) this.isAwaitingRollbackCheck = true;
         this.membership = effect.membership;
         this.appliedMembership = effect.membership;
         return this.#options.onPeersChanged();

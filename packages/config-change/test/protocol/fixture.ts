@@ -1,6 +1,6 @@
 /** Builders for the values, members and memberships used in reconfiguration tests. */
 import { crc32 } from 'node:zlib';
-import { batchByte } from '@rsl/core/internal';
+import { batchKindByte } from '@rsl/core/internal';
 import {
   valueKindOf,
   type Member,
@@ -11,7 +11,7 @@ import {
 } from '@rsl/core/protocol';
 
 export const batch = (text: string): Value => {
-  const bytes = Uint8Array.of(batchByte, ...new TextEncoder().encode(text));
+  const bytes = Uint8Array.of(batchKindByte, ...new TextEncoder().encode(text));
   return { bytes, checksum: crc32(bytes) };
 };
 

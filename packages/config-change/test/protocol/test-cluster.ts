@@ -264,9 +264,9 @@ export class TestCluster {
   tick(): void {
     this.nowMs += 10;
     for (const node of this.running) {
-      if (node.isAwaitingAdmission && this.#reachesQuorum(node)) {
-        node.isAwaitingAdmission = false;
-        this.step(node.id, { kind: 'admitted' });
+      if (node.isAwaitingRollbackCheck && this.#reachesQuorum(node)) {
+        node.isAwaitingRollbackCheck = false;
+        this.step(node.id, { kind: 'rollback-check-passed' });
       }
       this.step(node.id, { kind: 'tick' });
     }

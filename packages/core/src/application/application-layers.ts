@@ -23,7 +23,9 @@ export interface ApplicationLayersOptions
     'sendToEngine' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence'
   > {
   setAlarms(alarms: readonly Alarm[], channel: number): void;
+  /** Reports that other replicas have diverged. */
   setDivergedPeers(error: DivergedError | undefined, channel: number): void;
+  /** Reports that this replica may have diverged. */
   setDivergence(error: DivergedError | undefined, channel: number): void;
   sendToEngine(channel: number, response: LayerResponse): void;
 }
@@ -61,7 +63,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
-  /** Starts every layer. The snapshot layer loads the latest snapshot as it starts. */
+  /** Starts every layer, which makes the snapshot layer load the latest snapshot. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;
@@ -75,7 +77,7 @@ export class ApplicationLayers implements SnapshotSource {
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
-        // Stop a diverged replica with `setDivergence`, which first records the cause in the log.
+        // If this replica has diverged, `setDivergence` persists that fact before stopping it.
         fail: (error) =>
           error instanceof DivergedError && error.verdict === 'this-replica'
             ? options.setDivergence(error, channel)

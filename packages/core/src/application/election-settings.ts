@@ -7,11 +7,11 @@ import type { Engine } from '../boundary.ts';
 import type { ElectionControls, ElectionOptions, LeaderCandidate } from '../election-api.ts';
 import {
   checkElectionTimeout,
-  checkFlag,
   checkPriority,
-  checkWithheld,
+  checkWithholdVotesFrom,
 } from '../election-options.ts';
 import type { Timings } from '../limits.ts';
+import { checkBoolean } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -46,9 +46,9 @@ export class ElectionSettings implements ElectionControls {
     this.#configuredPolicy = { ...policy, canLead: canLead !== false };
     const common = { clock, logger, onAnswer: () => this.#sendIfChanged() };
     if (typeof canLead === 'function') {
-      const call = async (): Promise<boolean> => checkFlag('canLead()', await canLead());
+      const call = async (): Promise<boolean> => checkBoolean('canLead()', await canLead());
       this.#canLeadHook = new PolledHook({ ...common, name: 'canLead', initial: false, call });
-      this.#pollOnHandovers(this.#canLeadHook).catch(ignoreStoppedError);
+      this.#pollOnTakeoverRequests(this.#canLeadHook).catch(ignoreStoppedError);
     }
     if (acceptLeader !== undefined) {
       const call = (): Promise<readonly ReplicaId[]> => this.#findRefused(acceptLeader);
@@ -73,11 +73,11 @@ export class ElectionSettings implements ElectionControls {
   }
 
   async setCanLead(canLead: boolean): Promise<void> {
-    return this.#change({ canLead: checkFlag('canLead', canLead) });
+    return this.#change({ canLead: checkBoolean('canLead', canLead) });
   }
 
   async withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
-    return this.#change({ withholdsVotesFrom: checkWithheld(from) });
+    return this.#change({ withholdsVotesFrom: checkWithholdVotesFrom(from) });
   }
 
   async setElectionTimeout(timeoutMs: number): Promise<void> {
@@ -118,23 +118,22 @@ export class ElectionSettings implements ElectionControls {
    * Polls `canLead` whenever a leader asks this replica to take over, because the hook's last
    * answer may be out of date.
    */
-  async #pollOnHandovers(hook: PolledHook<boolean>): Promise<void> {
+  async #pollOnTakeoverRequests(hook: PolledHook<boolean>): Promise<void> {
     for (;;) {
-      await this.#options.engine.call('awaitHandover');
+      await this.#options.engine.call('awaitTakeoverRequest');
       await hook.poll();
     }
   }
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // The hook needs each candidate's `leaderCookie` (application-defined text). A follower reports
-    // its cookie in its `election` status, so skip followers that have not sent one yet.
+    // Skip a follower until it has reported its `election` status, which the hook's argument needs.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];
     });
     const answers = await Promise.all(
-      candidates.map(async (candidate) => checkFlag('acceptLeader()', await accept(candidate))),
+      candidates.map(async (candidate) => checkBoolean('acceptLeader()', await accept(candidate))),
     );
     return candidates.filter((_, i) => answers[i] === false).map(({ id }) => id);
   }

@@ -1,6 +1,8 @@
 /**
  * Retains the most recently executed slots, up to `streamBytesMax` bytes, for `Replica.executed`
  * streams. A slow reader neither blocks the replica nor makes it retain more slots.
+ *
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -20,8 +22,9 @@ export interface RetainedSlot {
   /** The batch of commands decided in this slot, or undefined if none of them executed. */
   readonly value: Value | undefined;
   /**
-   * The indexes in the batch of the commands that executed, or undefined if all did. Duplicates,
-   * rejected commands and control commands (such as opening a session) do not execute.
+   * The indexes in the batch of the commands that the state machine executed, or undefined if it
+   * executed all of them. It never sees duplicates, rejected commands, or the library's own
+   * commands, such as opening a session.
    */
   readonly positions: Uint32Array | undefined;
 }

@@ -16,8 +16,8 @@ export interface StreamOptions<C> {
   readonly clock: Clock;
 }
 
-/** After this many bytes a stream yields to the event loop, so that the replica can run. */
-const bytesPerYield = 256 * 1024;
+/** After this many bytes, a stream pauses for one event loop iteration to let the replica run. */
+const bytesBetweenPauses = 256 * 1024;
 
 export async function* streamExecutedSlots<C>(
   slots: ExecutedSlots,
@@ -25,18 +25,18 @@ export async function* streamExecutedSlots<C>(
 ): AsyncGenerator<ExecutedSlot<C>, void, void> {
   const reader = new BatchReader();
   let nextSlot = from;
-  let bytesSinceYield = 0;
+  let bytesSincePause = 0;
   for (;;) {
     if (signal?.aborted) throw new AbortedError(signal.reason);
     const retained = slots.at(nextSlot);
     if (retained === undefined) {
       await slots.waitForChange(signal);
-    } else if (bytesSinceYield >= bytesPerYield) {
-      bytesSinceYield = 0;
+    } else if (bytesSincePause >= bytesBetweenPauses) {
+      bytesSincePause = 0;
       await new Promise<void>((resolve) => clock.defer(resolve));
     } else {
       requires(() => retained.slot === nextSlot, 'stream-1 slots are streamed once, in order');
-      bytesSinceYield += retainedBytesOf(retained);
+      bytesSincePause += retainedBytesOf(retained);
       nextSlot += 1;
       yield decodeSlot(retained, reader, decodeMany);
     }

@@ -4,10 +4,14 @@
  *
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
- *    8  header: u8 format (2); the group's settings (u16 protocol version, u16 application
- *       version, u32 payload limit); u64 slot; u64 `timeMs`; `highestBatchBallot` (u32
- *       configuration, u32 round, u16 proposer); the running checksums (u8 `hasChecksums`,
- *       u32 `values`, u32 `outcomes`); the client session table
+ *    8  header:
+ *         format              u8 (2)
+ *         settings            u16 protocol version, u16 application version, u32 payload limit
+ *         slot                u64
+ *         timeMs              u64
+ *         highestBatchBallot  u32 configuration, u32 round, u16 proposer
+ *         checksums           u8 `hasChecksums`, u32 `values`, u32 `outcomes`
+ *         sessions            the rest of the header
  *    …  body: the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
@@ -92,7 +96,8 @@ export class ImageReader {
     if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
     const settings = readGroupSettings(fields);
     // Check the protocol version now: a later version may lay out the other fields differently.
-    const problem = versionProblemOf(settings, applicationVersionMax);
+    const anyApplicationVersion = applicationVersionMax;
+    const problem = versionProblemOf(settings, anyApplicationVersion);
     if (problem !== undefined) throw new IncompatibleError(problem);
     const slot = fields.slot();
     const timeMs = fields.u64();

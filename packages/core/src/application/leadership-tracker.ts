@@ -1,4 +1,7 @@
-/** Emits the leadership events, and aborts an AbortSignal when this replica stops leading. */
+/**
+ * Emits the leadership events, and aborts an AbortSignal when this replica stops leading.
+ * IDs such as (P2) refer to rules in docs/internals/protocol.md.
+ */
 import { requires } from '@rsl/contracts';
 import type { Leadership } from '../api.ts';
 import type { LeadershipListener } from '../boundary.ts';
@@ -43,7 +46,7 @@ export class LeadershipTracker implements LeadershipListener {
     const current = this.#current;
     requires(
       () => current !== undefined && sameBallot(current.ballot, ballot),
-      'leadership-3 only the current leadership recovers (Q1)',
+      'leadership-3 recovery is for the current ballot (Q1)',
     );
     if (current !== undefined) this.#emit('recovered', current);
   }

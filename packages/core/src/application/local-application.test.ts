@@ -25,7 +25,7 @@ class FailingMachine extends DigestMachine {
 function setUp(machine = new FailingMachine()) {
   const engine = {
     wakes: 0,
-    refusesCommands: false,
+    isBlockedByFullLog: false,
     describeConnections: () => 'No member is connected',
     onLayerDivergence: () => {},
     wake: () => void (engine.wakes += 1),
@@ -71,7 +71,7 @@ test('wakes the engine on a proposal, and rejects proposals on low disk space (S
   const { application, engine } = setUp();
   application.propose([Uint8Array.of(1)], sink, 1e9);
   expect(engine.wakes).toBe(1);
-  engine.refusesCommands = true;
+  engine.isBlockedByFullLog = true;
   expect(() => application.propose([Uint8Array.of(2)], sink, 1e9)).toThrowError(
     expect.objectContaining({ code: 'RSL_STORAGE_FULL' }) as Error,
   );
@@ -109,7 +109,7 @@ test('delays reads until a snapshot has loaded completely', async () => {
   });
   // The engine can hold a read that was ready before the load, and release it during the load.
   reads.push(application.barrier(1e9, {}).then((slot) => void resolved.push(`latest at ${slot}`)));
-  application.onReadReady(application.takeRead() as number);
+  application.onReadReady(application.takeReadRequest() as number);
   await new Promise((resolve) => setImmediate(resolve));
   expect(resolved).toEqual([]);
   resume();

@@ -1,12 +1,14 @@
 /**
  * Runs the state machine and serves callers, while the engine runs the protocol. A *layer* is a
  * protocol plug-in, such as snapshots, and is identified by its *channel* number.
+ *
+ * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import type { Placement } from '../codec/segment.ts';
-import { slotChannel, type SlotMessage } from '../diagnostics.ts';
+import { slotDiagnostics, type SlotMessage } from '../diagnostics.ts';
 import {
   ClosedError,
   CommandUnreadableError,
@@ -18,7 +20,7 @@ import { logFullError } from '../errors/log-full.ts';
 import type { EmitEvent } from '../events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
-import type { RecordedDifference } from '../paxos/log-record.ts';
+import type { RecordedDivergence } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -50,10 +52,10 @@ export interface LocalApplicationOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   /**
-   * Set if a mismatch with another member's state or results was unresolved before the restart.
-   * Reads and commands are rejected until the engine clears the mismatch with `setDivergence`.
+   * Set if, before the restart, this replica's state or results differed from another member's.
+   * Reads and commands are rejected until the engine finds that a quorum agrees with this replica.
    */
-  readonly difference?: RecordedDifference | undefined;
+  readonly recordedDivergence?: RecordedDivergence | undefined;
   /** True if a layer truncates the log. */
   readonly truncatesLog?: boolean | undefined;
   readonly clock: Clock;
@@ -61,14 +63,16 @@ export interface LocalApplicationOptions {
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
+  /** Returns undefined until the engine has been created. */
   readonly engine: () =>
-    | Pick<Engine, 'describeConnections' | 'onLayerDivergence' | 'refusesCommands' | 'wake'>
+    | Pick<Engine, 'describeConnections' | 'onLayerDivergence' | 'isBlockedByFullLog' | 'wake'>
     | undefined;
 }
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
 const exceptionLogIntervalMs = 1_000;
 const overloadLogIntervalMs = 10_000;
+const engineChannel = 0;
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
@@ -82,7 +86,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
   #layers: ApplicationLayers | undefined;
-  /** The unresolved divergences, keyed by the reporting layer's channel, or by 0 for the engine. */
+  /** The unresolved divergences, keyed by the channel that reported them. */
   readonly #divergences = new Map<number, RslError>();
   /** The errors about peers that have diverged, keyed by the reporting layer's channel. */
   readonly #divergedPeers = new Map<number, DivergedError>();
@@ -107,7 +111,7 @@ export class LocalApplication implements Application, ProposalSink {
       runId,
       limits,
       versionOf: createVersionReader(stateMachine),
-      awaitsGroupLimit: true,
+      awaitsGroupSizeLimit: true,
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
@@ -115,8 +119,8 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
-    if (options.difference !== undefined)
-      this.setDivergence(recordedDivergenceError(options.difference));
+    if (options.recordedDivergence !== undefined)
+      this.setDivergence(recordedDivergenceError(options.recordedDivergence));
   }
 
   get progress(): StateMachineRunner {
@@ -161,7 +165,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.throwIfClosed();
     // The library's own control commands are allowed even after a divergence.
     if (session !== controlMarker) this.throwIfDiverged();
-    if (this.#engine()?.refusesCommands === true)
+    if (this.#engine()?.isBlockedByFullLog === true)
       throw logFullError(this.#options.truncatesLog === true);
     try {
       const proposals = this.#proposals;
@@ -182,9 +186,9 @@ export class LocalApplication implements Application, ProposalSink {
     logger.warn({ event: 'overloaded', limit }, `refused a call: ${message}`);
   }
 
-  /** Requests a separate slot for a command that has not been sent yet. */
-  place(sequence: number, placement: Placement): void {
-    this.#proposals.place(sequence, placement);
+  /** Sets whether a command that has not been sent yet may share its slot with other commands. */
+  setPlacement(sequence: number, placement: Placement): void {
+    this.#proposals.setPlacement(sequence, placement);
   }
 
   cancel(sequence: number, reason: unknown): void {
@@ -224,7 +228,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
   }
 
-  setDivergence(error: RslError | undefined, channel = 0): void {
+  setDivergence(error: RslError | undefined, channel = engineChannel): void {
     const { logger, self: member } = this.#options;
     if (error === undefined) {
       if (!this.#divergences.delete(channel)) return;
@@ -299,7 +303,7 @@ export class LocalApplication implements Application, ProposalSink {
 
   /** Executes a decided slot. `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
-    if (live && slotChannel.hasSubscribers) this.#executeAndPublish(slot, value);
+    if (live && slotDiagnostics.hasSubscribers) this.#executeAndPublish(slot, value);
     else this.#runner.execute(slot, value, live);
     this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
@@ -312,7 +316,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.execute(slot, value, true);
     const commands = this.#runner.commandsExecuted - commandsExecuted;
     const durationMs = clock.nowMs() - startMs;
-    slotChannel.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);
+    slotDiagnostics.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);
   }
 
   /** The layers are notified of every slot executed after this call. */
@@ -333,8 +337,8 @@ export class LocalApplication implements Application, ProposalSink {
     this.#barriers.resolveThrough(this.#runner.executedThrough);
   }
 
-  takeRead(): ReadId | undefined {
-    return this.#barriers.takeRead();
+  takeReadRequest(): ReadId | undefined {
+    return this.#barriers.takeReadRequest();
   }
 
   onReadReady(read: ReadId): void {
@@ -371,7 +375,10 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.executedSlots.close(failure);
   }
 
-  /** Returns event counts. `voids` counts the batches ignored because their leader was deposed. */
+  /**
+   * Returns event counts. `voids` counts the batches that were ignored because a newer leader's
+   * batch came before them in the log.
+   */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return {
@@ -383,11 +390,11 @@ export class LocalApplication implements Application, ProposalSink {
   }
 }
 
-function recordedDivergenceError({ after, of, slot }: RecordedDifference): DivergedError {
+function recordedDivergenceError({ after, of, slot }: RecordedDivergence): DivergedError {
   const remedy =
     'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
-    'persists, stop the replica, delete the state that its state machine persists, move away its ' +
-    `snapshots of slots after ${after}, and start it`;
+    'continues, stop the replica, delete any state that its state machine keeps on disk, move ' +
+    `away its snapshots of slots after ${after}, and start it again`;
   return new DivergedError({ slot, of, verdict: 'unknown', others: [] }, remedy);
 }
 
@@ -397,8 +404,8 @@ function closedError(failure: RslError | undefined): ClosedError {
 }
 
 /**
- * Returns a function that reads a command's required application version. For an unknown command,
- * it returns a version above the maximum, so every replica refuses the command.
+ * Returns a function that tells which application version a command requires. An unknown command
+ * gets a version that no replica supports, so that every replica refuses it.
  */
 function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
   const commandVersion = machine.commandVersion?.bind(machine);

@@ -55,7 +55,7 @@ class Fixture {
         this.sent.push({ count: commands.length, firstSequence, sink });
         return this.sent.length;
       },
-      place: () => undefined,
+      setPlacement: () => undefined,
       cancel: () => undefined,
     } as ProposalSink;
     const clock: Clock = {

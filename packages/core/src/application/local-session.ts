@@ -1,4 +1,7 @@
-/** A session for local callers: it numbers their commands and sends keep-alives while idle. */
+/**
+ * A session for local callers: it numbers their commands and sends keep-alives while idle.
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures } from '@rsl/contracts';
 import type { CallOptions, ProposeOptions, ResultListener, SessionRelay, Session } from '../api.ts';
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
@@ -151,6 +154,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     if (isExpired(error)) this.end(error as RslError);
   }
 
+  /** Sends a keep-alive if the session has been idle for a third of its TTL. */
   #onTick(): void {
     if (this.#clock.nowMs() - this.#lastUsedMs < this.#ttlMs / 3) return;
     this.#lastUsedMs = this.#clock.nowMs();

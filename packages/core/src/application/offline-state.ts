@@ -26,9 +26,11 @@ export class OfflineState {
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),
   ): Promise<OfflineState> {
-    const noProposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
-    const runner = new StateMachineRunner(machine, 1, noProposals, skip);
-    runner.begin(0, (await machine.open?.()) ?? 0);
+    const self = 1; // Any ID will do, because nothing is proposed.
+    const noProposals = new ProposalQueue({ self, runId: 1, limits: defaultLimits });
+    const runner = new StateMachineRunner(machine, self, noProposals, skip);
+    const appliedThrough = (await machine.open?.()) ?? 0;
+    runner.begin(/* executedThrough */ 0, appliedThrough);
     return new OfflineState(machine, runner);
   }
 

@@ -19,8 +19,8 @@ export class PolledHook<T> {
   readonly #options: PolledHookOptions<T>;
   #answer: T;
   #callCount = 0;
-  /** The sequence number of the call that gave `#answer`. */
-  #answeredCall = 0;
+  /** The number of the call that gave `#answer`. Late answers from earlier calls are ignored. */
+  #answeredCallNumber = 0;
   #running: { readonly sinceMs: number; readonly done: Promise<void> } | undefined;
   #isFailing = false;
 
@@ -44,18 +44,18 @@ export class PolledHook<T> {
     return this.#running.done;
   }
 
-  async #call(number: number): Promise<void> {
+  async #call(callNumber: number): Promise<void> {
     try {
       const answer = await this.#options.call();
-      if (number < this.#answeredCall) return;
-      this.#answeredCall = number;
+      if (callNumber < this.#answeredCallNumber) return;
+      this.#answeredCallNumber = callNumber;
       this.#answer = answer;
       this.#isFailing = false;
       this.#options.onAnswer();
     } catch (error) {
       this.#onFailure(error);
     } finally {
-      if (number === this.#callCount) this.#running = undefined;
+      if (callNumber === this.#callCount) this.#running = undefined;
     }
   }
 

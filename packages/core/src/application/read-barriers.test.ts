@@ -32,7 +32,7 @@ test('a read at a slot does not involve the protocol', () => {
   // It needs neither a leader nor a quorum.
   const barriers = createBarriers();
   void barriers.waitForSlot(5, 1_000, undefined);
-  expect(barriers.takeRead()).toBeUndefined();
+  expect(barriers.takeReadRequest()).toBeUndefined();
 });
 
 test('fails a read at its deadline and reports the slot that was not reached', async () => {

@@ -1,7 +1,7 @@
 /**
  * Tracks read barriers: calls that wait until the local state is recent enough to read.
  * Linearizable reads that arrive in one pass of the event loop share one read request, identified
- * by a `ReadId`. A read with a minimum slot needs no request: it waits for that slot to execute.
+ * by a `ReadId`. An `{ atLeast: slot }` read needs no request: it waits for that slot to execute.
  */
 import {
   AbortedError,
@@ -32,7 +32,7 @@ export class ReadBarriers {
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
-  /** Reads that became ready during a snapshot load, and wait until the state is valid again. */
+  /** Reads that are ready, but must wait for a snapshot to finish loading. */
   readonly #deferredReads: ReadId[] = [];
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
@@ -66,7 +66,7 @@ export class ReadBarriers {
   }
 
   /** Groups the queued waiters into one read request. Returns its ID, or undefined if none wait. */
-  takeRead(): ReadId | undefined {
+  takeReadRequest(): ReadId | undefined {
     if (this.#queued.length === 0) return undefined;
     this.#lastReadId += 1;
     this.#inFlight.set(this.#lastReadId, this.#queued);

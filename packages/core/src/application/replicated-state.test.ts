@@ -259,7 +259,7 @@ test('a command sent before a load has an unknown outcome and is not resent', as
   proposals.add([Uint8Array.of(2)], sink, Infinity);
   const { sessions } = new StateMachineRunner(new DigestMachine(), 1, proposals);
   runner.install(9, { timeMs: 5, highestBatchBallot: ballot(4), ...defaultState, sessions });
-  proposals.requeueFromOlderBallots(runner.highestBatchBallot);
+  proposals.abandonOlderBallots(runner.highestBatchBallot);
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN']);
   expect(proposals.queuedCount).toBe(1);
 });

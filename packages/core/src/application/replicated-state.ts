@@ -3,6 +3,8 @@
  * - the state machine's state, the client sessions and the group's settings;
  * - the running checksums of all executed slots, which replicas compare to detect divergence;
  * - the highest timestamp (`timeMs`) and the highest ballot of any executed batch.
+ *
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
@@ -68,16 +70,16 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   /**
-   * True if the state machine persists its own state. Such a state machine does not re-execute the
-   * log, so a replica loses its running checksums when it restarts. To keep images identical on all
-   * replicas, `save` then always omits the checksums.
+   * True if the state machine persists its own state. Its images never include the running
+   * checksums: a restarted replica does not re-execute the log, so it could not recompute them, and
+   * its images would differ from those of its peers.
    */
   get #isPersistent(): boolean {
     return this.#machine.open !== undefined;
   }
 
   save(purpose: 'snapshot' | 'comparison' = 'snapshot'): ImageStream {
-    requires(() => this.canSave, 'image-1 an image is the state after exactly one slot (P9)');
+    requires(() => this.canSave, 'image-1 all parts of an image reflect the same slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
     const omitsChecksums = purpose === 'comparison' || this.#isPersistent;
     const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;

@@ -11,7 +11,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 
 const replayReadBytesMax = 1024 * 1024;
-/** The replay yields to the event loop at this interval, so that other replicas can run. */
+/** The replay yields at this interval, so that it does not block the event loop. */
 const replaySliceMs = 10;
 
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
@@ -40,7 +40,7 @@ export async function openStateMachine(
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
     // The snapshot must include every truncated slot, even if the state machine persists its own
-    // state. That state lacks the sessions, and the timestamp and ballot of the latest batch.
+    // state. The snapshot also restores the library's state, such as the client sessions.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot')
@@ -59,7 +59,10 @@ export async function openStateMachine(
  * This replica has executed that slot, so skipping it in a later replay would discard commands that
  * have taken effect.
  */
-export function checkAddedSkips(addedSlots: readonly Slot[], runner: StateMachineRunner): void {
+export function checkSkipsNotExecuted(
+  addedSlots: readonly Slot[],
+  runner: StateMachineRunner,
+): void {
   const slot = addedSlots.find((added) => runner.hasApplied(added));
   if (slot === undefined) return;
   const problem = `this replica has executed slot ${slot}, and its saved state includes that slot`;
@@ -80,7 +83,7 @@ export async function restoreStateMachine(
   clock?: Clock,
 ): Promise<Slot> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
-  checkAddedSkips(skipPlan?.addedSlots ?? [], runner);
+  checkSkipsNotExecuted(skipPlan?.addedSlots ?? [], runner);
   await skipPlan?.record();
   const { stateThrough } = runner;
   if (!runner.isAwaitingSnapshot)
@@ -101,7 +104,7 @@ async function replay(
     const stored = await log.read(next, through, replayReadBytesMax);
     if (stored.length === 0) throw missingSlotError(next);
     for (const { slot, value } of stored) {
-      runner.execute(slot, value, false);
+      runner.execute(slot, value, /* isNew */ false);
       snapshots?.onExecuted(slot, value);
       if (clock === undefined || clock.nowMs() - sliceStartMs < replaySliceMs) continue;
       await new Promise<void>((resolve) => clock.defer(resolve));

@@ -26,8 +26,8 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
   /**
-   * True if the operator has listed slots in the `skip` option. A duplicate then does not prove
-   * that the original command executed, because the original's slot may have been skipped.
+   * True if the operator has listed slots in the `skip` option. The commands in those slots never
+   * run, but their sessions still treat a retry as a duplicate.
    */
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
@@ -97,6 +97,7 @@ export class ResultDispatcher implements BatchResults {
     if (this.#isSampled && i !== this.#lastFailed && i !== this.#lastSummarized) {
       this.outcomesHash = mixHash(mixHash(this.outcomesHash, result.length), crc32(result));
     }
+    // If the state machine pushes too many results, `StateMachineRunner` reports the error.
     if (i >= this.#plan.count || !this.#isAwaited(i)) return;
     this.#plan.storeResult(i, result);
     if (error !== undefined) this.#errors.set(this.#plan.positionOf(i), error);
@@ -104,10 +105,12 @@ export class ResultDispatcher implements BatchResults {
 
   /**
    * Records that the current command has failed, and hashes `code` instead of its result. If the
-   * command bundles several calls, `part` identifies the failed call, and the result is hashed too.
+   * command consists of several operations, `part` identifies the one that failed. In that case,
+   * `code` is hashed in addition to the result.
    */
   recordError(code: string, exception?: unknown, part?: number): void {
-    let hash = mixHash(this.outcomesHash, ~this.resultCount);
+    const errorMarker = ~this.resultCount; // Negative, unlike the index that `summarize` hashes.
+    let hash = mixHash(this.outcomesHash, errorMarker);
     if (part === undefined) this.#lastFailed = this.resultCount;
     else hash = mixHash(hash, part);
     for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
@@ -142,10 +145,13 @@ export class ResultDispatcher implements BatchResults {
   /** Counts the commands from `first` on that have results and consecutive sequence numbers. */
   #countConsecutiveResults(first: number): number {
     const sequences = this.#sequences;
-    const shift = (sequences[first] as number) - first;
+    const firstSequence = sequences[first] as number;
     const { count } = this.#reader;
     let end = first + 1;
-    while (end < count && sequences[end] === end + shift && this.#plan.hasResult(end)) end += 1;
+    for (; end < count; end += 1) {
+      const isConsecutive = sequences[end] === firstSequence + (end - first);
+      if (!isConsecutive || !this.#plan.hasResult(end)) break;
+    }
     return end - first;
   }
 
@@ -230,8 +236,8 @@ function rejectionError(reason: RejectionReason, groupVersion: number): RslError
         `the command is not part of application version ${groupVersion}, which the group runs; ` +
           'retry once every voter has been upgraded',
       );
-    case 'clocks': {
-      const message = "no quorum of the members' clocks agrees; correct the clocks, then retry";
+    case 'clocks-disagree': {
+      const message = 'no quorum of members agrees on the time; correct their clocks, then retry';
       return new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', message);
     }
     case 'gone':

@@ -48,7 +48,7 @@ type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decod
 interface RelayedCall {
   readonly session: SessionRef;
   readonly firstSequence: number;
-  readonly isExclusive: boolean;
+  readonly isExclusive: boolean; // True for a single command that executes alone in its slot.
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
 }
@@ -96,8 +96,8 @@ export class LocalSessionRelay implements SessionRelay {
     const { admitCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
-    if (skipsRoleCheck && (admitCommand ?? decodeCommand) === undefined)
-      this.#proposeRun(call, 0, commands);
+    const skipsValidation = (admitCommand ?? decodeCommand) === undefined;
+    if (skipsRoleCheck && skipsValidation) this.#proposeRun(call, 0, commands);
     else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
   }
 
@@ -111,6 +111,7 @@ export class LocalSessionRelay implements SessionRelay {
 
   #roleErrorOf(role: Role, command: Uint8Array): RslError | undefined {
     try {
+      // Every command needs `read-write`. The state machine may require a higher role.
       checkRole(role, 'read-write', 'a command');
       checkRole(role, this.#machine.commandRole?.(command) ?? 'read-write', 'this command');
       return undefined;

@@ -25,7 +25,7 @@ import type { SessionTable } from '../sessions/session-table.ts';
  * - `window-full`: its session has too many results that the client has not acknowledged.
  * - `too-many-sessions`: it opens a session, but the session limit has been reached.
  * - `version`: it requires a higher application version than the group runs.
- * - `clocks`: it resets the time, but no quorum of clocks agreed on the batch's timestamp.
+ * - `clocks-disagree`: it resets the time, but no quorum of clocks agreed on the batch's time.
  */
 export type RejectionReason =
   | 'expired'
@@ -33,7 +33,7 @@ export type RejectionReason =
   | 'window-full'
   | 'too-many-sessions'
   | 'version'
-  | 'clocks';
+  | 'clocks-disagree';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
 /** A run: adjacent commands of one session, numbered consecutively starting at `sequence`. */
@@ -183,8 +183,8 @@ export class SlotPlan implements Batch {
   /** Plans the next run, or rejects one command. Returns the number of commands consumed. */
   #planRun(session: SessionState, sequence: number, position: number, countMax: number): number {
     const status = session.statusOf(sequence);
-    if (status === 'gone' || status === 'refused') {
-      this.#outcomes.set(position, status === 'gone' ? 'gone' : 'window-full');
+    if (status === 'gone' || status === 'window-full') {
+      this.#outcomes.set(position, status);
       return 1;
     }
     const isNew = status === 'new';
@@ -217,7 +217,7 @@ export class SlotPlan implements Batch {
       return emptyResult;
     }
     if (control.kind === 'reset-time') {
-      if (this.#reader.isTimeDisputed) return 'clocks';
+      if (this.#reader.isTimeDisputed) return 'clocks-disagree';
       this.resetsTime = true;
       return emptyResult;
     }
@@ -251,11 +251,11 @@ export class SlotPlan implements Batch {
   }
 
   /**
-   * Stores results in their sessions. `hasResults` is false if the state machine did not run,
+   * Stores results in their sessions. `didMachineRun` is false if the state machine did not run,
    * because the slot is skipped or the state already reflects it.
    */
-  finish(hasResults: boolean): void {
-    for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, hasResults);
+  finish(didMachineRun: boolean): void {
+    for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, didMachineRun);
     for (const run of this.#runs)
       if (run.isDuplicate) this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));
   }
@@ -264,9 +264,9 @@ export class SlotPlan implements Batch {
    * Stores a run's results in its session. Packs many results into each buffer, because one object
    * per result would be expensive.
    */
-  #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
+  #retainResults({ count, position, sequence, session }: Run, didMachineRun: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
-    if (!hasResults) {
+    if (!didMachineRun) {
       for (let i = 0; i < count; i += 1) this.#sessions.finish(session, sequence + i, undefined);
       return;
     }
@@ -293,8 +293,7 @@ export class SlotPlan implements Batch {
     // The session did not retain the result. Copy it from the original, if that is in this slot.
     const containsCommand = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
-    // If the original is in this slot, it is the first match. Otherwise the first match is a
-    // duplicate, which has no result.
+    // If the original is in an earlier slot, this finds a duplicate, which has no result.
     const run = this.#runs.find(containsCommand) as Run;
     const original = run.position + sequence - run.sequence;
     return this.hasResult(original) ? this.results.copy(original) : 'gone';

@@ -1,6 +1,8 @@
 /**
  * Executes decided slots on the state machine. Also tracks the rest of the replicated state: the
  * time, the client sessions, the group's settings, and the checksums that reveal divergence.
+ *
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
@@ -53,7 +55,10 @@ export class StateMachineRunner {
   readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
   readonly #slotsToSkip: ReadonlySet<Slot>;
-  /** The state machine's own durable state already includes the slots up to this one. */
+  /**
+   * The last slot that the state machine had already applied to its own storage at startup. It can
+   * be ahead of `executedThrough`, which is the last slot that this class has processed.
+   */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
   /**
@@ -180,10 +185,12 @@ export class StateMachineRunner {
    * Executes a slot. `isNew` is false during log replay.
    *
    * Each batch carries the ballot of the leader that created it. If an earlier slot held a batch
-   * with a higher ballot, this batch is *void*: every replica ignores it. That happens when an
-   * acceptor votes for an old leader's batch after a newer leader has taken over, and a still newer
-   * leader adopts the vote. This rule makes resending safe: once a newer leader's batch has
-   * executed, the commands still pending with the old leader can never execute.
+   * with a higher ballot, this batch is *void*: every replica ignores it. For example, slot 7 holds
+   * a batch from ballot 2. The leader of ballot 3 then finds a leftover vote from ballot 1 in slot
+   * 8, and gets that batch decided. Slot 8 is void.
+   *
+   * This rule makes resending safe: once a newer leader's batch has executed, the commands still
+   * pending with the old leader can never execute.
    *
    * Throws StateMachineFailedError if the state machine throws, and IncompatibleError if the slot
    * moves the group to a version that is too new. Both errors are fatal.
@@ -211,8 +218,8 @@ export class StateMachineRunner {
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
     // Restart the checksums if this replica cannot compute the same hash as the other replicas:
     // - The state machine applied the slot before the replica started, so the results are unknown.
-    // - No batch of a truncated log has executed yet, so `previousTimeMs` is unknown. Results are
-    //   hashed only for a sample of slots, and the sampling depends on that time.
+    // - Execution began in the middle of the log, and no earlier batch has set the time. The hash
+    //   depends on `previousTimeMs`.
     const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
     if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
@@ -224,7 +231,7 @@ export class StateMachineRunner {
     );
     ensures(
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
-      'executed-3 a batch sealed in a lower ballot than an executed one is void',
+      'executed-3 the highest ballot of any executed batch never decreases',
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
     if (isUsableBatch) this.#proposals.setGroupLimit(this.settings.payloadBytesMax);
@@ -264,7 +271,7 @@ export class StateMachineRunner {
     if (!isApplied && !isSkipped) return this.#executeBatch(slot);
     // Bypass the state machine, but still update sessions as every other replica does.
     if (!isApplied) this.skippedBatches += 1;
-    this.#plan.finish(false);
+    this.#plan.finish(/* didMachineRun */ false);
     this.sessions.expire();
   }
 
@@ -290,7 +297,7 @@ export class StateMachineRunner {
       const message = `the state machine pushed ${resultCount} results for ${plan.count} commands`;
       throw new StateMachineFailedError(slot, new Error(message));
     }
-    plan.finish(true);
+    plan.finish(/* didMachineRun */ true);
     this.commandsExecuted += plan.count;
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());

@@ -60,7 +60,8 @@ export class TransferApi {
           ? 'no other voter responds to the leader; check that they are up'
           : 'it does not respond to the leader; check that it is up and able to vote';
       case 'unwilling': {
-        const causes = "is vetoed (canLead), has a full disk, or would not get the leader's vote";
+        const causes =
+          'is vetoed by canLead or has a full disk, or the leader withholds its votes from it';
         return `${targetsAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
       }
       case 'behind':

@@ -5,11 +5,12 @@
 import type { ClientTimings } from './client-options.ts';
 
 /**
- * An address's cooldown doubles with each disconnect. It resets if the connection lasted more than
- * `resetFactor` times the previous cooldown.
+ * An address's cooldown doubles with each disconnect, unless the connection lasted more than
+ * `resetFactor` times the previous cooldown. For example, after a cooldown of 100 ms, a connection
+ * that lasts over 400 ms resets the cooldown to its minimum.
  *
- * The factor must exceed 1, so that cooldowns still grow if two replicas keep redirecting the
- * client to each other. Each connection then lasts about one cooldown.
+ * Keep the factor above 1, or cooldowns may not grow when two replicas keep redirecting the client
+ * to each other.
  */
 const resetFactor = 4;
 

@@ -15,9 +15,9 @@ export interface AddressAnswer {
   /**
    * - `replica`: a replica of the group completed the handshake.
    * - `refusal`: something else answered, such as another group or protocol. Retrying cannot help.
-   * - `none`: there was no answer, or the connection failed.
+   * - `no-answer`: nothing answered, or the connection failed.
    */
-  readonly kind: 'replica' | 'refusal' | 'none';
+  readonly kind: 'replica' | 'refusal' | 'no-answer';
   readonly description: string;
   readonly error?: Error | undefined;
 }
@@ -38,7 +38,7 @@ export class AddressLog {
   /** Records an attempt in progress, unless the address has an earlier, more informative answer. */
   onDial(address: string): void {
     if ((this.#answersFor(address).get(address) ?? notTried) === notTried)
-      this.record(address, { kind: 'none', description: 'no answer yet' });
+      this.record(address, { kind: 'no-answer', description: 'no answer yet' });
   }
 
   record(address: string, answer: AddressAnswer): void {
@@ -68,7 +68,8 @@ export class AddressLog {
   /** Makes `isRefusedEverywhere` false until every address has refused again. */
   expireRefusals(): void {
     for (const [address, answer] of this.#configured)
-      if (answer.kind === 'refusal') this.#configured.set(address, { ...answer, kind: 'none' });
+      if (answer.kind === 'refusal')
+        this.#configured.set(address, { ...answer, kind: 'no-answer' });
   }
 
   /** The error for a timeout. `mayExecute` means that a command was sent and could still run. */
@@ -123,4 +124,4 @@ export class AddressLog {
   }
 }
 
-const notTried: AddressAnswer = { kind: 'none', description: 'not tried yet' };
+const notTried: AddressAnswer = { kind: 'no-answer', description: 'not tried yet' };

@@ -5,8 +5,8 @@
  * - Once half of the budget is in use, a connection that exceeds its share accepts no new work
  *   until its pending work is done. A connection without pending work is never paused, so stalled
  *   clients cannot starve or deadlock other clients.
- * - Once the budget is exceeded, the connections that have held the most memory for the longest
- *   time are closed.
+ * - Once the budget is exceeded, connections are closed, starting with the highest product of
+ *   memory held and time without progress.
  */
 import { getHeapStatistics } from 'node:v8';
 
@@ -30,12 +30,12 @@ interface Usage {
   readonly extraBytesMax: number;
   bytes: number;
   /**
-   * The value of `BufferBudget.#updates` when the connection last completed work, or when `bytes`
-   * last doubled or halved. Eviction treats the memory as having been held since then.
+   * The value of `BufferBudget.#updates` when the connection last made progress: it completed work,
+   * or its memory use changed by at least a factor of two.
    */
   progressAt: number;
-  /** The value of `bytes` when it last doubled or halved. */
-  progressBytes: number;
+  /** The earlier value of `bytes` against which a change by a factor of two is measured. */
+  baselineBytes: number;
 }
 
 /** One connection's part of a {@link BufferBudget}. */
@@ -84,9 +84,10 @@ export class BufferBudget {
    * `extraBytesMax`, so that a message of the maximum size fits however small the budget is.
    */
   open(holder: BufferHolder, extraBytesMax: number): BufferAccount {
-    const usage = { holder, extraBytesMax, bytes: 0, progressAt: this.#updates, progressBytes: 0 };
+    const usage = { holder, extraBytesMax, bytes: 0, progressAt: this.#updates, baselineBytes: 0 };
     this.#usages.add(usage);
     return {
+      // The share is `bytesMax / 2 / #usages.size`.
       isOverShare: () => this.isScarce && 2 * usage.bytes * this.#usages.size > this.bytesMax,
       update: () => this.#update(usage),
       onProgress: () => void (usage.progressAt = ++this.#updates),
@@ -115,9 +116,9 @@ export class BufferBudget {
 
   #measure(usage: Usage): void {
     const bytes = usage.holder.measure();
-    if (bytes >= 2 * usage.progressBytes || 2 * bytes <= usage.progressBytes) {
+    if (bytes >= 2 * usage.baselineBytes || 2 * bytes <= usage.baselineBytes) {
       usage.progressAt = this.#updates;
-      usage.progressBytes = bytes;
+      usage.baselineBytes = bytes;
     }
     this.#bytes += bytes - usage.bytes;
     usage.bytes = bytes;

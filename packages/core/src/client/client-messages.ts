@@ -31,7 +31,7 @@ export interface LeaderHint {
   readonly kind: 'leader';
   /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
   readonly address: string;
-  /** The replica's status in words, such as `knows no leader`, for the client's error messages. */
+  /** The replica's state, such as `knows no leader`. The client quotes it in error messages. */
   readonly condition: string;
 }
 
@@ -95,7 +95,10 @@ export interface ClientRequest {
   readonly bytes: Uint8Array;
 }
 
-/** `open`, `use` (a keep-alive) and `close` manage a session. `watch` toggles status updates. */
+/**
+ * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
+ * up to which the client needs no more results. `watch` toggles status updates.
+ */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
@@ -159,13 +162,13 @@ const kindOfCode = new Map<number, ClientMessageKind>(
 );
 
 /** Placeholders for the frame header's Paxos fields, which client messages do not use. */
-const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
+const unusedHeaderFields = { group: noGroup, configuration: 0, fingerprint: 0 };
 /** Shared, because creating a writer costs more than encoding a frame. */
 const writer = new FrameWriter();
 
 /** Returns the buffers that make up the frame. The caller owns them. */
 export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
-  writer.begin(channels.clients, clientMessageKinds[message.kind], envelope);
+  writer.begin(channels.clients, clientMessageKinds[message.kind], unusedHeaderFields);
   writeFields(message, writer);
   return writer.end();
 }
@@ -254,7 +257,7 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'commands':
       return { kind, timeoutMs: fields.u32(), segment: next() };
     case 'results':
-      return { kind, segment: values.nextView(fields) };
+      return { kind, segment: values.nextView(fields) }; // Unlike `next`, does not copy.
     case 'failed': {
       const sessionKey = { slot: fields.slot(), offset: fields.u32() };
       return { kind, ...sessionKey, sequence: fields.u64(), error: parseWireError(next()) };

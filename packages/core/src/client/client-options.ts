@@ -48,7 +48,7 @@ export const defaultClientLimits = {
 export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
 
 /** How long a replica waits for a client's command to finish before it reports a failure. */
-export const relayTimeoutMs = 10_000;
+export const replicaSideTimeoutMs = 10_000;
 
 /** The default timings of a client, in milliseconds of a monotonic clock. */
 export const defaultClientTimings = {
@@ -67,8 +67,8 @@ export const defaultClientTimings = {
   responseTimeoutMsMax: 8_000,
   /**
    * After disconnecting from an address, the client ignores redirects to that address for a
-   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. The cooldown returns
-   * to the minimum if the connection lasted more than 4 times as long as the previous cooldown.
+   * cooldown period. Each disconnect doubles the cooldown, up to the maximum. A stable connection
+   * (one that lasts more than 4 cooldown periods) resets the cooldown to the minimum.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
@@ -178,8 +178,14 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
     options.timings,
     optionValueMax,
   );
-  // After `relayTimeoutMs` the replica reports failure itself, so a longer timeout never fires.
-  checkInteger('timings.responseTimeoutMsMax', timings.responseTimeoutMsMax, 1, relayTimeoutMs - 1);
+  // After `replicaSideTimeoutMs` the replica reports failure itself, so a longer timeout never
+  // fires.
+  checkInteger(
+    'timings.responseTimeoutMsMax',
+    timings.responseTimeoutMsMax,
+    1,
+    replicaSideTimeoutMs - 1,
+  );
   for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
     checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);
   }

@@ -1,5 +1,5 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
-import { checkSameCore } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { CallOptions, ProposeOptions, ResultListener, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { systemClock } from '../ports/system-clock.ts';
@@ -20,12 +20,15 @@ import { checkCallOptions, noOptions } from '../options.ts';
  * A connection to a group. Call its methods only from the thread that created it. Like a socket, a
  * client keeps the process alive until it is closed.
  *
- * A call that times out rejects with RSL_UNREACHABLE if no replica was reached, and otherwise with
- * RSL_NOT_LEADER. If every address belongs to another group or protocol, calls reject with
- * RSL_CLIENT_REFUSED without waiting. These errors say what each address answered.
+ * A call can reject with:
+ * - RSL_UNREACHABLE if it times out without reaching a replica.
+ * - RSL_NOT_LEADER if it times out after reaching a replica. For a command that may still execute,
+ *   the error is RSL_OUTCOME_UNKNOWN instead.
+ * - RSL_CLIENT_REFUSED, without waiting, if every address belongs to another group or protocol.
+ * - RSL_AUTH_FAILED if a replica refuses the login. The next call tries to log in again.
+ * - RSL_PERMISSION_DENIED if the client's role, such as `read-only`, does not allow the call.
  *
- * If a replica refuses the login, pending calls reject with RSL_AUTH_FAILED, and the next call
- * tries again. A call that needs a higher role rejects with RSL_PERMISSION_DENIED.
+ * In the first three cases, the error says what each address answered.
  */
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
@@ -89,7 +92,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
 export function connectClient<C = Uint8Array, R = Uint8Array>(
   options: ClientOptions<C, R>,
 ): Client<C, R> {
-  checkSameCore({ ...options });
+  checkNoDuplicateCore({ ...options });
   return new RunningClient(options);
 }
 
@@ -138,7 +141,7 @@ class RunningClient<C, R> implements Client<C, R> {
 
   propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
     if (options?.last === true) {
-      const reason = 'moves leadership, so it is available only on a member of the group';
+      const reason = 'not available on a client; propose the command on a member of the group';
       return Promise.reject(new InvalidOptionError('last', reason));
     }
     return this.#proposalApi.propose(command, options);

@@ -30,7 +30,7 @@ import {
   type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
-import { relayTimeoutMs } from './client-options.ts';
+import { replicaSideTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
@@ -89,7 +89,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
   #backlog: OutgoingMessage[] = [];
   #hasHello = false;
-  /** The logged-in user. While this is undefined, the client is sent nothing but a refusal. */
+  /** The logged-in user. Undefined until the login succeeds. */
   #principal: Principal | undefined;
   #loginTicks = 0;
   /** Incoming messages that wait for this replica to catch up. See `#holdUntil`. */
@@ -115,9 +115,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   constructor(context: GatewayContext) {
     this.#context = context;
     const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
+    const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
     this.#account = context.budget.open(
       { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
-      sendQueueBytesMax + 2 * frameBytesMax,
+      overBudgetBytesMax,
     );
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
     setMaxListeners(0, this.#abort.signal);
@@ -178,7 +179,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #updateMemory(): void {
     this.#account.update();
-    this.#updatePending(0);
+    this.#pauseOrResumeReading();
   }
 
   /**
@@ -216,6 +217,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { access, connection, replica } = this.#context;
     const { group: localGroup } = replica.status();
     if (group !== localGroup || version !== clientProtocolVersion) {
+      // Do not reveal the group's name to a client that still has to log in.
       const localGroupLabel = access.isRequiredFor(connection)
         ? 'another group'
         : `group "${localGroup}"`;
@@ -268,7 +270,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Throws if the client is read-only, or if the session's owner is unknown or another user. */
   #checkSession(session: string, { name, owner, role }: Principal): void {
     checkRole(role, 'read-write', 'a command');
-    if (name === undefined) return;
+    if (name === undefined) return; // Authentication is off.
     const { access, connection, replica } = this.#context;
     const found = replica.relay.lookUp(session);
     if (found === 'unknown')
@@ -289,16 +291,16 @@ export class GatewayConnection implements ClientConnectionEvents {
     const held = [message];
     this.#held = held;
     this.#messageBytes += memoryBytesOf(message);
-    this.#updatePending(0);
+    this.#pauseOrResumeReading();
     try {
-      const options = { timeoutMs: relayTimeoutMs, signal: this.#abort.signal };
+      const options = { timeoutMs: replicaSideTimeoutMs, signal: this.#abort.signal };
       await this.#context.replica.barrier({ atLeast: slot }, options);
       if (this.#isClosed) return;
       this.#held = undefined;
       this.#awaitedSlot = slot;
       for (const next of held) this.#messageBytes -= memoryBytesOf(next);
       for (const next of held) this.#onMessage(next, principal);
-      this.#updatePending(0);
+      this.#pauseOrResumeReading();
     } catch {
       // The replica is still behind, or a held message is invalid. Disconnect, so that the client
       // resends its commands to another replica.
@@ -321,14 +323,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('expected one non-empty segment of session commands');
     }
-    // A command with the placement `last` ends the leader's term.
-    if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
+    if (header.placement === 'last')
+      throw new FrameError("a client cannot send a command that ends the leader's term");
     const id = sessionIdOf(session);
-    // `name` is undefined if authentication is off. Session owners are not checked in that case.
-    const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
+    const isAuthenticatedWriter = principal.name !== undefined && principal.role !== 'read-only';
     if (
-      mayHold &&
-      principal.role !== 'read-only' &&
+      isAuthenticatedWriter &&
+      session.slot > this.#awaitedSlot &&
       this.#context.replica.relay.lookUp(id) === 'unknown'
     )
       return void this.#holdUntil(session.slot, message, principal);
@@ -406,8 +407,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     switch (body.what) {
       case 'open': {
         checkRole(role, 'read-write', 'a command');
-        const owned = owner === undefined ? options : { ...options, owner };
-        const key = parseSessionId(await relay.open(body.ttlMs, owned));
+        const openOptions = owner === undefined ? options : { ...options, owner };
+        const key = parseSessionId(await relay.open(body.ttlMs, openOptions));
         return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
       }
       case 'use':
@@ -474,13 +475,18 @@ export class GatewayConnection implements ClientConnectionEvents {
     };
   }
 
-  /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
   #updatePending(delta: number): void {
     if (this.#isClosed) return;
-    const { connection, commandsMax, share } = this.#context;
-    // A connection counts as busy while its pending count is above zero.
+    const { share } = this.#context;
+    // `busyCount` is the number of connections whose pending count is above zero.
     share.busyCount += Math.sign(this.#pendingCount + delta) - Math.sign(this.#pendingCount);
     this.#pendingCount += delta;
+    this.#pauseOrResumeReading();
+  }
+
+  #pauseOrResumeReading(): void {
+    if (this.#isClosed) return;
+    const { connection, commandsMax, share } = this.#context;
     const hasPendingWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
     const shouldPause =
       this.#pendingCount >= commandsMax * share.fraction ||
@@ -503,9 +509,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   /**
-   * Sends a message, or returns false if the send queue is full. An oversized message must not
-   * cause an exception, because the client chooses the frame limit. An oversized response is
-   * shortened or replaced with an error. Any other oversized message closes the connection.
+   * Sends a message, or returns false if the send queue is full. A response that exceeds the frame
+   * limit is shortened or replaced with an error. Any other oversized message closes the
+   * connection. Neither case may throw: any client can cause it by asking for a low frame limit.
    */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;

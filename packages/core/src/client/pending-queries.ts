@@ -1,8 +1,8 @@
 /**
  * Holds a client's queries until they are answered. Unsent queries with the same consistency level
- * are sent as one request and share one read barrier on the replica. A query never joins a request
- * that was already sent, because that request's barrier may predate a write that the query must
- * see.
+ * are sent as one request, so the replica checks only once that its state is recent enough. A query
+ * never joins a request that was already sent, because that check may predate a write that the
+ * query must see.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReadLevel } from '../api.ts';
@@ -15,7 +15,7 @@ import { isRetryableDenial, remainingMs } from './pending-requests.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
 import { fromWireError } from './wire-error.ts';
 
-/** A consistency level in a form that can be a key of a Map. A number is the slot of `atLeast`. */
+/** A consistency level as a Map key: `{ atLeast: 7 }` is represented as `7`. */
 export type Consistency = Exclude<ReadLevel, object> | Slot;
 
 /** One query. Exactly one of the two methods is called, once, and must not throw. */
@@ -25,8 +25,8 @@ export interface PendingQuery {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   /**
-   * The unsent set or sent batch that holds the query, or undefined once the query has ended. Only
-   * `PendingQueries` sets this.
+   * Where `PendingQueries` keeps the query: in a set until it is sent, then in a batch. Undefined
+   * once the query has ended. Only `PendingQueries` writes this field.
    */
   container: Set<PendingQuery> | SentBatch | undefined;
   onResult(bytes: Uint8Array, start: number, end: number): void;
@@ -45,10 +45,7 @@ export class PendingQueries {
   readonly #nextRequestNumber: () => number;
   readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
   readonly #sent = new Map<number, SentBatch>();
-  /**
-   * The queries grouped by signal, so that each signal needs only one listener. Many calls often
-   * share a signal, and adding a listener takes time linear in the number of existing listeners.
-   */
+  /** The queries grouped by signal, so that each signal needs only one listener. */
   readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
@@ -96,7 +93,7 @@ export class PendingQueries {
   };
 
   /** Sends the unsent queries until `send` returns false. */
-  pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean): void {
     for (const [consistency, unsent] of this.#unsent) {
       let countMax = this.#limits.frameCommandsMax;
       while (unsent.size > 0) {

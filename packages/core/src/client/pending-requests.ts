@@ -67,7 +67,7 @@ export class PendingRequests {
   }
 
   /** Sends unsent requests until `send` returns false. */
-  pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
+  sendQueued(nowMs: number, send: (request: ClientRequest) => boolean): void {
     for (const pending of this.#pending.values()) {
       if (pending.isSent) continue;
       const request = { ...pending.request, timeoutMs: remainingMs(pending.deadlineMs, nowMs) };

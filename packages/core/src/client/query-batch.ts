@@ -1,7 +1,7 @@
 /**
- * Encodes many queries in one frame and their results in another. Each frame holds a segment: a
- * header followed by a list of byte strings, the same format as for commands. A failed query has an
- * empty result, and its error is in a second segment that follows the results.
+ * Encodes many queries in one frame and their results in another. Queries and results use the same
+ * format as commands: a *segment*, which is a header followed by a list of byte strings. A failed
+ * query has an empty result, and its error is in a second segment that follows the results.
  */
 import { inspect } from 'node:util';
 import { plainViewOf } from '../codec/bytes.ts';
@@ -24,6 +24,7 @@ const emptyBytes = new Uint8Array(0);
 /** The limits of one response. The client resends any queries that are left unanswered. */
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
+
 const errorMessageLengthMax = 8_192;
 
 export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
@@ -65,7 +66,8 @@ export function shortenResponse(bytes: Uint8Array, tooLarge: RslError): Uint8Arr
   const { count, failures, offsets } = readResponse(bytes, resultsMax);
   const response = new ResponseBuilder();
   if (count === 1) response.addFailure(tooLarge);
-  for (let i = 0; i < count >> 1; i += 1) {
+  const keptCount = Math.floor(count / 2);
+  for (let i = 0; i < keptCount; i += 1) {
     const failure = failures.get(i);
     if (failure === undefined) response.addResult(bytes.subarray(offsets[i], offsets[i + 1]));
     else response.addFailure(failure);

@@ -237,7 +237,7 @@ test('reports the latest answer of an address', () => {
 test('reports a refusal once every address has refused, and checks again on request', () => {
   const { last, connection, events, receive, wait } = createFixture(['a', 'b']);
   for (const expected of [[], ['refused']]) {
-    connection.recheckRefusals();
+    connection.redialIfRefused();
     wait(50);
     receive({ kind: 'refused', reason: 'another group' });
     expect(events).toEqual(expected);

@@ -72,7 +72,7 @@ export class ReplicaConnection {
   /** The ID of the connected replica. */
   #replicaId = 0;
   /** A phrase for error messages that describes the replica, such as "is the leader". */
-  #condition = '';
+  #replicaDescription = '';
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
@@ -115,7 +115,7 @@ export class ReplicaConnection {
   }
 
   /** Forgets earlier refusals, so that they do not fail a new call, and redials soon. */
-  recheckRefusals(): void {
+  redialIfRefused(): void {
     if (this.#isUp || (this.#loginError === undefined && !this.#addressLog.isRefusedEverywhere))
       return;
     this.#loginError = undefined;
@@ -131,7 +131,7 @@ export class ReplicaConnection {
   }
 
   #recordReplicaReached(detail?: string, error?: Error): void {
-    const replica = `reached replica ${this.#replicaId}, which ${this.#condition}`;
+    const replica = `reached replica ${this.#replicaId}, which ${this.#replicaDescription}`;
     const description = detail === undefined ? replica : `${replica}; ${detail}`;
     this.#addressLog.record(this.#address, { kind: 'replica', description, error });
   }
@@ -155,7 +155,7 @@ export class ReplicaConnection {
   }
 
   onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
-    this.#condition = condition;
+    this.#replicaDescription = condition;
     this.#recordReplicaReached();
     this.#leaderAddress = address;
     this.#switchToLeader(this.#options.clock.nowMs());
@@ -294,7 +294,7 @@ export class ReplicaConnection {
   #failLogin(error: RslError): void {
     const { clock, logger, on, timings } = this.#options;
     this.disconnect(error.message, { error });
-    // Back off, as the same credentials would fail again. `recheckRefusals` shortens the wait.
+    // Back off, as the same credentials would fail again. `redialIfRefused` shortens the wait.
     this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
     this.#loginError = error;
     // Log the error too, because there may be no pending call through which to report it.
@@ -309,7 +309,7 @@ export class ReplicaConnection {
     const nowMs = clock.nowMs();
     const wasUp = this.#isUp;
     this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
-    const kind = isRefusal ? 'refusal' : 'none';
+    const kind = isRefusal ? 'refusal' : 'no-answer';
     if (wasUp) this.#recordReplicaReached(reason, error);
     else this.#addressLog.record(this.#address, { kind, description: reason, error });
     const haveAllRefused = isRefusal && this.#addressLog.isRefusedEverywhere;
@@ -318,8 +318,8 @@ export class ReplicaConnection {
     this.#connection = undefined;
     this.#isUp = false;
     this.#handshakeDeadlineMs = Infinity;
-    // After a refusal, use the shortest delay until every address has refused. Pending calls are
-    // waiting to learn whether any address accepts the client.
+    // After a refusal, try the remaining addresses with the shortest delay, so that calls fail
+    // quickly if every address refuses.
     const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(16, this.#failureCount + 1);

@@ -4,6 +4,8 @@
  *
  * Commands wait in a `ProposalQueue`, as they do on a replica. The queue resends commands when the
  * ballot increases, so each new connection is given a higher, made-up ballot.
+ *
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -38,7 +40,7 @@ import type {
 import {
   type ClientLimits,
   type ClientOptions,
-  relayTimeoutMs,
+  replicaSideTimeoutMs,
   type ResolvedClientOptions,
 } from './client-options.ts';
 import { ReplicaConnection } from './replica-connection.ts';
@@ -60,6 +62,8 @@ export interface RequestDispatcherOptions
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
 const closeTimeoutMs = 1_000;
+/** A value for the `mayExecute` argument of an `ErrorFactory`. */
+const cannotExecute = false;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -102,6 +106,7 @@ export class RequestDispatcher implements ProposalSink {
     const { clock, limits, logger } = options;
     this.#effectiveLimits = { ...limits };
     this.#responseTimeout = new ResponseTimeout(options.timings);
+    // `self` and `runId` identify a replica, so a client passes 0.
     this.#proposals = new ProposalQueue({ self: 0, runId: 0, limits: this.#effectiveLimits });
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
     this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
@@ -132,7 +137,7 @@ export class RequestDispatcher implements ProposalSink {
   // ---- calls from the client
 
   propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
-    if (!this.#isAcceptingCalls) throw closedError(false);
+    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
     const { nextSequence } = this.#proposals;
     const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
     this.#scheduleSend();
@@ -140,8 +145,8 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   /** Sets whether a command that has not been sent yet may share its slot with other commands. */
-  place(sequence: number, placement: Placement): void {
-    this.#proposals.place(sequence, placement);
+  setPlacement(sequence: number, placement: Placement): void {
+    this.#proposals.setPlacement(sequence, placement);
   }
 
   cancel(sequence: number, reason: unknown): void {
@@ -153,7 +158,7 @@ export class RequestDispatcher implements ProposalSink {
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
-    if (!this.#isAcceptingCalls) throw closedError(false);
+    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
     const response = this.#requests.add(body, deadlineMs, signal);
     this.#scheduleSend();
     return response;
@@ -161,7 +166,7 @@ export class RequestDispatcher implements ProposalSink {
 
   /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
   checkRoomForQueries(count: number, bytes: number): void {
-    if (!this.#isAcceptingCalls) throw closedError(false);
+    if (!this.#isAcceptingCalls) throw closedError(cannotExecute);
     this.#queries.checkSpace(count, bytes);
   }
 
@@ -197,8 +202,8 @@ export class RequestDispatcher implements ProposalSink {
 
   #failAll(createError: ErrorFactory): void {
     const errorFor = memoizeErrors(createError);
-    this.#requests.failAll(errorFor(false));
-    this.#queries.failAll(errorFor(false));
+    this.#requests.failAll(errorFor(cannotExecute));
+    this.#queries.failAll(errorFor(cannotExecute));
     this.#proposals.rejectAll(errorFor);
   }
 
@@ -211,7 +216,7 @@ export class RequestDispatcher implements ProposalSink {
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
     if (isOverdue) this.#connection.disconnect('response timed out');
     const callCount = this.#proposals.pendingCount + this.#queries.count + this.#requests.count;
-    if (callCount > 0) this.#connection.recheckRefusals();
+    if (callCount > 0) this.#connection.redialIfRefused();
     this.#connection.onTick();
     if (callCount > 0) this.#expire(nowMs);
     if (nowMs - this.#sessionUsedAtMs >= this.#options.ttlMs / 3) this.#keepAlive();
@@ -221,12 +226,12 @@ export class RequestDispatcher implements ProposalSink {
   #expire(nowMs: number): void {
     const errorFor = memoizeErrors((mayExecute) => this.#connection.timeoutError(mayExecute));
     this.#proposals.expire(nowMs, errorFor);
-    this.#requests.expire(nowMs, () => errorFor(false));
+    this.#requests.expire(nowMs, () => errorFor(cannotExecute));
     // A numeric `consistency` is the slot that the replica must execute before it runs the query.
     this.#queries.expire(nowMs, (consistency) =>
       typeof consistency === 'number' && this.#connection.hasReachedReplica
         ? new SlotNotReachedError(consistency)
-        : errorFor(false),
+        : errorFor(cannotExecute),
     );
   }
 
@@ -283,8 +288,8 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   #onDenied(message: RequestDenied): void {
-    // `onDenied` returns true if the call will be retried.
-    if (this.#requests.onDenied(message) || this.#queries.onDenied(message)) {
+    const willRetry = this.#requests.onDenied(message) || this.#queries.onDenied(message);
+    if (willRetry) {
       this.#connection.onRetryableError(fromWireError(message.error));
       this.#backOff();
     } else this.#responseTimeout.onResponse();
@@ -319,9 +324,8 @@ export class RequestDispatcher implements ProposalSink {
       this.#proposals.reject(message.sequence, error);
       return this.#scheduleSend();
     }
-    // Both calls queue the command again. `resend` also records that it may have executed.
     if (error.outcome === 'not-executed') this.#proposals.requeue(message.sequence);
-    else this.#proposals.resend(message.sequence);
+    else this.#proposals.resendCommand(message.sequence);
     this.#connection.onRetryableError(error);
     this.#backOff();
   }
@@ -341,7 +345,7 @@ export class RequestDispatcher implements ProposalSink {
     if (this.#isOpeningSession) return;
     this.#isOpeningSession = true;
     const { clock, ttlMs } = this.#options;
-    const deadlineMs = clock.nowMs() + relayTimeoutMs;
+    const deadlineMs = clock.nowMs() + replicaSideTimeoutMs;
     this.#requests.add({ what: 'open', ttlMs }, deadlineMs).then(
       ({ bytes }) => {
         this.#isOpeningSession = false;
@@ -354,9 +358,10 @@ export class RequestDispatcher implements ProposalSink {
       (error: RslError) => {
         this.#isOpeningSession = false;
         if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
-        // Record the replica's error, so that a later timeout can report it. Skip RSL_NOT_LEADER,
-        // which the client itself creates when this request times out.
-        const isFromReplica = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
+        // When this request times out, the client itself creates RSL_NOT_LEADER.
+        const isLocalTimeout = error.code === 'RSL_NOT_LEADER';
+        const isFromReplica = this.#connection.isUp && !isLocalTimeout;
+        // Remember the replica's error, to report it if a command times out.
         if (isFromReplica) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.
         this.#backOff();
@@ -406,12 +411,12 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
-    // After a backoff, send commands before requests. Otherwise keep-alive requests, which share
-    // the replica's queue with commands, could fill that queue before every retry.
+    // Commands normally go last. After a backoff they go first, or keep-alive requests could fill
+    // the replica's queue ahead of every retry.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
-    this.#requests.pump(nowMs, send);
-    this.#queries.pump(nowMs, send);
+    this.#requests.sendQueued(nowMs, send);
+    this.#queries.sendQueued(nowMs, send);
     if (this.session !== undefined) this.#sendCommands();
   }
 
@@ -432,8 +437,9 @@ export class RequestDispatcher implements ProposalSink {
         this.#frameBytesMax,
       );
       if (segment === undefined) return;
-      this.#responseTimeout.onCommandsSent(segment.length, this.#proposals.firstQueued - 1);
-      this.#unsentFrame = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
+      const sentThrough = this.#proposals.firstQueued - 1;
+      this.#responseTimeout.onCommandsSent(segment.length, sentThrough);
+      this.#unsentFrame = { kind: 'commands', timeoutMs: replicaSideTimeoutMs, segment };
     }
   }
 
@@ -471,7 +477,7 @@ export class RequestDispatcher implements ProposalSink {
   #sendWatch(): void {
     if (!this.#connection.isUp) return;
     const body = { what: 'watch', on: this.#isWatching } as const;
-    const deadlineMs = this.#options.clock.nowMs() + relayTimeoutMs;
+    const deadlineMs = this.#options.clock.nowMs() + replicaSideTimeoutMs;
     this.#requests.add(body, deadlineMs).catch(() => undefined);
     this.#scheduleSend();
   }

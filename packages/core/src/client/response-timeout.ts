@@ -8,9 +8,11 @@ import type { ClientTimings } from './client-options.ts';
 /** The lowest bandwidth that the timeout allows for: about 0.5 Mbit/s, or 16 s per MiB. */
 const bytesPerMsMin = 64;
 
+const notWaiting = Infinity;
+
 export class ResponseTimeout {
   readonly #timings: ClientTimings;
-  #waitingSinceMs = Infinity;
+  #waitingSinceMs = notWaiting;
   /** The length of the current wait, as of the last tick. */
   #waitedMs = 0;
   #timeoutMs: number;
@@ -20,7 +22,7 @@ export class ResponseTimeout {
    */
   #transferMs = 0;
   #lastLargeSequence = 0;
-  #partialBytes = 0;
+  #previousPartialBytes = 0;
 
   constructor(timings: ClientTimings) {
     this.#timings = timings;
@@ -30,18 +32,18 @@ export class ResponseTimeout {
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
     // Several responses may arrive between two ticks. Only the first one ends the wait.
-    const hasWaitAlreadyEnded = this.#waitingSinceMs === Infinity && this.#waitedMs !== 0;
+    const hasWaitAlreadyEnded = this.#waitingSinceMs === notWaiting && this.#waitedMs !== 0;
     if (!hasWaitAlreadyEnded) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
       const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);
       this.#timeoutMs = Math.max(responseTimeoutMsMin, measuredMs);
     }
-    this.#waitingSinceMs = Infinity;
+    this.#waitingSinceMs = notWaiting;
   }
 
   /**
    * Extends the timeout if a frame of commands is large. The extension lasts until all commands up
-   * to `lastSequence` have finished. No command in the frame may have a higher sequence number.
+   * to `lastSequence` have finished.
    */
   onCommandsSent(bytes: number, lastSequence: number): void {
     const transferMs = bytes / bytesPerMsMin;
@@ -56,16 +58,16 @@ export class ResponseTimeout {
    */
   onProgress(doneThrough: number, partialBytes: number): void {
     if (doneThrough >= this.#lastLargeSequence) this.#transferMs = 0;
-    if (partialBytes > this.#partialBytes) this.#waitingSinceMs = Infinity;
-    this.#partialBytes = partialBytes;
+    if (partialBytes > this.#previousPartialBytes) this.#waitingSinceMs = notWaiting;
+    this.#previousPartialBytes = partialBytes;
   }
 
   /** Call on every tick. Returns true, and doubles the timeout, if a response is overdue. */
   checkExpired(isAwaitingResponse: boolean, nowMs: number): boolean {
-    this.#waitingSinceMs = isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : Infinity;
+    this.#waitingSinceMs = isAwaitingResponse ? Math.min(this.#waitingSinceMs, nowMs) : notWaiting;
     this.#waitedMs = Math.max(0, nowMs - this.#waitingSinceMs);
     if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs)) return false;
-    this.#waitingSinceMs = Infinity;
+    this.#waitingSinceMs = notWaiting;
     this.#waitedMs = 0;
     this.#timeoutMs = Math.min(this.#timings.responseTimeoutMsMax, 2 * this.#timeoutMs);
     return true;

@@ -27,8 +27,8 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results reuse the encoding of a list of commands (a *segment*), but do not need its `origin`
-    // and `runId` fields.
+    // Results reuse the encoding of a list of commands (a *segment*). The fields that only commands
+    // need are set to 0.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }

@@ -2,12 +2,14 @@
 import { copyTo } from '../codec/bytes.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 
+/** The size of the largest typed array that V8 allocates cheaply on its heap. */
+const initialBytes = 64;
+
 export class SegmentBuilder {
   count = 0;
   usedBytes = 0;
-  /** Both arrays start at 64 bytes, the most that V8 allocates cheaply on its heap. */
-  #endOffsets = new Uint32Array(16);
-  #bytes = new Uint8Array(64);
+  #endOffsets = new Uint32Array(initialBytes / Uint32Array.BYTES_PER_ELEMENT);
+  #bytes = new Uint8Array(initialBytes);
 
   add(bytes: Uint8Array, start: number, end: number): void {
     const offset = this.usedBytes;

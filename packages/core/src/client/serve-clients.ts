@@ -1,5 +1,5 @@
 /** Accepts client connections on behalf of a replica. */
-import { checkSameCore } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { Replica, ReplicaStatus } from '../api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
@@ -34,7 +34,8 @@ export interface ServeClientsOptions {
   readonly users?: string | Uint8Array | Users | undefined;
   /**
    * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. If n > 8 connections are busy, each gets 8/n of this limit, but at least 1/256.
+   * default 16,384. The limit shrinks when more than 8 connections are busy: to half with 16, to a
+   * quarter with 32, and so on down to 1/256.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -78,7 +79,7 @@ export async function serveClients<C, R>(
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
   checkOptionNames(options, optionNames);
-  checkSameCore({ replica, ...options });
+  checkNoDuplicateCore({ replica, ...options });
   if (typeof options.listen?.open !== 'function') {
     throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
   }
@@ -145,8 +146,8 @@ class Gateway<C, R> implements ClientServer {
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
-    // Use the `ended` signal, not the `stopped` event. A replica with a `stopped` listener assumes
-    // that the application handles failures, so a failure could go unnoticed.
+    // Do not listen for the `stopped` event instead. Any listener for that event keeps the replica
+    // from throwing a fatal error that the application has not handled.
     const onEnded = (): void => void this.close();
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {

@@ -22,6 +22,7 @@ export function fromWireError({ code, outcome, message, fields }: WireError): er
     : 'RSL_INTERNAL';
   const classes: Readonly<Record<string, unknown>> = errors;
   const className = errorCodes[knownCode].class;
+  // `errors` has every class except ContractViolation, which belongs to another package.
   const name = className in classes ? className : 'RslError';
   // Create an instance of the subclass, but run only the RslError constructor. A subclass's
   // constructor would compose a new message instead of keeping the received one.

@@ -5,7 +5,7 @@
  */
 
 /** This many connections can each use the whole per-connection limit. */
-const fullSharesMax = 8;
+const fullShareConnectionsMax = 8;
 /** The smallest share of the limit, which leaves each connection enough commands for batching. */
 const fractionMin = 1 / 256;
 
@@ -14,9 +14,14 @@ export class WorkShare {
   /** The number of connections with pending work. The connections update this count themselves. */
   busyCount = 0;
 
-  /** Each connection may currently use this fraction of its limits on pending commands. */
+  /**
+   * The fraction of the per-connection limits that each connection may use now. It is 1 with up to
+   * 8 busy connections, 1/2 with 16, and 1/4 with 32.
+   */
   get fraction(): number {
     const { busyCount } = this;
-    return busyCount <= fullSharesMax ? 1 : Math.max(fractionMin, fullSharesMax / busyCount);
+    return busyCount <= fullShareConnectionsMax
+      ? 1
+      : Math.max(fractionMin, fullShareConnectionsMax / busyCount);
   }
 }

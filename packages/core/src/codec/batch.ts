@@ -10,13 +10,13 @@
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
  *   26  u16  `isTimeDisputed`: 1 if no quorum of clocks agreed on the timestamp, else 0
- *   28  u32  `leaderTimeMs`: how long the leader has been able to propose since the last batch;
- *            used to expire sessions
+ *   28  u32  `leaderTimeMs`: how much this batch ages client sessions: the time since the last
+ *            batch, excluding any time in which the leader could not propose
  *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
-import { batchByte, type Value } from '../paxos/value.ts';
+import { batchKindByte, type Value } from '../paxos/value.ts';
 import { put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 import { sealValue } from './checksum.ts';
 import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segment.ts';
@@ -42,7 +42,7 @@ export function sealBatch(
     count += u32At(segment, 4); // The segment's command count.
     offset += segment.length;
   }
-  bytes[0] = batchByte;
+  bytes[0] = batchKindByte;
   bytes[1] = format;
   put16(bytes, 2, segments.length);
   put32(bytes, 4, count);
@@ -73,7 +73,8 @@ export class BatchReader {
   open(value: Value): void {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
-    if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('not a batch');
+    if (reader.u8() !== batchKindByte || reader.u8() !== format)
+      throw new FrameError('not a batch');
     const segmentCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();

@@ -27,13 +27,13 @@ export interface Comparison {
   readonly difference: { readonly slot: Slot; readonly of: keyof Checksums } | undefined;
 }
 
-/** The distance between the slots that each level of the history retains. */
+/** The history has one level per stride. A level retains the latest multiples of its stride. */
 const strides = [1, 16, 256, 4_096, 65_536] as const;
 const entriesPerLevel = 64;
 const entryBytes = 8;
 const historyBytes = strides.length * entriesPerLevel * entryBytes;
 
-/** Mixes a 32-bit number into a hash. Different numbers always give different results. */
+/** Mixes a 32-bit `value` into `hash`. For a given `hash`, no two values give the same result. */
 export function mixHash(hash: number, value: number): number {
   const product = Math.imul((hash + 0x7f4a_7c15) ^ value, 0x9e37_79b1);
   const mixed = Math.imul(product ^ (product >>> 15), 0x85eb_ca6b);

@@ -1,7 +1,7 @@
 /** Checksums for values, and the hash used for group IDs. */
 import { createHash } from 'node:crypto';
 import { FrameError } from '../errors/errors.ts';
-import { batchByte, noOpByte, stopByte, type Value } from '../paxos/value.ts';
+import { batchKindByte, noOpKindByte, stopKindByte, type Value } from '../paxos/value.ts';
 import { crc32 } from './crc32.ts';
 
 export { crc32 };
@@ -9,11 +9,11 @@ export { crc32 };
 /** Pairs `bytes` with their checksum to form a Paxos value. Never modify the bytes afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
-/** Validates the kind and checksum of an untrusted value. Throws FrameError. */
+/** Validates the kind (first byte) and checksum of an untrusted value. Throws FrameError. */
 export function verifyValue(bytes: Uint8Array, checksum: number): Value {
-  const first = bytes[0];
-  if (first !== batchByte && first !== stopByte && first !== noOpByte) {
-    throw new FrameError(`unknown value kind ${first}`);
+  const kind = bytes[0];
+  if (kind !== batchKindByte && kind !== stopKindByte && kind !== noOpKindByte) {
+    throw new FrameError(`unknown value kind ${kind}`);
   }
   if (crc32(bytes) !== checksum) throw new FrameError('value checksum mismatch');
   return { bytes, checksum };

@@ -21,7 +21,7 @@ import {
 export interface ForwardMessage {
   readonly kind: 'forward';
   readonly ballot: Ballot;
-  /** The message's sequence number. It restarts at 1 in each ballot and each run of the sender. */
+  /** The sequence number. It starts again at 1 when the ballot changes or the sender restarts. */
   readonly number: number;
   /** One or more concatenated command segments (see segment.ts), all with the same `runId`. */
   readonly segments: Uint8Array;
@@ -104,8 +104,7 @@ export interface ReconfigurationCompleteMessage {
  * Why the sender refuses the recipient. The wire code of a reason is its index.
  *
  * - `not-member`: the recipient is not a member.
- * - `not-first-member`: the recipient is not a member, and the group still has its first
- *   configuration.
+ * - `not-first-member`: the same, in a group whose membership has never changed.
  * - `removed`: the recipient was removed from the group.
  * - `not-listed`: the sender has no group yet, and does not list the recipient as a peer.
  * - `other-group`: the recipient's frames carry the ID of a different group with the same name.
@@ -119,7 +118,7 @@ const refusalReasons = [
 ] as const;
 export type RefusalReason = (typeof refusalReasons)[number];
 
-/** The sender does not let the recipient read or write. An unknown peer is told nothing else. */
+/** The sender does not let the recipient read or write. */
 export interface NotAdmittedMessage {
   readonly kind: 'not-admitted';
   readonly reason: RefusalReason;
@@ -133,23 +132,23 @@ export interface StoreVersionMessage {
   readonly kind: 'store-version';
   /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
   readonly wantsReply: boolean;
-  /**
-   * `count` is how many times the store has been started, `nonce` identifies the current start, and
-   * `position` grows with writes.
-   */
+  /** How many times a replica has started with this store. */
   readonly count: number;
+  /** A random number, chosen at each start. */
   readonly nonce: number;
+  /** The sequence number of the last log append. */
   readonly position: number;
   /** The version that the sender found in its log at startup. */
   readonly atStartup: Omit<StoreVersion, 'store'>;
 }
 
-/** Reports the last `position` recorded for the requester. `nonce` is copied from the request. */
+/** Answers a `store-version` message, and echoes its `nonce`. */
 export interface StoreVersionReply {
   readonly kind: 'store-version-reply';
   readonly nonce: number;
   /** The recorded version is later than `atStartup`, so the store was replaced by an older copy. */
   readonly isRollback: boolean;
+  /** The last position that the sender recorded for the recipient's store. */
   readonly position: number;
 }
 
@@ -159,10 +158,10 @@ const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
  * Selects what a probe measures. Two replicas are connected by two ordered streams (*lanes*): the
  * bulk lane for large messages, and the votes lane.
  *
- * - `votes`: both the probe and its echo use the votes lane.
- * - `outbound`: only the probe uses the bulk lane.
- * - `inbound`: only the echo uses the bulk lane. The peer also sends a second echo, with the route
- *   `votes`, on the votes lane.
+ * - `votes`: out and back on the votes lane.
+ * - `outbound`: out on the bulk lane, and back on the votes lane.
+ * - `inbound`: out on the votes lane, and back on both lanes, so that their delays can be compared.
+ *   The echo on the votes lane has the route `votes`.
  */
 export type ProbeRoute = (typeof probeRoutes)[number];
 

@@ -26,6 +26,9 @@ import { allocateFromSlab } from './slab.ts';
 export const frameVersion = 1;
 export const frameHeaderBytes = 32;
 const magic = 0x52;
+const checksumOffset = 4;
+const headLengthOffset = 24;
+const frameLengthOffset = 28;
 
 export const channels = { paxos: 0, learning: 1, requests: 2, bootstrap: 3, clients: 4 } as const;
 export type Channel = (typeof channels)[keyof typeof channels];
@@ -99,11 +102,11 @@ export class FrameWriter {
 
   /** Returns the frame as buffers: the head, then the values. The writer never reuses them. */
   end(): readonly Uint8Array[] {
-    this.fields.overwriteU32(24, this.fields.length);
-    this.fields.overwriteU32(28, this.fields.length + this.#valueBytes);
+    this.fields.overwriteU32(headLengthOffset, this.fields.length);
+    this.fields.overwriteU32(frameLengthOffset, this.fields.length + this.#valueBytes);
     const head = allocateFromSlab(this.fields.length);
     head.set(this.fields.peek());
-    put32(head, 4, headChecksumOf(head, head.length));
+    put32(head, checksumOffset, headChecksumOf(head, head.length));
     if (this.#values.length === 0) return [head];
     const parts = [head, ...this.#values];
     this.#values = [];
@@ -172,8 +175,10 @@ class ValueReader {
   }
 }
 
-const headChecksumOf = (frame: Uint8Array, headBytes: number): number =>
-  crc32(frame, crc32(frame, 0, 0, 4), 8, headBytes);
+function headChecksumOf(frame: Uint8Array, headBytes: number): number {
+  const crcBeforeChecksum = crc32(frame, 0, 0, checksumOffset);
+  return crc32(frame, crcBeforeChecksum, checksumOffset + 4, headBytes);
+}
 
 const encodeGroupId = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');
 

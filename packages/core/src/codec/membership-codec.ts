@@ -6,7 +6,7 @@ import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { FrameError } from '../errors/errors.ts';
 import type { InitialState, Member, Membership, ReplicaId } from '../paxos/membership.ts';
-import { stopByte, type Value } from '../paxos/value.ts';
+import { stopKindByte, type Value } from '../paxos/value.ts';
 import { crc32, digest64, sealValue } from './checksum.ts';
 
 const packr = new Packr({ useRecords: false });
@@ -14,19 +14,12 @@ const unpackr = new Unpackr({ useRecords: false });
 
 /** Encodes a membership canonically: equal memberships yield equal bytes. */
 export function encodeMembership(membership: Membership): Uint8Array {
-  const stateRow = initialStateRowOf(membership.initialState);
-  const optionalFields =
-    membership.cookie === undefined ? [stateRow] : [stateRow, membership.cookie];
-  const lists = [rowsOf(membership.members), rowsOf(membership.previous)];
-  const hasNoOptionalFields =
-    membership.initialState === undefined && membership.cookie === undefined;
-  return packr.pack([
-    membership.group,
-    membership.number,
-    membership.firstSlot,
-    ...lists,
-    ...(hasNoOptionalFields ? [] : optionalFields),
-  ]);
+  const { cookie, firstSlot, group, initialState, members, number, previous } = membership;
+  const row: unknown[] = [group, number, firstSlot, rowsOf(members), rowsOf(previous)];
+  // The last two fields are optional. If there is only a cookie, the initial state is an empty row.
+  if (initialState !== undefined || cookie !== undefined) row.push(initialStateRowOf(initialState));
+  if (cookie !== undefined) row.push(cookie);
+  return packr.pack(row);
 }
 
 const rowsOf = (members: readonly Member[]): unknown[] =>
@@ -41,6 +34,7 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
  * that its limit is too low.
  */
 const replicaIdCount = 65_535;
+const addressesPerMemberMax = 16;
 
 /** Decodes a membership. Throws FrameError if it is malformed. */
 export function decodeMembership(bytes: Uint8Array): Membership {
@@ -82,12 +76,12 @@ export interface Stop {
 /** Encodes a stop as a checksummed Paxos value, for the last slot of a configuration. */
 export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
   const row = packr.pack([rowsOf(members), nextLeader, ...(cookie === undefined ? [] : [cookie])]);
-  return sealValue(Uint8Array.from([stopByte, ...row]));
+  return sealValue(Uint8Array.from([stopKindByte, ...row]));
 }
 
 /** Decodes a stop. Throws FrameError if the value is not a valid stop. */
 export function readStop({ bytes }: Pick<Value, 'bytes'>): Stop {
-  if (bytes[0] !== stopByte) throw new FrameError('value is not a stop');
+  if (bytes[0] !== stopKindByte) throw new FrameError('value is not a stop');
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {
     members: toUniqueMembers(members),
@@ -151,7 +145,7 @@ function toMember(row: unknown): Member {
   if (!Array.isArray(row) || row.length !== 4) throw new FrameError('malformed member');
   const [id, store, role, pairs] = row as unknown[];
   if (role !== 'voter' && role !== 'observer') throw new FrameError('unknown member role');
-  const entries = toList(pairs, 16).map((pair): [string, string] => {
+  const entries = toList(pairs, addressesPerMemberMax).map((pair): [string, string] => {
     const [name, address] = Array.isArray(pair) ? (pair as unknown[]) : [];
     return [toText(name), toText(address)];
   });

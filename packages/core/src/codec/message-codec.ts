@@ -42,6 +42,9 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
 
 const kindByCode = indexByWireCode(messageKinds);
 
+const valueHeaderBytes = 4 + 4; // Length and checksum.
+const slotReportBytesMin = 1 + 8 + valueHeaderBytes; // State, slot and an empty value.
+
 /**
  * The states of a slot in a 1b, indexed by wire code. 'lost' means that the acceptor voted, but the
  * stored value is corrupt. 'logged' stands for a range of decided slots whose values are in the
@@ -173,10 +176,10 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       return { kind, fromSlot: fields.slot(), bytesMax: fields.u32() };
     case 'learn-reply': {
       const fromSlot = fields.slot();
-      const firstSlot = fields.slot();
+      const firstSlot = fields.slot(); // The oldest slot that the sender can serve.
       const decidedThrough = fields.slot();
-      // Each value has 8 bytes of fields: its length and its checksum.
-      const list = new Array(readCount(fields, 8)).fill(undefined).map(() => values.next(fields));
+      const count = readCount(fields, valueHeaderBytes);
+      const list = new Array(count).fill(undefined).map(() => values.next(fields));
       return { kind, fromSlot, firstSlot, decidedThrough, values: list };
     }
     case 'read-request':
@@ -294,8 +297,7 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   const nextSlot = next === 0 ? undefined : next;
   const firstSlot = fields.slot();
   const decidedThrough = fields.slot();
-  // The shortest slot report has 17 bytes of fields.
-  const reports = new Array(readCount(fields, 17))
+  const reports = new Array(readCount(fields, slotReportBytesMin))
     .fill(undefined)
     .map((): SlotReport => readSlotReport(fields, values));
   checkSlotOrder(fromSlot, reports, nextSlot);

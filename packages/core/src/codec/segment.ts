@@ -4,8 +4,8 @@
  *
  *    0  u16  origin replica ID
  *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
- *    3  u8   placement: 0 shared, 1 exclusive, 2 last; with 1 or 2, the command count is 1
- *    4  u32  command count
+ *    3  u8   placement: 0 shared, 1 exclusive, 2 last (see `Placement`)
+ *    4  u32  command count; always 1 unless the placement is shared
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
  *   24  u32  segment length
@@ -32,7 +32,7 @@ const kinds = ['commands', 'session', 'control'] as const;
 const placements = ['shared', 'exclusive', 'last'] as const;
 
 /**
- * How the leader places a segment in a batch.
+ * How the leader places a segment in a batch. Callers choose this through `ProposeOptions`.
  *
  * - `shared`: the batch may contain other segments.
  * - `exclusive`: the segment is alone in its batch.
@@ -44,15 +44,16 @@ export type Placement = (typeof placements)[number];
 export const placementOf = (segment: Uint8Array): Placement =>
   placements[segment[3] as number] as Placement;
 
-/** Identifies a session by the command that opened it. `offset` is its index within `slot`. */
+/** Identifies a session by the log position of the command that opened it. */
 export interface SessionKey {
   readonly slot: Slot;
-  readonly offset: number;
+  readonly offset: number; // The command's index within the slot.
 }
 
 export interface SegmentSession extends SessionKey {
   readonly firstSequence: number;
-  readonly acknowledged: number; // The client has the results up to this sequence number.
+  /** The client has received all results up to this sequence number. */
+  readonly acknowledged: number;
 }
 
 export interface SegmentFields {
@@ -90,8 +91,8 @@ export const segmentHeaderBytesOf = ({ session }: Pick<SegmentFields, 'session'>
   session === undefined ? plainHeaderBytes : segmentHeaderBytesMax;
 
 export function encodeSegment(header: SegmentFields, commands: readonly Uint8Array[]): Uint8Array {
-  const size = commands.reduce((sum, { length }) => sum + length, 0);
-  const segment = new SegmentWriter(header, commands.length, size);
+  const commandBytes = commands.reduce((sum, { length }) => sum + length, 0);
+  const segment = new SegmentWriter(header, commands.length, commandBytes);
   for (const command of commands) segment.add(command, 0, command.length);
   return segment.end();
 }
@@ -108,11 +109,11 @@ export class SegmentWriter {
   #sourceStart = 0;
   #sourceEnd = 0;
 
-  /** `size` is the commands' total length. If `scratch` is given, `end` returns a view into it. */
-  constructor(header: SegmentFields, count: number, size: number, scratch?: ScratchBuffer) {
+  /** If `scratch` is given, `end` returns a view into it. */
+  constructor(header: SegmentFields, count: number, commandBytes: number, scratch?: ScratchBuffer) {
     this.#endOffsetPosition = segmentHeaderBytesOf(header);
     this.#commandsStart = this.#endOffsetPosition + 4 * count;
-    const bytes = this.#commandsStart + size;
+    const bytes = this.#commandsStart + commandBytes;
     this.#bytes = scratch?.allocate(bytes) ?? allocateFromSlab(bytes);
     writeHeader(this.#bytes, header, count);
   }

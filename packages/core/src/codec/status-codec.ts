@@ -50,9 +50,9 @@ export interface StatusReply extends Capabilities {
   readonly firstSlot: Slot;
   /** The sender's last executed slot. */
   readonly executedThrough: Slot;
-  /** An application-defined number that the leader shows in its status. */
+  /** The number that the application passed to `setVotePayload`. */
   readonly votePayload: bigint;
-  /** True if the free space in the sender's log is below the amount reserved for elections. */
+  /** True if the sender's log is almost out of space. */
   readonly isLogFull: boolean;
   /** The sender's election settings. Omitted unless the requester is a member. */
   readonly election: ElectionStatus | undefined;

@@ -27,11 +27,11 @@ async function sendUntilBlocked(
 ): Promise<number> {
   // More than any kernel will buffer for one connection.
   const bytesMax = 64 * MiB;
-  const filler = new Uint8Array(frameBytes - 8);
+  const filler = new Uint8Array(frameBytes - numberedFrame(0).length);
   for (let sent = 0; sent * frameBytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
     const { drainCount: drainsBefore } = from;
-    // The send was refused. If `drain` follows, the sender is not blocked yet.
+    // The send was refused. Wait briefly: if `drain` follows, the sender is not blocked yet.
     await fixture.runRoundTrips(20);
     if (from.drainCount === drainsBefore) {
       // A transport may delay `drain` until much of its queue is free, so the queue may have some
@@ -216,7 +216,7 @@ const backpressureCases: readonly ClientCase[] = [
     const [client, replica] = await fixture.connect(server);
     const [otherClient, otherReplica] = await fixture.connect(server);
     replica.connection.pause();
-    replica.connection.pause();
+    replica.connection.pause(); // A second call has no effect.
     client.send('held up');
     replica.send('the other way');
     otherClient.send('another connection');
@@ -296,7 +296,7 @@ const connectCases: readonly ClientCase[] = [
     const { listener, probes } = await fixture.startServer();
     const client = fixture.dial(listener.address);
     client.connection.close();
-    client.connection.close();
+    client.connection.close(); // A second call has no effect.
     await fixture.runRoundTrips();
     assert.deepEqual(client.events, []);
     await waitUntil(() => probes.every((probe) => probe.isClosed), 'the replica side closes');
@@ -342,7 +342,7 @@ const closeCases: readonly ClientCase[] = [
   defineClientCase('emits closed once, as the last event', async (fixture) => {
     const [client, replica] = await fixture.connectPair();
     client.connection.close();
-    client.connection.close();
+    client.connection.close(); // A second call has no effect.
     await waitUntil(() => replica.isClosed, 'the replica side closes');
     assert.equal(replica.send('too late'), false);
     replica.connection.pause();

@@ -27,7 +27,7 @@ export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
 /** Additional cases for stores whose writes can be made to fail. */
 export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFactory>[] = [
   {
-    name: 'after a write fails, every append fails with the same RSL_STORAGE_FAILED error (S4)',
+    name: 'after a write fails, every append fails with the same RSL_STORAGE_FAILED error',
     async run(open) {
       const { log, fail } = await open();
       await log.recover(() => {});
@@ -53,11 +53,14 @@ export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFacto
 
 const storageFullCode = 'RSL_STORAGE_FULL';
 const slotsMax = 10_000;
+const firstRound = 1;
+const largeValueBytes = 9_000;
+const largeVoteRecord = (slot: number) => voteRecord(slot, firstRound, largeValueBytes);
 
 /** Additional cases for stores whose disk can be filled. */
 export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>[] = [
   {
-    name: 'a full disk fails queued appends with RSL_STORAGE_FULL, but not permanently (S5)',
+    name: 'a full disk fails queued appends with RSL_STORAGE_FULL, but not permanently',
     async run(open) {
       const { log, fill, free } = await open();
       await log.recover(() => {});
@@ -67,8 +70,8 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
       const errors: unknown[] = [];
       const collect = (error: unknown) => errors.push(error);
       await Promise.all([
-        // Retry the vote that did not fit (round 1, 9,000 bytes), with smaller appends behind it.
-        appendRecords(log, [voteRecord(rejectedSlot, 1, 9_000)]).catch(collect),
+        // Retry the vote that did not fit, with smaller appends behind it.
+        appendRecords(log, [largeVoteRecord(rejectedSlot)]).catch(collect),
         appendRecords(log, [voteRecord(rejectedSlot + 1)]).catch(collect),
         appendRecords(log, []).catch(collect),
       ]);
@@ -78,7 +81,7 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
       await appendRecords(log, []);
       assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot + 1, MiB)), []);
       free();
-      await appendRecords(log, [voteRecord(rejectedSlot, 1, 9_000)]);
+      await appendRecords(log, [largeVoteRecord(rejectedSlot)]);
       assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot, MiB)), [rejectedSlot]);
       await log.close();
     },
@@ -89,7 +92,7 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
 async function appendUntilFull(log: LogStore, from: number): Promise<number> {
   for (let slot = from; slot < slotsMax; slot += 1) {
     try {
-      await appendRecords(log, [voteRecord(slot, 1, 9_000)]);
+      await appendRecords(log, [largeVoteRecord(slot)]);
     } catch (error) {
       assert.equal((error as { code?: unknown }).code, storageFullCode);
       return slot;

@@ -149,9 +149,9 @@ export const sampleRecords: readonly LogRecord[] = [
   { kind: 'bootstrap', membership: membershipOf(1) },
   { kind: 'configuration', membership: membershipOf(1) },
   { kind: 'promise', ballot: ballotOf(7) },
-  voteRecord(1, 7),
+  voteRecord(1, /* round */ 7),
   decidedRecord(2),
-  voteRecord(3, 7, 1),
+  voteRecord(3, /* round */ 7, /* length */ 1),
   {
     kind: 'store-versions',
     storeVersions: [{ store: '00000000000000a2', count: 2, nonce: 99, position: 1_234 }],

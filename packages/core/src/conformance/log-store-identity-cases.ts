@@ -2,13 +2,12 @@
  * LogStore conformance cases for the store ID (a random ID that a log gets when it is created), the
  * log's `position` (which grows with each write), and the records that must survive truncation.
  *
- * The cases build votes with `voteRecord(slot, ballotRound = 1, valueLength)`. A truncation need
- * not be durable until the next append, so each case follows its last `truncate` with an empty
- * append.
+ * The cases build votes with `voteRecord(slot, ballotRound = 1, valueLength)`.
  */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
+import type { LogStore } from '../ports/log-store.ts';
 import { type ConformanceCase, MiB } from './case.ts';
 import {
   appendRecords,
@@ -25,8 +24,25 @@ import {
   voteRecord,
 } from './log-store-fixture.ts';
 
-const promisesOf = (records: readonly LogRecord[]): LogRecord[] =>
+const promisesOf = (records: readonly LogRecord[]): Extract<LogRecord, { kind: 'promise' }>[] =>
   records.filter((record) => record.kind === 'promise');
+
+/** Truncates, then appends, because a truncation need not be durable until the next append. */
+async function truncateDurably(log: LogStore, firstSlot: number): Promise<void> {
+  log.truncate(firstSlot);
+  await appendRecords(log, []);
+}
+
+/** Appends and truncates many large votes, so that the store has to reclaim space. */
+async function forceSpaceReclamation(log: LogStore): Promise<void> {
+  const ballotRound = 3;
+  const valueLength = 20_000;
+  for (let slot = 1; slot <= 100; slot += 1) {
+    await appendRecords(log, [voteRecord(slot, ballotRound, valueLength)]);
+    log.truncate(slot);
+  }
+  await appendRecords(log, []); // Makes the last truncation durable.
+}
 
 export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] = [
   {
@@ -39,8 +55,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
         assert.ok(log.info().position > position);
         ({ position } = log.info());
       }
-      log.truncate(3);
-      await appendRecords(log, []);
+      await truncateDurably(log, 3);
       assert.ok(log.info().position >= position);
       ({ position } = log.info());
       assert.ok((await reopenLog(log, open)).info.position >= position);
@@ -55,7 +70,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'retains the highest vote ballot as a promise after truncation (P1)',
+    name: 'retains the highest vote ballot as a promise after truncation',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -63,8 +78,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
         voteRecord(1, 3),
         voteRecord(2, 2),
       ]);
-      log.truncate(3);
-      await appendRecords(log, []);
+      await truncateDurably(log, 3);
       const { records } = await reopenLog(log, open);
       const highest = promisesOf(records).at(-1);
       assert.ok(highest?.kind === 'promise');
@@ -75,7 +89,6 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     name: 'retains the latest store versions after truncation',
     async run(open) {
       const log = await openTestLog(open);
-      // A store version is a peer's start count and log position, used to detect a rollback.
       const version = { store: '00000000000000a1', count: 3, nonce: 2 ** 47, position: 2 ** 40 };
       const latest: LogRecord = { kind: 'store-versions', storeVersions: [version] };
       await appendRecords(log, [
@@ -83,8 +96,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
         latest,
         voteRecord(1),
       ]);
-      log.truncate(2);
-      await appendRecords(log, []);
+      await truncateDurably(log, 2);
       assert.deepEqual(
         lastRecordOfKind((await reopenLog(log, open)).records, 'store-versions'),
         latest,
@@ -92,21 +104,16 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'retains the longest lease after truncation (Q2)',
+    name: 'retains the longest lease after truncation',
     async run(open) {
-      // Write the longest lease in the middle, to catch a store that keeps only the latest. The
-      // large votes force the store to reclaim space.
+      // Write the longest lease in the middle, to catch a store that keeps only the latest.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'lease', leaseMs: 100 },
         { kind: 'lease', leaseMs: 250 },
         { kind: 'lease', leaseMs: 200 },
       ]);
-      for (let slot = 1; slot <= 100; slot += 1) {
-        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
-        log.truncate(slot);
-      }
-      await appendRecords(log, []);
+      await forceSpaceReclamation(log);
       const { records } = await reopenLog(log, open);
       const leases = records.flatMap((r) => (r.kind === 'lease' ? [r.leaseMs] : []));
       assert.equal(Math.max(...leases), 250);
@@ -115,16 +122,11 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
   {
     name: 'retains the latest skipped slots after truncation and changeStoreId',
     async run(open) {
-      // `latest` must replace the first record. The large votes force the store to reclaim space.
       const log = await openTestLog(open);
       const slots = Array.from({ length: 1_024 }, (_, i) => 2 + i * 2 ** 40);
       const latest: LogRecord = { kind: 'skipped-slots', slots };
       await appendRecords(log, [{ kind: 'skipped-slots', slots: [1] }, latest]);
-      for (let slot = 1; slot <= 100; slot += 1) {
-        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
-        log.truncate(slot);
-      }
-      await appendRecords(log, []);
+      await forceSpaceReclamation(log);
       const truncated = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(truncated.records, 'skipped-slots'), latest);
       await truncated.log.changeStoreId();
@@ -144,11 +146,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const latest: LogRecord = { kind: 'divergence', difference };
       const cleared: LogRecord = { kind: 'divergence', difference: undefined };
       await appendRecords(log, [cleared, latest]);
-      for (let slot = 1; slot <= 100; slot += 1) {
-        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
-        log.truncate(slot);
-      }
-      await appendRecords(log, []);
+      await forceSpaceReclamation(log);
       const truncated = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(truncated.records, 'divergence'), latest);
       await truncated.log.changeStoreId();
@@ -177,11 +175,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       const first: LogRecord = { kind: 'migration', migration: { ...migration, phase: 'active' } };
       const last: LogRecord = { kind: 'migration', migration: { ...migration, phase: 'retired' } };
       await appendRecords(log, [first, last]);
-      for (let slot = 1; slot <= 100; slot += 1) {
-        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
-        log.truncate(slot);
-      }
-      await appendRecords(log, []);
+      await forceSpaceReclamation(log);
       const truncated = await reopenLog(log, open);
       assert.deepEqual(lastRecordOfKind(truncated.records, 'migration'), last);
       await truncated.log.changeStoreId();
@@ -203,7 +197,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'changeStoreId retains only decided values (S2)',
+    name: 'changeStoreId retains only decided values',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -225,10 +219,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
       assert.deepEqual(slots('vote'), [1, 2]);
       assert.deepEqual(slots('decided'), [3, 6]);
       // The promise of round 9 must be gone. Only round 1, which the votes used, may remain.
-      for (const { ballot } of promisesOf(reopened.records) as Extract<
-        LogRecord,
-        { kind: 'promise' }
-      >[])
+      for (const { ballot } of promisesOf(reopened.records))
         assert.ok(compareBallots(ballot, ballotOf(1)) <= 0, 'the old promise survived');
       const values = await readValues(reopened.log, 1, 4, MiB);
       assert.deepEqual(values, [storedVote(1), storedVote(2), storedDecision(3)]);
@@ -236,7 +227,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
-    name: 'after changeStoreId, stores new votes for slots that the old store voted in',
+    name: 'after changeStoreId, stores new votes in slots that had votes before',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 5), voteRecord(2, 5)]);

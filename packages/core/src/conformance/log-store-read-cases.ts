@@ -36,7 +36,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     name: 'read respects bytesMax but returns at least one value',
     async run(open) {
       const log = await openTestLog(open);
-      await appendRecords(log, voteRecords(1, 9, 100));
+      await appendRecords(log, voteRecords(1, 9, /* length */ 100));
       assert.deepEqual(slotsOf(await log.read(1, 9, 350)), [1, 2, 3]);
       assert.deepEqual(slotsOf(await log.read(1, 9, 400)), [1, 2, 3, 4]);
       assert.deepEqual(slotsOf(await log.read(4, 9, 1)), [4]);
@@ -59,7 +59,7 @@ export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
     async run(open) {
       const log = await openTestLog(open);
       for (const slot of range(1, 60)) {
-        await appendRecords(log, [voteRecord(slot, 1, 4_000)]);
+        await appendRecords(log, [voteRecord(slot, /* round */ 1, /* length */ 4_000)]);
         assert.deepEqual(await readValues(log, slot, slot, MiB), [storedVote(slot, 1, 4_000)]);
       }
       for (const slot of range(1, 30)) {

@@ -20,7 +20,6 @@ export interface LosableLogStore {
   markEnd(this: void): () => void;
 }
 
-// The arguments of `voteRecord` are the slot, the ballot's round, and the value's size.
 const survivingRecords: readonly LogRecord[] = [
   { kind: 'start', count: 1, nonce: 11 },
   { kind: 'configuration', membership: membershipOf(1) },
@@ -57,7 +56,8 @@ async function createLostTail(store: LosableLogStore): Promise<number> {
   await log.close();
   return writeAndLose(store, async ({ log: reopened }) => {
     await appendRecords(reopened, lostMetadata);
-    for (const slot of [2, 3, 4]) await appendRecords(reopened, [voteRecord(slot, 3)]);
+    const { round } = lostTail.ballot;
+    for (const slot of [2, 3, 4]) await appendRecords(reopened, [voteRecord(slot, round)]);
     await appendRecords(reopened, [{ kind: 'decided-through', slot: 3 }]);
     await appendRecords(reopened, [{ kind: 'promise', ballot: ballotOf(5) }]);
   });
@@ -95,7 +95,10 @@ export const lostTailLogCases: readonly ConformanceCase<LosableLogStore>[] = [
     async run(store) {
       await createLostTail(store);
       const { log } = await openAndRecover(store.open);
-      for (let slot = 5; slot < 12; slot++) await appendRecords(log, [voteRecord(slot, 4, 30_000)]);
+      const round = 4;
+      const valueBytes = 30_000;
+      for (let slot = 5; slot < 12; slot++)
+        await appendRecords(log, [voteRecord(slot, round, valueBytes)]);
       log.truncate(3);
       const recovered = await reopenLog(log, store.open);
       await recovered.log.close();
@@ -108,6 +111,7 @@ export const lostTailLogCases: readonly ConformanceCase<LosableLogStore>[] = [
     async run(store) {
       await createLostTail(store);
       await (await store.open()).close();
+      // The first loss reached slot 4 in round 3. This one reaches only slot 2, but in round 6.
       await writeAndLose(store, ({ log }) => appendRecords(log, [voteRecord(2, 6)]));
       const { log, info } = await openAndRecover(store.open);
       await log.close();

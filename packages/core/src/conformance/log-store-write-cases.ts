@@ -72,7 +72,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
     },
   },
   {
-    name: 'open takes an exclusive lock (S7)',
+    name: 'open takes an exclusive lock',
     async run(open) {
       const log = await openTestLog(open);
       await assert.rejects(open(), { code: 'RSL_STORAGE_LOCKED' });
@@ -162,7 +162,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
     },
   },
   {
-    name: 'a decided value takes precedence over any vote for the slot (P11)',
+    name: 'a decided value takes precedence over any vote for the slot',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 1), decidedRecord(2), voteRecord(3, 1)]);

@@ -32,7 +32,7 @@ const createCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
-    name: 'commit returns the slot, membership, layout, content size and SHA-256 digest',
+    name: 'commit returns the slot, membership, layout version, content size and SHA-256 digest',
     async run(open) {
       const store = await open();
       for (const bytes of [0, 1, 100_000]) {
@@ -98,7 +98,7 @@ const createCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
-    name: 'suspend acts like abort on a snapshot that is not a copy',
+    name: 'suspend acts like abort on a writer that was returned by create',
     async run(open) {
       const store = await open();
       const writer = await store.create(sampleDescriptor(5));
@@ -241,7 +241,7 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       ] as const) {
         const bytes = await reader.read(offset, bytesMax);
         assert.ok(bytes.length >= 1 && bytes.length <= bytesMax);
-        assert.deepEqual(plainCopy(bytes), content.slice(offset, offset + bytes.length));
+        assert.deepEqual(toUint8Array(bytes), content.slice(offset, offset + bytes.length));
       }
       assert.equal((await reader.read(100_000, 10)).length, 0);
       assert.equal((await reader.read(100_001, 10)).length, 0);
@@ -255,10 +255,10 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       const store = await open();
       const reader = await store.open(await commitSnapshot(store, 1, 5_000));
       const returned = await reader.read(0, 5_000);
-      const bytes = plainCopy(returned);
+      const bytes = toUint8Array(returned);
       returned.fill(0);
       structuredClone(returned, { transfer: [returned.buffer as ArrayBuffer] });
-      assert.deepEqual(plainCopy(await reader.read(0, bytes.length)), bytes);
+      assert.deepEqual(toUint8Array(await reader.read(0, bytes.length)), bytes);
       await reader.close();
     },
   },
@@ -270,7 +270,7 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       await assert.rejects(store.open(expectedMeta(2, 10)), { code: 'RSL_SNAPSHOT_GONE' });
       const second = await commitSnapshot(store, 1, 11);
       await assert.rejects(store.open(first), { code: 'RSL_SNAPSHOT_GONE' });
-      await store.discard(2);
+      await store.discardBefore(2);
       await assert.rejects(store.open(second), { code: 'RSL_SNAPSHOT_GONE' });
     },
   },
@@ -282,11 +282,11 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       const reader = await store.open(meta);
       await commitSnapshot(store, 1, 10);
       const other = await store.open((await store.list())[0] as typeof meta);
-      await store.discard(5);
+      await store.discardBefore(5);
       assert.deepEqual(await store.list(), []);
       await reader.verify();
       assert.deepEqual(
-        plainCopy(await reader.read(1_000, 10)),
+        toUint8Array(await reader.read(1_000, 10)),
         sampleContent(600_000).slice(1_000, 1_010),
       );
       await other.verify();
@@ -296,13 +296,13 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
     },
   },
   {
-    name: 'discard durably removes the snapshots below a slot',
+    name: 'discardBefore durably removes the snapshots below a slot',
     async run(open) {
       const store = await open();
       for (const slot of [1, 2, 3]) await commitSnapshot(store, slot, 10);
-      await store.discard(3);
+      await store.discardBefore(3);
       assert.deepEqual(slotsOf(await store.list()), [3]);
-      await store.discard(1);
+      await store.discardBefore(1);
       await store.close();
       assert.deepEqual(slotsOf(await (await open()).list()), [3]);
     },
@@ -313,7 +313,8 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       const store = await open();
       for (const slot of [1, 2, 3]) await commitSnapshot(store, slot, 10);
       for (const slot of [3, 2]) await store.quarantine(expectedMeta(slot, 10));
-      await store.quarantine(expectedMeta(1, 11));
+      const sameSlotOtherContent = expectedMeta(1, 11);
+      await store.quarantine(sameSlotOtherContent);
       assert.deepEqual(slotsOf(await store.list()), [1]);
       await store.close();
       assert.deepEqual(slotsOf(await (await open()).list()), [1]);
@@ -348,7 +349,7 @@ export const snapshotStoreCases: readonly ConformanceCase<SnapshotStoreFactory>[
 /** Additional cases for stores that can be tested with a full disk. */
 export const fullDiskSnapshotCases: readonly ConformanceCase<FillableSnapshotStoreFactory>[] = [
   {
-    name: 'a full disk causes RSL_STORAGE_FULL, and the store stays intact and usable (S5)',
+    name: 'a full disk causes RSL_STORAGE_FULL, and the store stays intact and usable',
     async run(open) {
       const { fill, free, store } = await open();
       const meta = await commitSnapshot(store, 1, 1_000);
@@ -369,4 +370,4 @@ export const fullDiskSnapshotCases: readonly ConformanceCase<FillableSnapshotSto
   },
 ];
 
-const plainCopy = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);
+const toUint8Array = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);

@@ -100,6 +100,8 @@ async function* splitIntoChunks(bytes: Uint8Array, size: number): AsyncIterable<
 }
 
 const commandsPerSlot = 5;
+const tinyChunkBytes = 7;
+const largeChunkBytes = 1 << 20;
 
 /** The cases that every `StateMachine` must pass. */
 export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] = [
@@ -128,7 +130,8 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       const { machine, commands } = open();
       executeAll(machine, commands, 1);
       const collector = new ResultCollector();
-      machine.execute(batchOf(machine, commands.length + 1, startMs * 2, []), collector);
+      const muchLaterMs = startMs * 2;
+      machine.execute(batchOf(machine, commands.length + 1, muchLaterMs, []), collector);
       assert.equal(collector.results.length, 0);
     },
   },
@@ -141,8 +144,8 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       executeAll(b.machine, b.commands, commandsPerSlot);
       const state = await saveState(a.machine);
       // Load the state into a machine that already has data (`b`) and into an empty one (`fresh`).
-      await b.machine.load(splitIntoChunks(state, 7), versionOf(a.machine));
-      await fresh.machine.load(splitIntoChunks(state, 1 << 20), versionOf(a.machine));
+      await b.machine.load(splitIntoChunks(state, tinyChunkBytes), versionOf(a.machine));
+      await fresh.machine.load(splitIntoChunks(state, largeChunkBytes), versionOf(a.machine));
       const rest = a.commands.slice(half);
       const expected = executeAll(a.machine, rest, commandsPerSlot, half + 1);
       assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, half + 1), expected);
@@ -157,9 +160,9 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       const half = Math.floor(a.commands.length / 2);
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
-      // Read the saved state as a replica does: the first chunk immediately, the rest later. The
-      // empty array stands in for the snapshot's header.
-      const view = new ImageStream(new Uint8Array(0), a.machine.save(versionOf(a.machine)));
+      // Read the saved state as a replica does: the first chunk immediately, the rest later.
+      const noHeader = new Uint8Array(0);
+      const view = new ImageStream(noHeader, a.machine.save(versionOf(a.machine)));
       executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
       // A replica may start a second save meanwhile, to compare its state with other members.
       const later = await saveState(a.machine);

@@ -66,7 +66,7 @@ const frameCases: readonly TransportCase[] = [
     }
     await waitUntil(() => framesOf(two).length >= sent.length, 'all frames arrive');
     await yieldToEventLoop();
-    // A transport may lose or duplicate frames, so check only that each received frame was sent.
+    // A transport may duplicate frames, so check only that each received frame was sent.
     for (const frame of framesOf(two)) {
       const original = sent.find((candidate) => candidate.length === frame.length);
       assert.ok(original !== undefined, `a frame of ${frame.length} bytes was never sent`);
@@ -245,7 +245,7 @@ const connectionCases: readonly TransportCase[] = [
     two.endpoint.close();
     await waitUntil(() => !isUp(one, 2), 'the peer is down');
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('lost')]), false);
-    const restarted = await fixture.openPeer({ id: 2 }, { opened: two });
+    const restarted = await fixture.openPeer({ id: 2 }, { opened: two }); // Same transport.
     await waitUntilConnected(one, restarted);
     await sendAndWait(one, restarted, 'again');
   }),
@@ -285,7 +285,7 @@ const guestCases: readonly TransportCase[] = [
     assert.ok(host.endpoint.queuedBytes(2) <= guestQueueBytesMax);
     await waitUntil(() => countEvents(host, 'drain') > 0, 'drain fires');
   }),
-  defineCase('listing a guest lifts its limits without disconnecting it', async (fixture) => {
+  defineCase('adding a guest to setPeers lifts its limits without a reconnect', async (fixture) => {
     const [host, guest] = await connectGuest(fixture);
     assert.equal(host.endpoint.send(2, 'bulk', [largeFrame]), false);
     assert.equal(guest.endpoint.send(1, 'bulk', [largeFrame]), false);
@@ -299,18 +299,18 @@ const guestCases: readonly TransportCase[] = [
       assert.equal(countEvents(from, 'down'), 0);
     }
   }),
-  defineCase('a dropped peer gets its queued frames and becomes a guest', async (fixture) => {
+  defineCase('a peer demoted to a guest still gets its queued frames', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     for (let i = 0; i < 8; i++)
       assert.ok(one.endpoint.send(2, 'bulk', [new Uint8Array(256 * KiB)]));
-    setPeers(one);
+    one.endpoint.setPeers([]);
     assert.equal(one.endpoint.send(2, 'votes', [largeFrame]), false);
     two.endpoint.send(1, 'bulk', [largeFrame]); // Replica 2 may not know yet that it is a guest.
     await waitUntil(() => framesOf(two).length >= 8, 'the queued frames arrive');
     await sendAndWait(two, one, 'small', 'bulk');
     assert.deepEqual(framesOf(one).map(textOf), ['small']);
   }),
-  defineCase('disconnects a guest, even if another group lists its process', async (fixture) => {
+  defineCase('a guest times out, even if another group uses the connection', async (fixture) => {
     const guestTimeoutMs = 200;
     const local = await fixture.openTransport({}, guestTimeoutMs);
     const remote = await fixture.openTransport({}, guestTimeoutMs);

@@ -22,8 +22,8 @@ export interface TransportUnderTest {
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
  * overrides the defaults. The test case closes every transport that it opens.
  *
- * `guestTimeoutMs` suggests how soon to disconnect a peer that is not listed in `setPeers`. If a
- * factory ignores the suggestion, the test case just takes longer.
+ * `guestTimeoutMs` is how long a peer that is not listed in `setPeers` may stay connected. It only
+ * speeds up the test case, so a factory may ignore it.
  */
 export type TransportFactory = (
   limits?: Partial<Limits>,
@@ -99,8 +99,7 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // `slice` copies the frame, provided that the transport delivers a plain Uint8Array as
-    // required. A Buffer's `slice` would return a view.
+    // A transport must deliver plain Uint8Arrays, not Buffers, so `slice` makes a copy.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),

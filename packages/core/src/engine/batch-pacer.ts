@@ -1,14 +1,14 @@
 /**
  * Adaptive batching, after Nagle's algorithm. Each slot costs every replica several wakeups and an
- * fsync, however few commands it holds. If round trips are short, the leader therefore lets the
- * next batch grow until a small batch in flight is decided. See docs/decisions/0066.
+ * fsync, however few commands it holds. After proposing a small batch, the leader therefore waits
+ * for the decision, and meanwhile collects commands for the next batch. It waits only if round
+ * trips are short. See docs/decisions/0066.
  */
 import type { Slot } from '../paxos/slot.ts';
 
 /**
- * The leader waits only if the batch in flight has at least this many commands. With only a few
- * callers, waiting would make them take turns in alternate batches, which could double their
- * latency.
+ * The leader waits only if the batch in flight has at least this many commands. Otherwise, with
+ * just two callers, each would wait for the other's command, which could double their latency.
  */
 const blockingCommandsMin = 8;
 /** The leader does not wait behind a batch this large, for which the cost per slot is minor. */

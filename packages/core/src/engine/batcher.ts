@@ -31,14 +31,14 @@ export interface GroupView {
   timestampMs(): number | undefined;
   /** True if no quorum agrees on the time. `timestampMs` may then be far behind the real time. */
   readonly isTimeDisputed: boolean;
-  /** Estimates `timestampMs` if there are no recent replies, for example in an idle group. */
+  /** Estimates `timestampMs` from the local clocks, without waiting for a quorum. */
   estimateTimeMs(): number;
   /** True if the peer has reported its limits since it last connected. */
   hasStatusOf(id: ReplicaId): boolean;
   /** Returns the settings that the group should change to, or `current` if no change is needed. */
   targetSettings(current: GroupSettings): GroupSettings;
   /** True if some peer has not reported its limits since it last connected. */
-  readonly hasUnknownMembers: boolean;
+  readonly hasUnknownLimits: boolean;
 }
 
 export interface BatcherOptions {
@@ -80,7 +80,7 @@ export class Batcher {
    * The last proposed slot that may contain a settings change. No further change is proposed until
    * that slot has executed.
    */
-  #settingsSlot: Slot = 0;
+  #lastSettingsChangeSlot: Slot = 0;
   #firstBatchDueAtMs: number | undefined;
 
   constructor(options: BatcherOptions) {
@@ -113,7 +113,7 @@ export class Batcher {
     const { leader, role, ballot } = view; // The role 'phase2' means that this replica leads.
     // A batch is skipped if a batch from a higher ballot has already executed. Commands that are
     // still pending in a lower ballot can therefore never execute, so resend them.
-    proposals.requeueFromOlderBallots(execution.highestBatchBallot);
+    proposals.abandonOlderBallots(execution.highestBatchBallot);
     // Drop the deferred segments when their ballot ends. The replicas that submitted the commands
     // will resend them, so proposing these copies could execute a command twice.
     if (this.#deferred.length > 0 && (role !== 'phase2' || !sameBallot(ballot, this.#lastBallot)))
@@ -182,10 +182,10 @@ export class Batcher {
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
-    // If some member's limits are unknown, delay settings changes until the slots of earlier
-    // leaders have executed. Those slots may have lowered the group's size limit to suit that
-    // member, and a change based on the older settings would raise the limit again.
-    if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
+    // An earlier leader may have lowered the group's size limit for a member whose limits this
+    // leader does not know. To avoid undoing that, change no settings until the earlier leaders'
+    // slots have executed.
+    if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
@@ -212,7 +212,7 @@ export class Batcher {
    */
   #isAwaitingMembers(): boolean {
     const { clock, execution, group } = this.#options;
-    if (!group.hasUnknownMembers || !sameBallot(this.#lastBallot, zeroBallot)) return false;
+    if (!group.hasUnknownLimits || !sameBallot(this.#lastBallot, zeroBallot)) return false;
     if (!sameBallot(execution.highestBatchBallot, zeroBallot)) return false;
     this.#firstBatchDueAtMs ??= clock.nowMs() + firstBatchWaitMsMax;
     return clock.nowMs() < this.#firstBatchDueAtMs;
@@ -222,11 +222,12 @@ export class Batcher {
   #addSettingsChange(view: ReplicaView, segments: Uint8Array[]): void {
     const { execution, group } = this.#options;
     const settings = group.targetSettings(execution.settings);
-    if (settings === execution.settings || execution.executedThrough < this.#settingsSlot) return;
+    if (settings === execution.settings || execution.executedThrough < this.#lastSettingsChangeSlot)
+      return;
     if (segments.length >= segmentsMax) return;
     // An exclusive segment cannot share the batch, and may need the new settings, so defer it.
     if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));
-    this.#settingsSlot = view.proposedThrough + 1;
+    this.#lastSettingsChangeSlot = view.proposedThrough + 1;
     // Use `origin` 0, which is not a replica ID, because no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
     segments.unshift(encodeSegment(header, [encodeControl({ kind: 'settings', settings })]));

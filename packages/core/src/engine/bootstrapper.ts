@@ -65,9 +65,9 @@ interface Caller {
 const callersMax = 64;
 
 /**
- * How long a conflict must last before `bootstrap` fails. A conflict may be temporary: a replica
- * that has lost its log, or has missed a membership change, sees one until a reply to `discover`
- * gives it the group's current configuration.
+ * How long `bootstrap` waits before it fails because the listed members conflict with an existing
+ * group. This replica's view of the group may be outdated, so a reply to `discover` may still
+ * resolve the conflict.
  */
 const conflictWaitMs = 2_000;
 
@@ -77,16 +77,13 @@ interface Attempt {
   callers: readonly Caller[];
   /** The number of times that `discover` was sent to the connected peers. */
   discoveryRounds: number;
-  /**
-   * Set if the requested members conflict with an existing group. The attempt then fails, unless a
-   * reply to `discover` resolves the conflict. `sinceMs` is set by the next tick.
-   */
+  /** Set if the listed members conflict with an existing group. See `conflictWaitMs`. */
   conflict: { readonly message: string; sinceMs?: number } | undefined;
   /** The initial membership that this replica proposes. */
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
   readonly acceptedBy: Set<number>;
-  /** Members that have reported the initial membership as their durable configuration. */
+  /** Members that have taken the next step: storing the membership as their configuration. */
   readonly confirmed: Set<number>;
 }
 
@@ -240,7 +237,7 @@ export class Bootstrapper {
         this.#settleConflict(from, message.membership);
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
-        return this.#skipAheadIfSafe(message.membership, 1);
+        return this.#skipAheadIfSafe(message.membership, /* distanceMin */ 1);
       case 'not-admitted':
         return this.#onNotAdmitted(from, message);
       default:
@@ -332,7 +329,7 @@ export class Bootstrapper {
 
   #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
     if (this.#attempt?.membership?.group !== group) return;
-    const message = `member ${from.id} refused: ${reason}; check the member list in its status`;
+    const message = `member ${from.id} refused: ${reason}; check that member's status`;
     this.#attempt.conflict ??= { message };
   }
 
@@ -366,7 +363,8 @@ export class Bootstrapper {
   }
 
   #onPeerConfiguration({ membership }: BootstrappedMessage): void {
-    if (this.#membership !== undefined) return this.#skipAheadIfSafe(membership, 2);
+    if (this.#membership !== undefined)
+      return this.#skipAheadIfSafe(membership, /* distanceMin */ 2);
     const { id, store } = this.#context.self;
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
@@ -385,13 +383,13 @@ export class Bootstrapper {
 
   /**
    * Enters `later` if it is at least `distanceMin` configurations ahead, and this replica is still
-   * waiting for peers to confirm that its store was not rolled back. That wait might never end,
-   * because the peers may have left the group. Skipping ahead is safe once this replica's old votes
-   * are not needed, which is true in two cases:
+   * waiting for peers to confirm that its log was not rolled back. Those peers may have left the
+   * group, and would then never reply.
    *
-   * - All members of the next configuration have caught up (`distanceMin` = 1).
-   * - The configuration after the next exists (`distanceMin` = 2). A configuration is replaced only
-   *   after a quorum of its members has all earlier slots.
+   * Skipping is safe once this replica's old votes are not needed. From configuration 5, it may
+   * enter:
+   * - Configuration 6, once all members of 6 have caught up.
+   * - Configuration 7 or later at once. 7 exists only if a quorum of 6 had all the slots of 5.
    */
   #skipAheadIfSafe(later: Membership, distanceMin: number): void {
     const current = this.#membership;
@@ -470,7 +468,8 @@ export class Bootstrapper {
     this.#context.persist({ kind: 'configuration', membership }, () => {
       this.#isWriting = false;
       this.#membership = membership;
-      this.#context.onBootstrapped(membership); // Call first: it permits the sends below.
+      // Call this first, because the engine uses the membership to decide whom it may send to.
+      this.#context.onBootstrapped(membership);
       for (const { id } of this.#context.allConnectedPeers())
         this.#context.send(id, { kind: 'bootstrapped', membership });
       const attempt = this.#attempt;

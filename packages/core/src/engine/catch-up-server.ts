@@ -1,7 +1,6 @@
 /**
- * Answers the `learn-request` messages of lagging replicas with decided values from the log. The
- * requester may be this replica itself, reading back decided slots that it stored before it could
- * execute them.
+ * Answers the `learn-request` messages of lagging replicas with decided values from the log. A
+ * replica also sends such requests to itself, to read slots that it has logged but not executed.
  */
 import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
@@ -21,7 +20,7 @@ const rereadDelayMs = 5_000;
 
 export class CatchUpServer {
   readonly #context: CatchUpContext;
-  /** Replicas for which a log read is in progress. Their requests are dropped, and they retry. */
+  /** Replicas for which a log read is in progress. Further requests from them are dropped. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
   /** The slots that could not be read recently, and when. */
   readonly #unreadableSinceMs = new Map<Slot, number>();
@@ -69,7 +68,8 @@ export class CatchUpServer {
     if (this.#unreadableSinceMs.has(fromSlot)) return undefined;
     for (let { through } = effect; ; through = Math.floor((fromSlot + through) / 2)) {
       try {
-        return await metrics.measureReads(log).read(fromSlot, through, bytesMax);
+        const measuredLog = metrics.measureReads(log);
+        return await measuredLog.read(fromSlot, through, bytesMax);
       } catch (error) {
         if (error instanceof RslError && error.code === 'RSL_LOG_TRUNCATED') throw error;
         if (through > fromSlot) continue;

@@ -39,12 +39,12 @@ export interface EngineComponents {
   readonly transferCalls: TransferCalls;
 }
 
-/** Callbacks into the event loop. Only some components need them, so `EngineContext` omits them. */
+/** Callbacks from the components into the event loop. */
 interface ComponentHost {
   /** Undefined until the engine has started. */
   readonly endpoint: () => Endpoint | undefined;
   /** Called when a peer that may read the log connects or disconnects. */
-  readonly onReaderConnection: (peer: PeerIdentity, up: boolean) => void;
+  readonly onAuthorizedPeerChange: (peer: PeerIdentity, up: boolean) => void;
   readonly fail: (error: RslError) => void;
 }
 
@@ -55,11 +55,10 @@ interface ComponentHost {
 export function createComponents(
   context: EngineContext,
   options: LocalEngineOptions,
-  { endpoint, fail, onReaderConnection }: ComponentHost,
+  { endpoint, fail, onAuthorizedPeerChange }: ComponentHost,
 ): EngineComponents {
   const { application, clock, limits, metrics, timings } = options;
   const { membership, bootstrapMembership, storeVersions } = options.recovered;
-  const { commands: proposals, progress: execution } = application;
   const memberMonitor = new MemberMonitor(context, options);
   const logSpace = new LogSpace(context, options, memberMonitor);
   const groupCommit = new GroupCommit(
@@ -75,8 +74,8 @@ export function createComponents(
     group: memberMonitor,
     limits,
     clock,
-    execution,
-    proposals,
+    execution: application.progress,
+    proposals: application.commands,
     send,
     links,
   });
@@ -88,7 +87,7 @@ export function createComponents(
     timings,
     executedThrough: () => application.progress.executedThrough,
     setPeers: (peers) => endpoint()?.setPeers(peers),
-    onReaderConnection,
+    onAuthorizedPeerChange,
     onAlarms: (alarms) => memberMonitor.setAdmissionAlarms(alarms),
   });
   const election = new ElectionControl(context, options.election, groupCommit);
@@ -103,7 +102,7 @@ export function createComponents(
     logSpace,
     memberMonitor,
     membershipTracker,
-    outbound: new Outbound(endpoint, (id) => admission.classesOf(id)),
+    outbound: new Outbound(endpoint, (id) => admission.peerClassesOf(id)),
     quiescence: new Quiescence(context, timings),
     rollbackDetector: new RollbackDetector(context, timings.statusIntervalMs, storeVersions),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,

@@ -1,7 +1,6 @@
 /**
  * Performs the *effects* that the pure protocol returns: log writes, messages, and calls to the
- * application, which runs the state machine. *Layers* are protocol plug-ins, and a *turn* is one
- * pass of the engine's event loop.
+ * application. Effects named `layer-…` come from *layers*, which are protocol plug-ins.
  */
 import { requires } from '@rsl/contracts';
 import { IncompatibleError } from '../errors/errors.ts';
@@ -15,10 +14,10 @@ import type { LocalEngineOptions } from './engine-options.ts';
 
 /** The callbacks from `EffectPerformer` into the event loop. */
 interface EffectHost {
-  /** False once the engine has stopped, or has detected that its log was rolled back. */
+  /** False once the engine has stopped, or has found that its log is an outdated copy. */
   isActive(): boolean;
   onConfigured(membership: Membership): void;
-  /** Queues an input for the protocol and schedules a turn. */
+  /** Queues an input for the protocol, and wakes the event loop. */
   wakeWithInput(input: Input): void;
 }
 
@@ -65,13 +64,12 @@ export class EffectPerformer {
       case 'set-extra-peers':
         return this.#components.admission.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // Truncate without waiting for pending writes. After installing a peer's snapshot, the
-        // replica may lack the decided values of slots that the snapshot covers. The log must drop
-        // those slots before a later record marks them as decided.
+        // Truncate now, without waiting for pending writes. If a peer's snapshot was just
+        // installed, the log may hold stale votes in the slots that it covers. Those votes must be
+        // gone before a later record marks the slots as decided.
         return log.truncate(effect.before);
-      case 'leave-free':
-        // Ask the log to leave disk space free for snapshots.
-        return log.leaveFree?.(effect.volume, effect.bytes);
+      case 'leave-space-for-snapshots':
+        return log.leaveSpaceForSnapshots?.(effect.volume, effect.bytes);
       case 'leading':
       case 'recovered':
       case 'following':
@@ -128,11 +126,11 @@ export class EffectPerformer {
 
   #onReconfigurationComplete(): void {
     const { admission, bootstrapper, membershipTracker } = this.#components;
-    admission.onHandedOver(membershipTracker.membership.number);
+    admission.onReconfigurationComplete(membershipTracker.membership.number);
     bootstrapper.onReconfigurationComplete();
   }
 
-  /** Calls `run` once this turn's writes are durable, if the engine is still active then. */
+  /** Calls `run` once the writes so far are durable, if the engine is still active then. */
   #afterDurable(run: () => void): void {
     this.#components.groupCommit.whenDurable(() => {
       if (this.#host.isActive()) run();

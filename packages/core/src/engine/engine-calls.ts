@@ -3,7 +3,7 @@ import type { EngineCalls } from '../boundary.ts';
 import type { EngineComponents } from './components.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 
-/** The calls that must not wake an idle group. Monitoring makes these calls every second. */
+/** The calls that must not wake an idle group, because @rsl/admin makes them periodically. */
 export const passiveCalls: ReadonlySet<keyof EngineCalls> = new Set(['peerReports', 'setMetadata']);
 
 export function createEngineCalls(
@@ -16,7 +16,7 @@ export function createEngineCalls(
     handOver: () => transferCalls.handOver(),
     bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
     setElectionPolicy: (policy) => election.setPolicy(policy),
-    awaitHandover: () => election.awaitHandover(),
+    awaitTakeoverRequest: () => election.awaitTakeoverRequest(),
     setUserData: async (values) => void Object.assign(userData, values),
     setMetadata: async (metadata) => void (memberMonitor.metadata = metadata),
     peerReports: async () => memberMonitor.peerReports(),

@@ -25,22 +25,22 @@ export interface EngineContext extends Instrumentation {
   readonly logger: Logger;
   readonly log: LogStore;
   /** The store version found in the log at startup, before this start was recorded. */
-  readonly versionAtStart: StoreVersion;
+  readonly versionAtStartup: StoreVersion;
   /** The current store version, counting only durable writes. */
   currentVersion(): StoreVersion;
   /** Returns the protocol, or undefined before the replica joins and after a detected rollback. */
   protocol(): Protocol | undefined;
   /** The connected peers that may read the log. */
-  connectedReaders(): Iterable<PeerIdentity>;
+  connectedAuthorizedPeers(): Iterable<PeerIdentity>;
   /** Every connected peer, including those that may not read the log. */
   allConnectedPeers(): Iterable<PeerIdentity>;
   /** True if both the peer's replica ID and the ID of its log match those of a member. */
   isMember(id: ReplicaId): boolean;
   /** Why the peer denies this replica access, if it has sent a refusal recently. */
-  refusalBy(id: ReplicaId): RefusalReason | undefined;
+  refusalReceivedFrom(id: ReplicaId): RefusalReason | undefined;
   /**
-   * True if an existing group seems to regard this replica as a member: a peer not trusted by
-   * this replica recently sent a frame from an unknown configuration.
+   * True if an untrusted peer has recently sent a message from a configuration that this replica
+   * does not know. This suggests that a group already exists, with this replica as a member.
    */
   isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;

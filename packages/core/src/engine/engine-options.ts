@@ -29,11 +29,11 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly peers: readonly PeerAddress[];
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
-  /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
+  /** Whether to detect that the host was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   /** The application versions and layers that this replica supports. */
   readonly support: Support;
-  /** Application-defined values to send to peers. The engine and the protocol share this object. */
+  /** Application-defined values to send to peers. */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
   readonly election: ElectionState;
 }

@@ -15,7 +15,7 @@ import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-
 import { FrameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
-import { instantLinks } from '../paxos/links/link-view.ts';
+import { zeroDelayLinks } from '../paxos/links/link-view.ts';
 import { SendWindow } from '../paxos/links/send-window.ts';
 import { TransferTimer } from '../paxos/links/transfer-timer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -27,9 +27,8 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
 /**
- * Returns the size of the largest segment that may join a batch. A batch must fit in one frame of
- * `2 * payloadBytesMax + frameOverheadBytes`. The segment may take half of the frame, because the
- * rest of the batch is smaller than `payloadBytesMax`.
+ * Returns the size of the largest segment that may join a batch. A batch must fit in one frame, and
+ * the segments already in the batch may fill up to half of that frame.
  */
 const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
@@ -53,6 +52,7 @@ export class Forwarder {
   /** The room granted by the leader's latest acknowledgment, and when it arrived. */
   #roomBytes = initialRoomBytes;
   #roomAtMs = 0;
+  /** Limits the bytes in flight to what the network can carry, whatever the room. */
   #window: SendWindow;
   readonly #resendTimer: TransferTimer;
   /** The number of resends since the last acknowledgment. */
@@ -64,7 +64,7 @@ export class Forwarder {
     limits: Limits,
     proposals: ForwardedCommands,
     send: SendEngineMessage,
-    links = instantLinks,
+    links = zeroDelayLinks, // Tells the resend timer whether data is still in transit.
   ) {
     this.#limits = limits;
     this.#proposals = proposals;
@@ -144,8 +144,8 @@ export class Forwarder {
   onAck({ ballot, runId, received, roomBytes }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
-    // Ignore an acknowledgment that a later one has overtaken.
-    if (received < this.#lastFrameNumber - countBefore) return;
+    const lastAcknowledged = this.#lastFrameNumber - countBefore;
+    if (received < lastAcknowledged) return;
     this.#roomBytes = roomBytes;
     this.#roomAtMs = nowMs;
     for (const { number, segments } of this.#unacknowledged) {
@@ -222,7 +222,7 @@ export class ForwardQueue {
     const [first] = headers;
     if (first === undefined || !headers.every((header) => isFrom(header, from, first.runId))) {
       throw new FrameError(
-        `replica ${from} forwarded an empty frame or segment, or commands that are not its own`,
+        `replica ${from} forwarded an empty list of commands, or commands that are not its own`,
       );
     }
     checkControlCommands(segments, headers);
@@ -237,7 +237,7 @@ export class ForwardQueue {
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
     const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
     // A full queue drops the frame. An empty queue accepts even a frame above `forwardedBytesMax`,
-    // because the sender may have higher limits and may not know the group's limits yet.
+    // which could otherwise never be accepted.
     const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
     if (!isOversized && isFull) return;
     source.received = number;

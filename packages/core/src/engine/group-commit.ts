@@ -6,6 +6,8 @@
  * all undecided values. The records are then split into several appends, which wait here until the
  * log has room. Splitting is safe, because only the records of one `add` call must be atomic. The
  * log keeps appends in order, so a crash loses only the latest calls, whose messages were not sent.
+ *
+ * IDs such as (P2) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import type { RslError } from '../errors/errors.ts';
@@ -29,8 +31,8 @@ interface Write {
 /** Added to the size of each record, so that the byte limits also bound the number of records. */
 const recordOverheadBytes = 128;
 /**
- * Limits the number of appends in flight, because empty appends escape the byte limit. The 2b that
- * answers a heartbeat waits for one, so they pile up on a slow disk.
+ * Keeps empty appends, which the byte limit does not count, from piling up on a slow disk. An empty
+ * append is made when a message has no records but must wait for earlier ones to be durable.
  */
 const appendsInFlightMax = 4_096;
 
@@ -66,8 +68,8 @@ export class GroupCommit {
   ) {
     this.#log = log;
     this.#inFlightBytesMax = logQueueBytesMax;
-    // Limit an append to a quarter of the queue. With several appends in flight, the disk stays
-    // busy, and their completions show that it is making progress.
+    // Limit an append to a quarter of the queue. Several appends in flight keep the disk busy,
+    // whereas one huge append could take so long that the log would seem stalled.
     this.#appendBytesMax = logQueueBytesMax / 4;
     this.#deliver = deliver;
     this.#fail = fail;
@@ -145,7 +147,7 @@ export class GroupCommit {
     this.#inFlightBytes += bytes;
     this.appends += 1;
     this.#appendsInFlight += 1;
-    const { appends } = this;
+    const appendNumber = this.appends;
     const startedMs = this.#metrics?.onAppendStart() ?? 0;
     this.#log.append(records, (error) => {
       this.pendingBytes -= bytes;
@@ -154,11 +156,14 @@ export class GroupCommit {
       const valueBytes = bytes - records.length * recordOverheadBytes;
       this.#metrics?.onAppendEnd(startedMs, records.length, valueBytes);
       if (CONTRACTS) this.#completedAppends += 1;
-      requires(() => this.#completedAppends === appends, 'commit-1 appends complete in order (P2)');
+      requires(
+        () => this.#completedAppends === appendNumber,
+        'commit-1 appends complete in order (P2)',
+      );
       requires(
         () => !this.#hasFailed,
         'commit-2 no append succeeds after one has failed (P2, S4)',
-        () => error === undefined,
+        () => error === undefined, // Checked only if this append succeeded.
       );
       invariant(() => this.pendingBytes >= 0, 'commit-3 pending bytes are never negative');
       if (CONTRACTS && error !== undefined) this.#hasFailed = true;

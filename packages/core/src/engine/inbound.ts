@@ -5,7 +5,7 @@ import { readMessage } from '../codec/message-codec.ts';
 import type { Input } from '../paxos/input.ts';
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import { type PeerClass, readerClasses } from '../paxos/peer-class.ts';
+import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
@@ -56,11 +56,11 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   const { classes, envelope, membership, layers } = context;
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
-  if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // Returning `otherGroup` raises an alarm that lasts until the peer disconnects. Disconnections
-  // are reported only for peers that may read the log, so the alarm would never end for other
-  // peers.
-  if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
+  const isBootstrapped = membership.number !== 0;
+  if (!isBootstrapped) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
+  // Return `otherGroup` only for peers that may read the log. It raises an alarm until the peer
+  // disconnects, and the disconnections of other peers are not reported.
+  if (frame.group !== envelope.group && !isAllowed(logReaderClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
   if (frame.channel === channels.paxos) {

@@ -140,7 +140,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     lastStartNonce: 0,
     storeVersions: [],
     skippedSlots: [],
-    difference: undefined,
+    recordedDivergence: undefined,
   };
   const merged = { ...defaultLimits, ...limits };
   const timings = defaultTimings;

@@ -1,9 +1,12 @@
 /**
  * The event loop of the engine, the part of a replica that runs the protocol, log and transport.
  * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
- * The *application* runs the state machine, and *layers* are protocol plug-ins (see `boundary.ts`).
- * A replica may vote only after it passes the *rollback check*, in which peers confirm that its log
- * is not an older copy. The *store ID* is a random ID by which peers recognize that log.
+ *
+ * - The *application* runs the state machine.
+ * - *Layers* are protocol plug-ins (see `boundary.ts`).
+ * - The *store ID* is a random ID by which peers recognize this replica's log.
+ * - In the *rollback check*, peers confirm that the log is not an older copy. Only then may the
+ *   replica vote.
  */
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
@@ -70,7 +73,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const context = this.#createContext();
     this.#components = createComponents(context, options, {
       endpoint,
-      onReaderConnection: (peer, up) => this.#onReaderConnection(peer, up),
+      onAuthorizedPeerChange: (peer, up) => this.#onAuthorizedPeerChange(peer, up),
       fail: (error) => this.fail(error),
     });
     this.#effects = new EffectPerformer(this.#components, options, {
@@ -100,15 +103,15 @@ export class LocalEngine implements Engine, TransportEvents {
       log,
       counters,
       metrics,
-      versionAtStart: { store, count: startCount, nonce: lastStartNonce, position },
+      versionAtStartup: { store, count: startCount, nonce: lastStartNonce, position },
       currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
       protocol: () => this.#protocol,
-      connectedReaders: () => this.#components.admission.connectedReaders.values(),
+      connectedAuthorizedPeers: () => this.#components.admission.connectedAuthorizedPeers.values(),
       peerStatus: (peer) => this.#statusReporter.peerStatus(peer),
       allConnectedPeers: () => this.#components.admission.allConnectedPeers,
-      isMember: (id) => this.#components.admission.classesOf(id).has('member'),
-      refusalBy: (id) => this.#components.admission.refusalBy(id),
-      isClaimedByUnknownGroup: () => this.#components.admission.hasClaim,
+      isMember: (id) => this.#components.admission.peerClassesOf(id).has('member'),
+      refusalReceivedFrom: (id) => this.#components.admission.refusalReceivedFrom(id),
+      isClaimedByUnknownGroup: () => this.#components.admission.isClaimedByUnknownGroup,
       setSeeds: (peers) => this.#components.admission.setSeeds(peers),
       send: (to, message) => this.#components.outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
@@ -118,12 +121,11 @@ export class LocalEngine implements Engine, TransportEvents {
       wake: () => this.wake(),
       hasFreeSpace: () => !this.#components.logSpace.isLow,
       isIdle: () => this.#isIdle(),
-      hasPassedRollbackCheck: () => this.#components.rollbackDetector.hasPassed,
+      hasPassedRollbackCheck: () => this.#components.rollbackDetector.isCheckComplete,
       onRollbackCheckPassed: () => this.#onRollbackCheckPassed(),
       flushStoreVersions: () => this.#components.rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
-      // `seenPosition`, the log position that a peer remembers, is used only in the error.
-      onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
+      onRollbackDetected: (positionSeenByPeer) => this.#onRollbackDetected(positionSeenByPeer),
       onQuiesce: () => {
         this.#components.ticker.onQuiesce();
         // Poll the members once more, so that the latest slots are checked for divergence.
@@ -145,7 +147,9 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#application.progress.executedThrough;
   }
 
-  /** Returns what a replica supports. A peer must have reported it on the current connection. */
+  /**
+   * Returns what a replica supports, or undefined if it has not said so since it last connected.
+   */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
     const { memberMonitor } = this.#components;
     const isCurrent = id === this.#options.self || memberMonitor.hasStatusOf(id);
@@ -180,8 +184,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#scheduleTurn();
   }
 
-  get refusesCommands(): boolean {
-    return this.#components.logSpace.refusesCommands;
+  get isBlockedByFullLog(): boolean {
+    return this.#components.logSpace.isBlockedByFullLog;
   }
 
   get logUsage(): LogUsage {
@@ -236,15 +240,15 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
-    if (routed.to !== 'engine' || routed.message.kind === 'forward')
-      this.#components.links.onFrame(from.id, bytes.length);
+    const showsPeerIsResponsive = routed.to !== 'engine' || routed.message.kind === 'forward';
+    if (showsPeerIsResponsive) this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (!this.#tryReserveLogSpace(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryDelayLeaderHandover(input)) this.#inputs.push(input);
+    if (!election.tryHoldHandoverRequest(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
@@ -291,7 +295,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   /** Called when a peer that is allowed to read the log connects or disconnects. */
-  #onReaderConnection(peer: PeerIdentity, up: boolean): void {
+  #onAuthorizedPeerChange(peer: PeerIdentity, up: boolean): void {
     const { memberMonitor, rollbackDetector } = this.#components;
     this.wake();
     if (up) rollbackDetector.onPeerConnected(peer);
@@ -343,13 +347,13 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // Ticks normally advance *leader time*, the clock for session expiry. While ticks are paused,
-    // advance it here, or a session renewed in this turn would get an old timestamp.
+    // Ticks normally advance *leader time*, the clock for session expiry. Keep it up to date while
+    // ticks are paused.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
-    const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
+    const read = this.#protocol === undefined ? undefined : this.#application.takeReadRequest();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
-    election.onInputsDrained();
+    election.resolvePolicyChanges();
     transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
@@ -396,7 +400,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!memberMonitor.isIdle || !bootstrapper.isIdle) return false;
     if (!admission.isIdle) return false;
     if (!transferCalls.isIdle) return false;
-    return rollbackDetector.hasPassed && this.#inputs.length === 0 && logSpace.isIdle;
+    return rollbackDetector.isCheckComplete && this.#inputs.length === 0 && logSpace.isHealthy;
   }
 
   #tick(): void {
@@ -422,7 +426,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #advanceLeaderTime(nowMs: number): void {
     const { batcher, logSpace } = this.#components;
-    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.refusesCommands;
+    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.isBlockedByFullLog;
     batcher.onTick(this.#protocol, acceptsCommands, nowMs);
   }
 
@@ -479,9 +483,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- membership and the rollback check
 
   #onBootstrapped(membership: Membership): void {
-    // The protocol may have started in an earlier configuration while `membership` was being
-    // written to the log. It will then reach `membership` by itself, and `#onConfigured` repeats
-    // the rollback check if needed.
+    // The protocol may have started while `membership` was being written to the log. In that case,
+    // it enters `membership` by itself, through `#onConfigured`.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#components.admission.flush();
@@ -509,7 +512,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { runId: nonce, recovered } = this.#options;
     this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#components.rollbackDetector.onStartRecorded();
-      if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
+      if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'rollback-check-passed' });
       else if (!this.#isRolledBack) this.#startProtocol();
     });
   }
@@ -520,7 +523,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
     this.#inputs.push(...this.#earlyLayerResponses.splice(0));
     if (layers.size > 0) {
-      for (const id of this.#components.admission.connectedReaders.keys())
+      for (const id of this.#components.admission.connectedAuthorizedPeers.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
     if (this.#components.logSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
@@ -531,14 +534,14 @@ export class LocalEngine implements Engine, TransportEvents {
    * Changes the store ID and stops the replica. A rolled-back log may have lost promises, so the
    * replica must rejoin as a new acceptor.
    */
-  #onRollbackDetected(seenPosition: number): void {
+  #onRollbackDetected(positionSeenByPeer: number | undefined): void {
     if (this.#isRolledBack) return;
     this.#isRolledBack = true;
     this.#components.groupCommit.close();
     this.#protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
-    const error = new StoreRollbackError(recovered.info.position, seenPosition);
+    const error = new StoreRollbackError(recovered.info.position, positionSeenByPeer);
     log.changeStoreId().then(
       () => this.fail(error),
       (failure: unknown) => this.fail(asRslError(failure)),
@@ -565,7 +568,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#failure === undefined) rollbackDetector.close();
     this.#endpoint?.close();
     this.#inputs = [];
-    this.#components.election.onInputsDrained();
+    this.#components.election.resolvePolicyChanges();
     admission.close();
     this.#application.leadership.end();
     this.#application.close(this.#failure);

@@ -27,12 +27,13 @@ export function checkLostVotes(
   if (slots.length === 0) return;
   const first = slots.reduce((a, b) => Math.min(a, b));
   const problem =
-    `lost the votes in ${slots.length} slots from slot ${first} on, which may hold ` +
+    `lost the votes in ${slots.length} slots, starting at slot ${first}; they may hold ` +
     'acknowledged commands, and the group has no other voter to repair them';
   const advice =
     'keep the files and check the disk; to continue without those commands, follow the procedure ' +
     'for a lost majority (`rsl-server recover`, or `openSurvivorLog` in the library)';
-  const error = new CorruptionError('log', 0, problem, advice);
+  const unknownOffset = 0;
+  const error = new CorruptionError('log', unknownOffset, problem, advice);
   if (membership.members.length === 1) throw error;
   logger.error({ code: error.code, err: error }, error.message);
 }

@@ -23,7 +23,7 @@ test('a removed member is a source only until the hand-over has ended', () => {
   expect(classesOf(4)).toEqual(['former']);
   tracker.lacksEarlierSlots = true;
   expect(classesOf(4)).toEqual(['predecessor', 'former']);
-  tracker.onHandedOver(2);
+  tracker.onReconfigurationComplete(2);
   expect(classesOf(4)).toEqual(['former']);
 });
 

@@ -18,23 +18,22 @@ export class MembershipTracker {
   /** A later configuration that a trusted peer has reported, but this replica has not entered. */
   #laterMembership: Membership | undefined;
   /**
-   * The number of the latest configuration whose handover is complete, which means that all of its
-   * members have the slots of the earlier configurations.
+   * The number of the latest configuration whose members all have the slots of the earlier
+   * configurations.
    */
-  #handedOverNumber = 0;
+  #latestCompleteNumber = 0;
   /** Non-members that are admitted as peers because they are joining or leaving the group. */
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs to ignore in `#seeds`. Operators rarely update their lists, so a removed member would
-   * otherwise stay trusted as a seed. Current members are added too, because any of them may be
-   * removed later, while this replica is cut off and cannot learn of the removal.
+   * The IDs to ignore in `#seeds`, because they are or were members. Otherwise a member that is
+   * still on the operator's list would stay trusted after its removal.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
   /**
-   * The replicas that a membership change is adding, until this replica learns the outcome. They
-   * are treated as seeds, because after a successful change they may be the only replicas left that
-   * can report the new configuration.
+   * The replicas that a membership change is adding. They count as seeds until this replica learns
+   * the outcome. For example, after a change from {1, 2, 3} to {4, 5, 6}, only 4, 5 and 6 may still
+   * be running to report it.
    */
   #possibleMembers: readonly PeerAddress[] = [];
   /** Whether this replica is missing slots that were decided in earlier configurations. */
@@ -86,7 +85,10 @@ export class MembershipTracker {
     this.#seeds = peers.filter(({ id }) => id !== this.#self);
   }
 
-  /** Stops treating the current members as seeds. Call while in contact with the group. */
+  /**
+   * Stops treating the current members as seeds, in case this replica later misses their removal.
+   * Call while in contact with the group.
+   */
   supersedeSeeds(): void {
     for (const { id } of this.#membership.members) this.#supersededSeeds.add(id);
     this.#possibleMembers = this.#joiners;
@@ -98,8 +100,8 @@ export class MembershipTracker {
     if (isLater && reported.group === this.#membership.group) this.#laterMembership = reported;
   }
 
-  onHandedOver(number: number): void {
-    this.#handedOverNumber = Math.max(this.#handedOverNumber, number);
+  onReconfigurationComplete(number: number): void {
+    this.#latestCompleteNumber = Math.max(this.#latestCompleteNumber, number);
   }
 
   classify({ id, store }: PeerIdentity): ReadonlySet<PeerClass> {
@@ -154,7 +156,7 @@ export class MembershipTracker {
   }
 
   #membersHandingOverTo({ number, previous }: Membership): readonly Member[] {
-    return number > this.#handedOverNumber ? previous : [];
+    return number > this.#latestCompleteNumber ? previous : [];
   }
 }
 

@@ -29,6 +29,7 @@ export interface EngineFactories {
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
+  /** The slots that the operator has chosen not to execute. */
   readonly skipPlan: SkipPlan;
   readonly transport: Transport;
   /** Keyed by channel (the layer's ID in frame headers), in the order of the factories. */
@@ -89,11 +90,12 @@ async function openLog(
       const message = 'the log has lost votes; abstaining in their slots until peers repair them';
       context.logger.warn({ store, slots: lostVoteCount }, message);
     }
-    if (copyStatus !== 'files') return { log, recovered };
+    const wereFilesCopied = copyStatus === 'files';
+    if (!wereFilesCopied) return { log, recovered };
     // The original files may still be in use, and two voters must never share a store ID.
     await log.changeStoreId();
     await log.close();
-    context.logger.warn({ store }, 'log files were copied; rejoining as a new, non-voting store');
+    context.logger.warn({ store }, 'log files were copied; rejoining as a non-voter');
   } catch (error) {
     await log.close().catch(() => undefined);
     throw error;
@@ -130,7 +132,8 @@ export function createEngine(
     // Fail if the log's first slots are gone and no snapshot replaces them, because a replica that
     // started from an empty state would diverge. If the snapshot layer is present, it handles this
     // case itself and clears `isAwaitingSnapshot`.
-    if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
+    if (restored.isAwaitingSnapshot)
+      throw missingSnapshotLayerError(/* slot */ 1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };

@@ -12,23 +12,23 @@ import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
 import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import { type PeerClass, readerClasses } from '../paxos/peer-class.ts';
+import { type PeerClass, logReaderClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Endpoint, Lane } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
-import { isAllowed, isAnonymous, messageAccess } from './admission/message-access.ts';
+import { isAllowed, mustHideGroup, messageAccess } from './admission/message-access.ts';
 
 /** Returns a peer's classes, such as member or guest, which determine what it may receive. */
 type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
 
-const blankEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
+const noGroupEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
   readonly #classesOf: ClassesOf;
   readonly #writer = new FrameWriter();
   #membership = emptyMembership;
-  #envelope = blankEnvelope;
+  #envelope = noGroupEnvelope;
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
   #lastMessage: Message | undefined;
   #lastFrame: readonly Uint8Array[] = [];
@@ -56,8 +56,9 @@ export class Outbound {
     const classes = this.#classesOf(to);
     if (!isAllowed(messageAccess[message.kind].to, classes)) return;
     // A former member may read only the slots of earlier configurations.
-    const isRestricted = message.kind === 'learn-reply' && !isAllowed(readerClasses, classes);
-    const allowed = isRestricted ? withEarlierSlotsOnly(message, this.#membership) : message;
+    const isForFormerMember =
+      message.kind === 'learn-reply' && !isAllowed(logReaderClasses, classes);
+    const allowed = isForFormerMember ? withEarlierSlotsOnly(message, this.#membership) : message;
     if (allowed !== undefined) this.#encodeAndSend(to, allowed);
   }
 
@@ -82,7 +83,11 @@ export class Outbound {
   sendEngineMessage(to: ReplicaId, message: EngineMessage): void {
     if (!isAllowed(messageAccess[message.kind].to, this.#classesOf(to))) return;
     const [channel, kind] = engineMessageKinds[message.kind];
-    this.#writer.begin(channel, kind, isAnonymous(message.kind) ? blankEnvelope : this.#envelope);
+    this.#writer.begin(
+      channel,
+      kind,
+      mustHideGroup(message.kind) ? noGroupEnvelope : this.#envelope,
+    );
     writeEngineMessage(message, this.#writer);
     this.#send(to, laneOf(message), this.#writer.end());
   }
@@ -105,8 +110,8 @@ export class Outbound {
 }
 
 /**
- * Selects the stream (lane) for a message. A probe and its echo measure the `bulk` lane in one
- * direction, and use the `votes` lane in the other.
+ * Selects the stream (lane) for a message. To measure the delay of the `bulk` lane toward a peer
+ * (`outbound`), the probe uses `bulk` and its echo returns on `votes`. `inbound` is the reverse.
  */
 function laneOf(message: EngineMessage): Lane {
   if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';

@@ -38,7 +38,7 @@ class Cluster {
         self: member(id),
         clock: { nowMs: () => this.nowMs } as Clock,
         protocol: () => this.#protocol(id),
-        connectedReaders: () =>
+        connectedAuthorizedPeers: () =>
           ids
             .filter((to) => to !== id && !this.downLinks.has(`${id}${to}`))
             .map((to) => member(to)),

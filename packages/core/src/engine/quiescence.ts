@@ -7,8 +7,9 @@
  *
  * Quiescence cannot affect safety, because a quiescent replica still handles every message as
  * usual. A follower that wakes notifies the leader, which at once sends a heartbeat to wake the
- * other followers. The group then stays awake for at least `quiesceAfterMs`, which limits how often
- * it can be woken.
+ * other followers. The group then stays awake for at least `quiesceAfterMs`.
+ *
+ * IDs such as (L1) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import type {
@@ -30,7 +31,7 @@ import type { EngineContext } from './engine-context.ts';
 export type QuiescenceContext = Pick<
   EngineContext,
   | 'clock'
-  | 'connectedReaders'
+  | 'connectedAuthorizedPeers'
   | 'flushStoreVersions'
   | 'isIdle'
   | 'onQuiesce'
@@ -53,7 +54,7 @@ const passiveKinds: ReadonlySet<MessageKind> = new Set([
 /** One attempt by the leader to quiesce the group. */
 interface Attempt {
   readonly ballot: Ballot;
-  /** The sequence number of this attempt. It is unrelated to the round of a ballot. */
+  /** The sequence number of this attempt, which followers echo in their acknowledgements. */
   readonly round: number;
   readonly untilMs: number;
   readonly unacked: Set<ReplicaId>;
@@ -159,8 +160,8 @@ export class Quiescence {
     if (this.#isQuiescent || nowMs - this.#lastActiveMs < quiesceAfterMs) return;
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
-    // Report this log's position now, because the ticks that normally do so are about to stop.
-    // Peers use the position to detect a log that was replaced by an older copy.
+    // Report this replica's store version (how far its log has advanced) now, because ticks are
+    // about to stop. Peers use it to detect a log that was replaced by an older copy.
     this.#context.flushStoreVersions();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
@@ -192,9 +193,8 @@ export class Quiescence {
   }
 
   /**
-   * Declines a `quiesce` request, so that the leader resumes heartbeats now. If the request were
-   * ignored instead, a leader with longer timeouts could stay silent until this replica started an
-   * election.
+   * Declines a `quiesce` request, so that the leader resumes heartbeats now. Otherwise this
+   * replica's election timer could expire while the leader waits for an acknowledgement.
    */
   #decline({ ballot }: QuiesceRequest): void {
     this.#pendingRequest = undefined;
@@ -246,8 +246,7 @@ export class Quiescence {
   /** Returns this replica and the members that it is connected to. */
   #connectedMembers(membership: Membership): Set<ReplicaId> {
     const connected = new Set([this.#context.self.id]);
-    // Readers are the peers that may read the log. Not all of them are members.
-    for (const { id, store } of this.#context.connectedReaders()) {
+    for (const { id, store } of this.#context.connectedAuthorizedPeers()) {
       if (memberOf(membership, id, store) !== undefined) connected.add(id);
     }
     return connected;

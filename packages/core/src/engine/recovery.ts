@@ -7,7 +7,7 @@ import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
 import type {
   LogRecord,
   LogMigration,
-  RecordedDifference,
+  RecordedDivergence,
   StoreVersion,
 } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
@@ -30,17 +30,11 @@ export interface RecoveredState {
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
   /** Each peer's last reported start count and log position, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
-  /**
-   * The slots that an operator chose not to execute, in ascending order. `openEngineResources`
-   * later updates the list from the `skip` and `unskip` options.
-   */
+  /** The slots that an operator chose not to execute, in ascending order. */
   readonly skippedSlots: readonly Slot[];
   /** Set if the replica's state differed from another member's, and this is still unresolved. */
-  readonly difference: RecordedDifference | undefined;
-  /**
-   * Set if `migrateLog` ever moved records into or out of this log. Peers still know the replica by
-   * the original log's store ID and positions, so `info` is adjusted to match those.
-   */
+  readonly recordedDivergence: RecordedDivergence | undefined;
+  /** Set if this log was the source or the target of `migrateLog`. */
   readonly migration?: LogMigration | undefined;
 }
 
@@ -53,10 +47,11 @@ const loadedSlotsMax = 64;
 const lostTailSlotsMax = 1_000_000;
 
 /**
- * Scans the log and loads the votes and values of the slots above its decided prefix. The prefix
- * ends before the first corrupt ("lost") slot, so that the replica fetches that slot from a peer.
- * The decided slots after the corrupt slot form the *backlog*. Their values stay on disk until they
- * can be executed.
+ * Scans the log and loads the votes and values of the slots above its decided prefix.
+ *
+ * The prefix ends before the first corrupt ("lost") slot. If slots 1 to 10 are decided and slot 4
+ * is corrupt, the prefix ends at 3, and the replica fetches slot 4 from a peer. Slots 5 to 10 go
+ * into the *backlog*: the decided slots whose values stay on disk until they can be executed.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
@@ -86,7 +81,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
     lastStartNonce,
     storeVersions,
     skippedSlots: scan.skippedSlots,
-    difference: scan.difference,
+    recordedDivergence: scan.recordedDivergence,
     migration: scan.migration,
   };
 }
@@ -99,9 +94,10 @@ function addLostTail(
 ): void {
   if (through - decidedThrough > lostTailSlotsMax) {
     const problem = `the log has lost slots ${decidedThrough + 1} to ${through}`;
+    const unknownOffset = 0;
     throw new CorruptionError(
       'log',
-      0,
+      unknownOffset,
       `${problem}, and at most ${lostTailSlotsMax} can be repaired`,
     );
   }
@@ -129,7 +125,7 @@ class RecoveryScan {
   storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
-  difference: RecordedDifference | undefined;
+  recordedDivergence: RecordedDivergence | undefined;
   migration: LogMigration | undefined;
 
   visit(record: LogRecord): void {
@@ -164,7 +160,7 @@ class RecoveryScan {
         this.skippedSlots = record.slots;
         return;
       case 'divergence':
-        this.difference = record.difference;
+        this.recordedDivergence = record.difference;
         return;
       case 'migration':
         this.migration = record.migration;

@@ -41,10 +41,10 @@ class Cluster {
     const store = storeOf(id);
     const context = {
       self: { id, store },
-      versionAtStart: { store, ...atStart },
+      versionAtStartup: { store, ...atStart },
       currentVersion: () => ({ store, ...current }),
-      refusalBy: () => undefined,
-      connectedReaders: () =>
+      refusalReceivedFrom: () => undefined,
+      connectedAuthorizedPeers: () =>
         [...this.detectors.keys()]
           .filter((other) => other !== id && !this.isPartitioned(id, other))
           .map((other) => member(other)),
@@ -371,7 +371,7 @@ test('flush reports and persists significant changes immediately', () => {
   cluster.isLost = () => true;
   restart(cluster, 2);
   cluster.grow(3, 400);
-  expect(cluster.detectors.get(2)?.hasPassed).toBe(false);
+  expect(cluster.detectors.get(2)?.isCheckComplete).toBe(false);
   cluster.detectors.get(2)?.flush(cluster.nowMs);
   expect(cluster.written.size).toBe(0);
 });

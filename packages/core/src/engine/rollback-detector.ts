@@ -27,25 +27,28 @@ import type { EngineContext } from './engine-context.ts';
 type RollbackDetectorContext = Pick<
   EngineContext,
   | 'onRollbackCheckPassed'
-  | 'connectedReaders'
+  | 'connectedAuthorizedPeers'
   | 'currentVersion'
   | 'hasFreeSpace'
   | 'onRollbackDetected'
   | 'persist'
-  | 'refusalBy'
+  | 'refusalReceivedFrom'
   | 'self'
   | 'send'
-  | 'versionAtStart'
+  | 'versionAtStartup'
 >;
 
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** The peers' versions are persisted every 10 s, if their log positions grew by this much. */
-const growthMin = 128;
-const persistIntervalMs = 10_000;
 /**
- * With less growth, but at least this much, they are persisted every 60 s. Persisting advances the
- * local log position by less than this, so idle replicas do not keep triggering each other.
+ * How often the peers' versions are persisted depends on how far their log positions have grown:
+ * every 10 s in a busy group, and every 60 s in a quiet one.
+ */
+const busyGrowthMin = 128;
+const busyPersistIntervalMs = 10_000;
+/**
+ * Growth below this is ignored. Persisting is itself a log write, so idle replicas would otherwise
+ * keep making each other persist.
  */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
@@ -85,8 +88,8 @@ export class RollbackDetector {
   }
 
   /**
-   * Switches to a later configuration. If this replica becomes a voter, the rollback check runs
-   * again, because the replica may have voted in that configuration before a rollback.
+   * Switches to a later configuration. If this replica becomes a voter, the check runs again: its
+   * store could be an old copy from before the promotion, which lacks the votes cast since then.
    */
   onConfigured(membership: Membership, isNewStore: boolean): void {
     const { id: self, store } = this.#context.self;
@@ -94,8 +97,8 @@ export class RollbackDetector {
     this.#membership = membership;
     this.#confirmingVoters.clear();
     const becomesVoter = !wasVoter && isVoter(membership, { self, store });
-    if (becomesVoter && !isNewStore && this.hasPassed) this.#state = 'checking';
-    for (const peer of this.#context.connectedReaders()) this.#report(peer.id);
+    if (becomesVoter && !isNewStore && this.isCheckComplete) this.#state = 'checking';
+    for (const peer of this.#context.connectedAuthorizedPeers()) this.#report(peer.id);
     this.#admitIfConfirmed();
   }
 
@@ -121,13 +124,13 @@ export class RollbackDetector {
     if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
   }
 
-  get hasPassed(): boolean {
+  get isCheckComplete(): boolean {
     return this.#state === 'admitted';
   }
 
   /** Reports and persists versions now, because an idle replica is about to stop its timer. */
   flush(nowMs: number): void {
-    if (!this.hasPassed) return;
+    if (!this.isCheckComplete) return;
     this.#reportIfChanged();
     if (this.#positionGrowth >= quietGrowthMin && this.#context.hasFreeSpace())
       this.#persistVersions(nowMs);
@@ -167,18 +170,18 @@ export class RollbackDetector {
     if (this.#membership === undefined || this.#state !== 'checking') return;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
       this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id) && this.#canConfirm(peer.id);
-    if ([...this.#context.connectedReaders()].some(isUnconfirmed)) return;
+    if ([...this.#context.connectedAuthorizedPeers()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
     if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();
   }
 
   /**
-   * False if the voter will never reply, because it refuses this replica's messages. That happens
-   * if it has missed the membership change that added this replica. A voter that considers this
-   * replica `removed` does reply, because it still accepts store versions from former members.
+   * False if the voter refuses this replica's version reports, for example because it has missed
+   * the membership change that added this replica. Reports from a removed member are still
+   * answered.
    */
   #canConfirm(id: ReplicaId): boolean {
-    const refusal = this.#context.refusalBy(id);
+    const refusal = this.#context.refusalReceivedFrom(id);
     return refusal === undefined || refusal === 'removed';
   }
 
@@ -196,13 +199,13 @@ export class RollbackDetector {
 
   #reportIfChanged(): void {
     const { position } = this.#context.currentVersion();
-    if (this.hasPassed && position === this.#reportedPosition) return;
+    if (this.isCheckComplete && position === this.#reportedPosition) return;
     this.#reportedPosition = position;
-    for (const { id } of this.#context.connectedReaders()) this.#report(id);
+    for (const { id } of this.#context.connectedAuthorizedPeers()) this.#report(id);
   }
 
   #report(to: ReplicaId): void {
-    const { versionAtStart: atStartup } = this.#context;
+    const { versionAtStartup: atStartup } = this.#context;
     const { count, nonce, position } = this.#context.currentVersion();
     const wantsReply = this.#state !== 'admitted';
     this.#context.send(to, {
@@ -219,8 +222,8 @@ export class RollbackDetector {
     const previous = this.#versions.get(version.store);
     const isSameStart = previous?.count === version.count && previous.nonce === version.nonce;
     const position = isSameStart ? Math.max(previous.position, version.position) : version.position;
-    // Add `growthMin` when a peer has restarted, so that its new version is persisted soon.
-    this.#positionGrowth += isSameStart ? position - previous.position : growthMin;
+    // Count a peer's restart as large growth, so that its new version is persisted soon.
+    this.#positionGrowth += isSameStart ? position - previous.position : busyGrowthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });
     while (this.#versions.size > storesMax) this.#evictStore();
@@ -241,7 +244,7 @@ export class RollbackDetector {
   #shouldPersist(nowMs: number): boolean {
     if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;
     const sinceMs = nowMs - this.#persistedAtMs;
-    if (this.#positionGrowth >= growthMin) return sinceMs >= persistIntervalMs;
+    if (this.#positionGrowth >= busyGrowthMin) return sinceMs >= busyPersistIntervalMs;
     return this.#positionGrowth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;
   }
 

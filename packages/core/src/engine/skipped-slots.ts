@@ -13,7 +13,7 @@ import type { RecoveredState } from './recovery.ts';
 export interface SkipPlan {
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
-  /** The slots that the `skip` option adds, except those beyond the end of the log. */
+  /** The newly skipped slots that this replica may have executed. See `checkSkipsNotExecuted`. */
   readonly addedSlots: readonly Slot[];
   /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
   record(): Promise<void>;
@@ -34,9 +34,8 @@ export function planSkips(
   };
   // The last slot that the replica reached, including any slots lost from the end of the log.
   const lastSlot = Math.max(info.lastSlot, restored.decidedThrough, info.lostTail?.through ?? 0);
-  // A slot far past the end of the log was never reached, and may be a typo. Allow a margin,
-  // because a crash or `changeStoreId` can remove the newest votes from the log after their slots
-  // were skipped.
+  // A slot far past the end of the log was never reached, and may be a typo. A slot just past the
+  // end may have been reached, because a crash can lose the newest votes.
   const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;
   const isKept = (slot: Slot): boolean =>
     !unskip.has(slot) && (skip.has(slot) || !isFarAhead(slot));
@@ -56,7 +55,7 @@ export function planSkips(
   warn(slots, 'skipping slots; every replica must skip the same slots');
   warn(
     slots.filter(isFarAhead),
-    'skipped slots are far beyond the end of the log; a start without the skip option forgets them',
+    'these slots are far beyond the end of the log; they stay skipped only while listed in skip',
   );
   const record = (): Promise<void> =>
     new Promise((resolve, reject) => {

@@ -41,6 +41,8 @@ export class StatusReporter {
     const failure = this.#host.failure();
     const { membership } = membershipTracker;
     const members = membership.members.map((member) => this.#memberStatus(member, view));
+    const isConfigurationKnown = membership.members.length > 0;
+    const isLeader = view?.role === 'phase2';
     const dispatchedThrough = view?.dispatchedThrough ?? this.#executedThrough;
     return {
       state: this.#host.isStopped() ? 'stopped' : stateOf(view),
@@ -48,14 +50,13 @@ export class StatusReporter {
       alarms: memberMonitor.alarms,
       isQuiescent: quiescence.isQuiescent,
       leader: view?.leader?.id,
-      leaderCookie:
-        view?.role === 'phase2' ? this.#options.userData.leaderCookie : view?.leader?.cookie,
+      leaderCookie: isLeader ? this.#options.userData.leaderCookie : view?.leader?.cookie,
       noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
       election: memberMonitor.ownElection,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
       members,
-      peers: (membership.members.length > 0 ? [] : membershipTracker.seeds)
+      peers: (isConfigurationKnown ? [] : membershipTracker.seeds)
         .slice(0, this.#options.limits.membersMax) // Limits the size of the status.
         .map((peer) => this.peerStatus(peer)),
       firstSlot: view?.firstSlot ?? firstSlot,
@@ -85,7 +86,7 @@ export class StatusReporter {
     const applicationVersion = memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
     const election = memberMonitor.electionOf(id);
     const status = { ...this.peerStatus(member), store, role, applicationVersion, election };
-    // Only a leader (role `phase2`) reports the health of members.
+    // Only a leader reports the health of members.
     if (view?.role !== 'phase2' || this.#host.isStopped()) return status;
     const own = { executedThrough: this.#executedThrough, votePayload: userData.votePayload };
     const reported = id === self ? own : memberMonitor.lastReplyOf(id);

@@ -1,10 +1,12 @@
 /**
- * Detects a machine suspend, which stops the monotonic clock and so makes a lease unsafe. The wall
- * clock keeps running, so a suspend increases the *offset*: wall time minus monotonic time.
+ * Detects that the host was suspended, which stops the monotonic clock and so makes a lease unsafe.
+ * The wall clock keeps running, so a suspend increases the *offset*: wall time minus monotonic
+ * time.
  *
- * The detector compares the offset with a *reference*, the lowest offset since the last detection.
- * It therefore also catches many short suspends that add up. It misses a suspend if the wall clock
- * is set back in the meantime by at least the duration of the suspend.
+ * The detector compares the offset with a *reference*: the lowest offset since the last detection,
+ * plus an allowance for clock drift. It therefore also catches many short suspends that add up. It
+ * misses a suspend if the wall clock is set back in the meantime by at least the duration of the
+ * suspend.
  */
 import { leaseMsMax, suspendMarginMs } from '../paxos/reads/lease.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -14,11 +16,11 @@ const resolutionMs = 1;
 /** The rate at which the two clocks may drift apart, since NTP may adjust only one of them. */
 const driftMax = 0.0005;
 /**
- * An offset this far above the reference indicates a suspend. The threshold is the suspend time
- * that a lease tolerates, minus the errors that could hide part of a suspend:
- * - the wall clock's resolution;
- * - how far the reference may rise during the longest lease, to allow for drift;
- * - how far a slow wall clock may lower the offset in the same time.
+ * An offset more than this far above the reference indicates a suspend. A lease tolerates a suspend
+ * of 10 ms, but the threshold is 5 ms, because these errors could hide the other 5 ms:
+ * - 1 ms: the wall clock's resolution.
+ * - 2 ms: during the longest lease (4 s), the allowance for drift raises the reference.
+ * - 2 ms: during the same 4 s, a slow wall clock lowers the offset.
  */
 const thresholdMs = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
 /** How many consecutive clock readings must show a jump before it counts as a suspend. */
@@ -26,9 +28,6 @@ const attemptsMax = 3;
 
 export class SuspendDetector {
   readonly #clock: Clock;
-  /**
-   * The reference. It may rise at the rate `driftMax`, so that drift is not mistaken for a suspend.
-   */
   #referenceOffsetMs = Infinity;
   #checkedAtMs = 0;
   #wasSuspended = false;

@@ -66,10 +66,12 @@ export class Ticker {
     const protocol = this.#context.protocol();
     if (protocol?.isIdle !== true || !this.#context.isIdle()) return 0;
     const { idleDeadlineMs = nowMs, role } = protocol.view;
-    // A leader (role 'phase2') proposes an empty batch to expire a session or fire a timer.
-    const batchDueInMs = role === 'phase2' ? this.#batcher.emptyBatchDueInMs : undefined;
+    // Sessions expire and state machine timers fire only when a batch executes, so an idle leader
+    // must wake up to propose an empty batch.
+    const isLeader = role === 'phase2';
+    const batchDueInMs = isLeader ? this.#batcher.emptyBatchDueInMs : undefined;
     const dueInMs = Math.min(idleDeadlineMs - nowMs, batchDueInMs ?? Infinity, this.#sleepMsMax);
-    // Add 1 ms, because a timer can fire that much too early, which would cost another tick.
+    // Add 1 ms, because a timer can fire up to 1 ms early.
     return Math.ceil(dueInMs) + 1;
   }
 
@@ -110,7 +112,8 @@ export class Ticker {
    */
   #pollLeaderTimers(): void {
     this.stop();
-    this.#batcher.onTick(this.#context.protocol(), true, this.#context.clock.nowMs());
+    const acceptsCommands = true;
+    this.#batcher.onTick(this.#context.protocol(), acceptsCommands, this.#context.clock.nowMs());
     const { emptyBatchDueInMs } = this.#batcher;
     if (emptyBatchDueInMs === undefined) return;
     if (emptyBatchDueInMs <= 0) return this.#context.wake();

@@ -20,7 +20,7 @@ export const errorCodes = {
   RSL_UNREACHABLE: {
     class: 'UnreachableError',
     outcome: 'not-executed',
-    meaning: 'A client reached no replica in time, or no member sent a snapshot for `fetchNow`.',
+    meaning: 'A client reached no replica in time, or `fetchNow` could not download a snapshot.',
     action: 'The message says what each address answered. Check the addresses and the replicas.',
   },
   RSL_CLIENT_REFUSED: {
@@ -126,7 +126,7 @@ export const errorCodes = {
       'The handler of a command threw an exception other than ' +
       'ApplicationError. Changes that it made before the exception remain, on every replica.',
     action:
-      'Check the command, and validate such commands in the handler. A fix that changes the ' +
+      'Make the handler validate its input before it changes the state. A fix that changes the ' +
       'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
@@ -170,7 +170,7 @@ export const errorCodes = {
   RSL_LOG_CORRUPT: {
     class: 'CorruptionError',
     outcome: 'none',
-    meaning: 'Durable log data failed its checksum. An interrupted last write is not the cause.',
+    meaning: 'Durable log data failed its checksum. This is damage, not an interrupted write.',
     action: 'Keep the files for diagnosis. Replace this member, or restore the affected file.',
   },
   RSL_LOG_UNSYNCED: {
@@ -200,8 +200,8 @@ export const errorCodes = {
     outcome: 'not-executed',
     meaning:
       'Replicas got different results or states from the same slots. Either the state machine ' +
-      'is not deterministic or a machine is faulty. A replica that disagrees with a quorum ' +
-      'quarantines its snapshots and stops. If no quorum agrees, the replicas that disagree ' +
+      'is not deterministic or hardware is faulty. A replica that disagrees with a quorum ' +
+      'sets its snapshots aside and stops. If no quorum agrees, the replicas that disagree ' +
       'reject reads and new commands with this error.',
     action:
       'Find the cause in the commands up to the slot that the message names, then follow ' +
@@ -212,7 +212,7 @@ export const errorCodes = {
     outcome: 'none',
     meaning:
       'The replica stopped or did not start, because it is too old for its group, lacks a layer ' +
-      'that the group uses, or has a limit that is too low. Its data is intact.',
+      'that the group uses (such as snapshots), or has a limit set too low. Its data is intact.',
     action: 'Change the version or the option that the message names, and restart the replica.',
   },
   RSL_TRANSFER_FAILED: {
@@ -267,7 +267,7 @@ export const errorCodes = {
     meaning:
       'The data directory belongs to another group or replica, has a different format version, ' +
       'or is left over from a group that disaster recovery has replaced with a new one. ' +
-      'Or the log was migrated to another store, or replaced without a migration.',
+      'This error also occurs if the log was migrated elsewhere, or was swapped for another log.',
     action: 'Start each replica with its own directory and its current log, never with a copy.',
   },
   RSL_STORE_ROLLBACK: {
@@ -275,7 +275,7 @@ export const errorCodes = {
     outcome: 'none',
     meaning:
       "The replica's data was replaced by an older copy: its peers have seen a later version. " +
-      'Because it may have lost promises and votes, its log has been given a new ID (store ID).',
+      'Because it may have lost promises and votes, it no longer counts as a voter.',
     action:
       'Restart the replica, which rejoins as a non-voter. Then make it a voter again with a ' +
       'membership change that lists it under `renew`.',
@@ -287,7 +287,7 @@ export const errorCodes = {
     action:
       'Fix the state machine: the same command fails on every replica and on every restart. As a ' +
       'last resort, if no replica has executed the slot, start all replicas with `skip: [slot]` ' +
-      '(rsl-server: `--skip-slot`). Each replica records the slot in its log. ' +
+      '(rsl-server: `--skip-slot`). The slot stays skipped after later restarts. ' +
       'Read docs/guide/operations.md first.',
   },
   RSL_LOAD_FAILED: {

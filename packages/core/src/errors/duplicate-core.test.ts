@@ -5,7 +5,7 @@ import { factoryFromSpec } from '../ports/factory-spec.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import { openRuntime } from '../runtime.ts';
 import { startReplica } from '../start-replica.ts';
-import { checkSameCore } from './duplicate-core.ts';
+import { checkNoDuplicateCore } from './duplicate-core.ts';
 import { ApplicationError, FrameError, NotLeaderError, RslError } from './errors.ts';
 import type * as detection from './duplicate-core.ts';
 import type * as errors from './errors.ts';
@@ -40,8 +40,8 @@ test.each(
 
 test('accepts an object that was made after a test runner reloaded the modules', async () => {
   const reloaded = await reload<typeof detection>('./duplicate-core.ts');
-  expect(reloaded.checkSameCore).not.toBe(checkSameCore);
-  expect(() => checkSameCore({ log: { coreUrl: reloaded.coreUrl } })).not.toThrow();
+  expect(reloaded.checkNoDuplicateCore).not.toBe(checkNoDuplicateCore);
+  expect(() => checkNoDuplicateCore({ log: { coreUrl: reloaded.coreUrl } })).not.toThrow();
 });
 
 test('instanceof recognizes the errors of another copy', async () => {

@@ -11,8 +11,8 @@ import { RslError } from './errors.ts';
 const moduleUrl = import.meta.url || 'bundle:/';
 
 /**
- * Identifies this copy of @rsl/core by its location, so it stays the same when a test runner
- * reloads the module. Set it as the `coreUrl` property of a log or transport factory, for example.
+ * Identifies this copy of @rsl/core by its location. Objects such as log and transport factories
+ * have a `coreUrl` property with this value, to show which copy they were made with.
  */
 export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
 
@@ -21,7 +21,7 @@ export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
  * keys are option names, which appear in the error message. A value without a `coreUrl` is
  * accepted.
  */
-export function checkSameCore(objects: Readonly<Record<string, unknown>>): void {
+export function checkNoDuplicateCore(objects: Readonly<Record<string, unknown>>): void {
   for (const [option, object] of Object.entries(objects)) {
     const otherUrl = (object as { coreUrl?: unknown } | null | undefined)?.coreUrl;
     if (typeof otherUrl !== 'string' || otherUrl === coreUrl) continue;

@@ -188,8 +188,9 @@ export class StorageError extends RslError {
 /** The replica's store (its log) was replaced by an older copy, so it may have forgotten votes. */
 export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
-  constructor(position: number, peerPosition: number) {
-    const problem = `the store was rolled back from position ${peerPosition} to ${position}`;
+  constructor(position: number, peerPosition?: number) {
+    const from = peerPosition === undefined ? 'a later position' : `position ${peerPosition}`;
+    const problem = `the store was rolled back from ${from} to ${position}`;
     const advice = 'restart the replica to rejoin as a non-voter with a new store ID';
     super('RSL_STORE_ROLLBACK', 'none', `${problem}; ${advice}`);
   }
@@ -303,7 +304,7 @@ export class ApplicationError extends Error {
   }
 }
 
-/** Describes a thrown value without calling `String`, which throws for some objects. */
+/** Describes any thrown value. Never throws. */
 function messageOf(cause: unknown): string {
   try {
     const message: unknown = cause instanceof Error ? cause.message : cause;
@@ -411,8 +412,8 @@ export class DivergedError extends RslError {
   readonly verdict: DivergenceFinding['verdict'];
 
   /**
-   * Pass `remedy` (advice for the operator) only for a divergence that was recorded before the
-   * replica restarted. The message then says so.
+   * If `remedy` is given, the message says that the replica had diverged before it restarted, and
+   * includes `remedy` as advice for the operator.
    */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
@@ -573,11 +574,7 @@ export class RetiredError extends RslError {
   }
 }
 
-/**
- * Makes `instanceof` work for errors from another installed copy of this package. Otherwise a
- * transport that imports the other copy would not recognize a FrameError, and would crash the
- * process.
- */
+/** Makes `instanceof` work for errors from another installed copy of this package. */
 function recognizeOtherCopies(baseClass: { readonly prototype: Error }, key: symbol): void {
   Object.defineProperty(baseClass.prototype, key, { value: baseClass });
   Object.defineProperty(baseClass, Symbol.hasInstance, {

@@ -8,14 +8,14 @@ import { StorageError } from './errors.ts';
 export const logFullAdvice = (hasCompaction: boolean): string =>
   hasCompaction
     ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. ' +
-      'If the state itself fills half of the volume, stop all writers, save a snapshot on each ' +
-      'member (saveNow or SAVE), and then delete data'
+      'If the volume cannot hold two snapshots, stop all writers, save a snapshot on each ' +
+      'member (saveNow or SAVE), and then run commands that delete data'
     : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
       'member, or add disk space';
 
 export const logFullError = (hasCompaction: boolean): StorageError =>
   new StorageError(
     'RSL_STORAGE_FULL',
-    'the log is full on this replica, the leader or too many members (see their log-full ' +
+    'the log is full on this replica, on the leader, or on too many members (see their log-full ' +
       `alarms); ${logFullAdvice(hasCompaction)}`,
   );

@@ -2,5 +2,11 @@
 import type { Slot } from '../paxos/slot.ts';
 import { CorruptionError } from './errors.ts';
 
+const unknownOffset = 0;
+
 export const missingSlotError = (slot: Slot): CorruptionError =>
-  new CorruptionError('log', 0, `slot ${slot} is recorded as decided, but its value is missing`);
+  new CorruptionError(
+    'log',
+    unknownOffset,
+    `slot ${slot} is recorded as decided, but its value is missing`,
+  );

@@ -21,7 +21,7 @@ import { PeerRoutes } from './peer-routes.ts';
 /** If only one transport reaches a peer, the peer is reported as up after four ticks (1 s). */
 const tickMs = 250;
 const waitTicksMax = 4;
-/** Limits how many peers can await a `drain` event, in case many unknown peers connect. */
+/** Limits how many peers can await a `drain` event. */
 const peersAwaitingDrainMax = 1_024;
 
 export class LanesEndpoint implements Endpoint {
@@ -69,7 +69,7 @@ export class LanesEndpoint implements Endpoint {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
     if (this.#peersAwaitingDrain.size >= peersAwaitingDrainMax) {
-      // Forget the unknown peers, and assume that every listed peer is waiting.
+      // Forget every peer that was not passed to `setPeers`, and assume that the rest are waiting.
       this.#peersAwaitingDrain.clear();
       for (const { id } of this.#listedPeers) this.#peersAwaitingDrain.add(id);
     }
@@ -135,9 +135,9 @@ export class LanesEndpoint implements Endpoint {
     if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
     if (this.#isDetached) return;
     if (!routes.isActiveOn(transport)) {
-      // The other transport is connected to a different process with the same replica ID. Throw to
-      // disconnect the sender of this frame.
-      throw new FrameError(`replica ${from.id} is already connected from another process or log`);
+      // The other transport is connected to a different process with the same replica ID. The
+      // exception makes this transport disconnect the sender.
+      throw new FrameError(`another instance of replica ${from.id} is already connected`);
     }
     this.#events.frame(from, frame);
   }

@@ -1,12 +1,12 @@
 /** Combines two transports into one, so that votes never queue behind bulk data. */
-import { checkSameCore, coreUrl } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore, coreUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 import { checkOptionNames } from '../suggest.ts';
-import { workerModuleOf } from '../ports/worker-entry.ts';
+import { resolveWorkerModule } from '../ports/worker-entry.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
@@ -28,14 +28,14 @@ export interface LanesTransport<
   readonly bulk: Bulk;
 }
 
-const workerModuleUrl = workerModuleOf('./remote-lanes.js', import.meta.url);
+const workerModuleUrl = resolveWorkerModule('./remote-lanes.js', import.meta.url);
 
 /**
  * Sends votes over one transport and bulk data over another.
  *
- * A peer is reported up as soon as both transports reach it. If only one does, the peer is reported
- * up after one second, and that transport carries all traffic. This lets a group switch transports
- * one replica at a time.
+ * A peer is reported up as soon as both transports reach it. If one transport has connected and the
+ * other has not after one second, the peer is reported up anyway, and the connected transport
+ * carries all traffic. This lets a group switch transports one replica at a time.
  *
  * When the second transport connects, it takes over its share of the traffic, which may reorder
  * frames. If a transport in use fails, the peer is reported down, and then up again by the same
@@ -46,7 +46,7 @@ export function lanes<Votes extends Transport, Bulk extends Transport>(
 ): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
   checkOptionNames(lanesOptions, { votes: true, bulk: true });
   const { votes, bulk } = lanesOptions;
-  checkSameCore({ votes, bulk });
+  checkNoDuplicateCore({ votes, bulk });
   for (const [name, transport] of Object.entries({ votes, bulk }))
     if (typeof transport?.open !== 'function') throw new InvalidOptionError(name, 'is required');
   const factory: Factory<LanesTransport<Votes, Bulk>, ProcessContext> = {

@@ -1,24 +1,29 @@
 /**
  * Routes one peer's traffic over two transports. Traffic is divided into two *lanes*: `votes` for
- * small messages and `bulk` for large ones. Each transport is named after the lane that prefers it,
- * so the type `Lane` is used for both lanes and transports.
+ * small messages and `bulk` for large ones. Each lane has a preferred transport.
  */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
+/** A transport is named after the lane that prefers it. */
+type TransportName = Lane;
+
 export class PeerRoutes {
-  readonly peerByTransport: Record<Lane, ConnectedPeer | undefined> = {
+  readonly peerByTransport: Record<TransportName, ConnectedPeer | undefined> = {
     votes: undefined,
     bulk: undefined,
   };
   /** Which transport currently carries each lane. Undefined while the peer is down. */
-  readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
+  readonly transportByLane: Record<Lane, TransportName | undefined> = {
+    votes: undefined,
+    bulk: undefined,
+  };
   /** The peer process, once it has been reported to the replica as up. Undefined while down. */
   activePeer: ConnectedPeer | undefined;
   /** Timer ticks spent waiting for the second transport before the peer is reported as up. */
   ticksWaited = 0;
 
   /** Whether `transport` is connected to the same process as `activePeer`. */
-  isActiveOn(transport: Lane): boolean {
+  isActiveOn(transport: TransportName): boolean {
     return isSameProcess(this.activePeer, this.peerByTransport[transport]);
   }
 
@@ -37,6 +42,7 @@ export class PeerRoutes {
   }
 }
 
+/** `store` identifies a replica's data on disk, and `instance` changes at each start. */
 function isSameProcess(a: ConnectedPeer | undefined, b: ConnectedPeer | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   return a === b || (a.store === b.store && a.instance === b.instance);

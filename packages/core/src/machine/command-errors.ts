@@ -49,7 +49,8 @@ export function pushException(
   // replicated state, and replicas compare their errors.
   const error = new CommandExceptionError(slot, exception);
   const name = errorNameOf(exception);
-  results.recordError(name ?? error.code, name === undefined ? error : exception);
+  if (name === undefined) results.recordError(error.code, error);
+  else results.recordError(name, exception);
   results.push(codec.encodeResult(resultKinds.exception, slot), error);
 }
 

@@ -31,8 +31,8 @@ export function createCommandContext(
  */
 const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
 /**
- * The distance between the streams of repeated calls of one hook. It exceeds every value in
- * `hookStreams`, so that no two hook calls in a slot share a stream.
+ * Gives each call of a hook within a slot its own stream: `sessionEnded` uses 4, 12, 20 and so on.
+ * Must exceed every value in `hookStreams`.
  */
 const streamStride = 8;
 

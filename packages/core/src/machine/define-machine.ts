@@ -156,7 +156,8 @@ function checkDefinition(definition: AnyDefinition): void {
 function checkTable(option: string, table: unknown, entry: string): asserts table is object {
   if (typeof table === 'object' && table !== null) {
     const prototype = Reflect.getPrototypeOf(table);
-    if (prototype === null || Reflect.getPrototypeOf(prototype) === null) return;
+    const isPlain = prototype === null || Reflect.getPrototypeOf(prototype) === null;
+    if (isPlain) return;
   }
   throw new InvalidOptionError(option, `expected a plain object with one ${entry} for each name`);
 }
@@ -225,7 +226,8 @@ function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void
 function checkStorage({ load, open, save }: AnyDefinition): void {
   if (open !== undefined && typeof open !== 'function')
     throw new InvalidOptionError('open', `expected a function, got ${typeof open}`);
-  if ((open ?? save ?? load) === undefined || (save !== undefined && load !== undefined)) return;
+  const hasCustomStorage = (open ?? save ?? load) !== undefined;
+  if (!hasCustomStorage || (save !== undefined && load !== undefined)) return;
   const reason = 'is required, because a machine with open, save or load needs both save and load';
   throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
 }

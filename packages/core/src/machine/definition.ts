@@ -54,7 +54,7 @@ export type SchemaResult<Output> =
       }[];
     };
 
-/** The command handlers for state `S` and schemas `V`. A handler receives its schema's output. */
+/** The command handlers for state `S` and schemas `V`. `args` is the validated argument. */
 export type CommandHandlers<S, V> = {
   /** If a command has no schema, annotate the type of `args` in its handler. */
   readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
@@ -119,9 +119,8 @@ export interface StoredPosition {
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**
-   * Creates the initial state. Every call must return a new object with the same data. Once a group
-   * has run, later releases must keep returning that data: it is the state at version 1, and
-   * `migrate` derives later versions from it.
+   * Creates the initial state, at version 1. Every call must return a new object with the same
+   * data. Once a group has run, never change that data. To add a field, for example, use `migrate`.
    */
   readonly state: () => S;
   /**
@@ -191,7 +190,10 @@ export interface MachineDefinition<S, C, Q, V> {
    * that slot's `context.version`. Execution resumes after that slot. Requires `save` and `load`.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
-  /** Returns the whole state as plain data. Define it if the state is, for example, a database. */
+  /**
+   * Returns the whole state as plain data, for a snapshot. Define it if the library cannot encode
+   * the state itself, for example because the state is in a database.
+   */
   readonly save?: (state: S) => unknown;
   /** Replaces the contents of `state` with a value that `save` returned at `position`. */
   readonly load?: (state: S, saved: never, position: StoredPosition) => NotPromise;

@@ -31,13 +31,13 @@ export function createState(create: () => unknown): object {
 export function createPlainState(create: () => unknown, classes: ClassTable): object {
   const state = createState(create);
   // Serialize the state and discard the output, to check that the state can be saved.
-  for (const _ of saveState({ state, version: 1 }, classes));
+  for (const _discardedPart of saveState({ state, version: 1 }, classes));
   // Each pair holds the objects that the two states have at the same path.
   const { path: diffPath, pairs } = compareStates(state, createState(create));
   const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
   if (shared !== undefined) throw sharedObjectError(pathOf(shared));
-  const hasConstants = pairs.some(({ object, other }) => object === other);
-  if (diffPath === undefined) return hasConstants ? restoredCopyOf(state, classes) : state;
+  const sharesFrozenObjects = pairs.some(({ object, other }) => object === other);
+  if (diffPath === undefined) return sharesFrozenObjects ? restoredCopyOf(state, classes) : state;
   const problem = `must return the same data on every call, but ${diffPath} varies`;
   throw new InvalidOptionError('state', `${problem}; set it in a command`);
 }
@@ -61,6 +61,6 @@ const isImmutable = (object: object): boolean =>
 const sharedObjectError = (path: string): Error =>
   new InvalidOptionError(
     'state',
-    `returns the same object as ${path} on every call, so replicas would share it. Create the ` +
+    `returns the same object for ${path} on every call, so replicas would share it. Create the ` +
       'object inside the function',
   );

@@ -92,14 +92,14 @@ export function compareStates(state: object, other: object): { path?: string; pa
         partners.set(a, b);
         pairedOthers.add(b);
         pairs.push({ object: a, other: b, parent: pair, key });
-      } else if (i >= ours.length || i >= theirs.length || !isPartner(a, b, partners))
+      } else if (i >= ours.length || i >= theirs.length || !valuesMatch(a, b, partners))
         return { path: entryPathOf(pair, key), pairs };
     }
   }
   return { pairs };
 }
 
-const isPartner = (a: unknown, b: unknown, partners: ReadonlyMap<object, object>): boolean =>
+const valuesMatch = (a: unknown, b: unknown, partners: ReadonlyMap<object, object>): boolean =>
   isObject(a) ? isObject(b) && partners.get(a) === b : Object.is(a, b);
 
 /**

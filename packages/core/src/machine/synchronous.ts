@@ -2,8 +2,8 @@
 import { types } from 'node:util';
 
 /**
- * Returns whether `value` is a thenable. If it is a promise, also ignores its rejection. Every
- * replica runs the same code, so an unhandled rejection would crash them all.
+ * Returns whether `value` has a `then` method. Also silences the rejection of a native promise:
+ * every replica runs the same code, so an unhandled rejection would crash them all.
  */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
   if (typeof value !== 'object' && typeof value !== 'function') return false;

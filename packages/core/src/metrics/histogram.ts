@@ -6,11 +6,13 @@ import type { Distribution, HistogramTotals } from '../api.ts';
 
 /** One hour in microseconds. Larger values are clamped. */
 const valueMax = 3_600_000_000;
-/** The range from one power of two to the next is divided into at most 2^10 buckets. */
+/**
+ * Each power of two has up to 2^10 buckets. For example, buckets from 4,096 to 8,191 are 4 wide.
+ */
 const bucketBits = 10;
 /** `totals()` uses only 4 buckets per power of two, since totals are read and copied often. */
 const coarseBucketBits = 2;
-/** A page holds 128 buckets of 4 bytes each. */
+/** A page holds 2^7 buckets. */
 const pageBits = 7;
 
 export class Histogram {

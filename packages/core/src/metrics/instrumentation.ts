@@ -1,4 +1,4 @@
-/** Creates a replica's counters and metrics. A replica on two threads has one set per thread. */
+/** Creates a replica's counters and metrics. */
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';

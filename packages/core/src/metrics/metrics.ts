@@ -1,7 +1,7 @@
 /**
  * Records latencies and batch sizes. Reading the clock is costly, so some measurements use the
- * cached `nowMs`. A *turn* is one pass of the replica's event loop, and a *tick* is one firing of
- * the replica's periodic timer.
+ * cached `nowMs`. A *turn* is one pass of the protocol's loop, and a *tick* is one firing of the
+ * replica's periodic timer.
  */
 import type { ReplicaHistograms, ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -67,8 +67,8 @@ export class Metrics {
       return undefined;
     }
     const first = this.#commandsUntilSample;
-    // The commands after this call's last sample count towards the gap before the next sample.
-    this.#commandsUntilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
+    const commandsAfterLastSample = (count - 1 - first) % commandsPerSample;
+    this.#commandsUntilSample = commandsPerSample - 1 - commandsAfterLastSample;
     return new CommandSample(first, this.#clock, this.#histograms.commandUs);
   }
 

@@ -48,7 +48,7 @@ export class CommitFile {
     });
   }
 
-  remove(side: Side): Promise<void> {
+  removeIfSelects(side: Side): Promise<void> {
     return this.#translateErrors(() => fs.rm(`${this.#path}.${side}`, { force: true }));
   }
 

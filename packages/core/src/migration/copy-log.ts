@@ -24,7 +24,7 @@ export async function copyLog(
   onBatch: OnBatch,
 ): Promise<void> {
   const { decidedThrough, info, metadata, promised } = source;
-  target.log.truncate(info.firstSlot);
+  target.log.truncate(info.firstSlot); // Start at the same slot as the source.
   await appendDurably(target.log, [{ kind: 'promise', ballot: promised }, ...metadata.values()]);
   for await (const { values, through } of readBatches(source, target.decidedThrough + 1)) {
     // End each batch with a `decided-through` record, to limit memory use when the log is next
@@ -53,7 +53,7 @@ async function* readBatches({ location, log, slots }: LogSummary, firstSlot: Slo
   }
 }
 
-/** Compares the logs as a replica sees them. Describes the first difference, if any. */
+/** Compares the contents of the logs. Describes the first difference, if any. */
 export async function findDifference(
   source: LogSummary,
   target: LogSummary,

@@ -4,10 +4,10 @@
  * two acceptors would share one identity, so the order of the steps matters:
  *
  *   1. Mark the target as `incoming`, and copy the records.
- *   2. Create the commit file, whose name selects the usable log (at first the source), and mark
- *      the source as `outgoing`.
+ *   2. Create the *commit file*, whose extension says which log is usable: at first `.source`.
+ *      Mark the source as `outgoing`.
  *   3. Reopen both logs, and compare them.
- *   4. Rename the commit file, so that it selects the target. This is the commit point.
+ *   4. Change the extension to `.target`. This is the commit point.
  *   5. Mark the source as `retired` and the target as `active`, and remove the file.
  */
 import { randomBytes } from 'node:crypto';
@@ -41,8 +41,8 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // Close and reopen the logs before the commit. A store records where its log ends when it closes,
-  // so the source cannot later lose its `outgoing` record without noticing.
+  // Close and reopen the logs before the commit. Closing records where each log ends, so a later
+  // loss of the source's last record, the `outgoing` mark, would be detected.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
@@ -143,7 +143,7 @@ async function resetTarget(source: LogSummary, target: LogSummary): Promise<void
   if (migration?.store !== source.info.store || (await isUsable(migration)))
     throw refusal(target, 'is not empty; migrate to a new or empty store');
   await target.log.changeStoreId();
-  await new CommitFile(migration.commitFile).remove('source');
+  await new CommitFile(migration.commitFile).removeIfSelects('source');
 }
 
 /** Verifies the copy, commits the migration and cleans up (steps 3 to 5). */
@@ -169,7 +169,7 @@ async function finish(
     await recordMigration(source.log, { ...outgoing, phase: 'retired' });
   if (incoming.phase !== 'active')
     await recordMigration(target.log, { ...incoming, phase: 'active' });
-  await commitFile.remove('target');
+  await commitFile.removeIfSelects('target');
   const { firstSlot, lastSlot, store } = target.info;
   return { store, firstSlot, lastSlot };
 }
@@ -195,7 +195,7 @@ async function verify(
 function checkIsOriginal(summary: LogSummary): void {
   if (summary.info.copyStatus !== 'files') return;
   const advice =
-    'use the original, or start the replica with it once (with `moved` if it was moved)';
+    'migrate the original, or first run the replica on this log (set `moved` if you moved it)';
   throw refusal(summary, `was copied or restored; ${advice}`);
 }
 

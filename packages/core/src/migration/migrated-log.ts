@@ -10,10 +10,11 @@ import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
 import { CommitFile } from './commit-file.ts';
 
 /**
- * Adjusts a store's `info` to show the store ID and log position by which peers know the replica.
+ * Adjusts a store's `info` to show the store ID and position (write counter) by which peers know
+ * the replica.
  *
- * `startCount`, the number of replica starts recorded in the log, identifies the first start after
- * the migration. Omit it if `info` may include writes made since the log was opened.
+ * `startCount` is the number of replica starts recorded in the log. Pass it only if nothing has
+ * been written since the log was opened.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -21,13 +22,14 @@ export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' |
   startCount?: number,
 ): T {
   if (migration === undefined) return info;
-  // At the first start after the migration, report the position from before the migration. Peers
-  // detect a rolled-back log by its lower position, so the migration's own writes could otherwise
-  // hide a rollback.
+  // At the first start after the migration, leave out the migration's own writes, which could hide
+  // a rollback. Suppose that peers last saw position 100, and the log was then rolled back to 98.
+  // If the migration raised the position to 101, the peers would notice nothing.
   const isFirstStart = startCount === migration.startCount;
   const position = isFirstStart ? migration.position : info.position + migration.positionOffset;
   // If `changeStoreId` was called since the migration, the log is a new acceptor. Keep its new ID.
-  if (info.store !== migration.ownStore) return { ...info, position };
+  const hasNewStoreId = info.store !== migration.ownStore;
+  if (hasNewStoreId) return { ...info, position };
   const lostTail = mergeBounds(info.lostTail, migration.lostTail);
   return { ...info, position, store: migration.store, lostTail };
 }
@@ -44,7 +46,7 @@ export const withMigration = (log: LogStore, migration: LogMigration): LogStore 
   read: (from, to, bytesMax) => log.read(from, to, bytesMax),
   changeStoreId: () => log.changeStoreId(),
   truncate: (before) => log.truncate(before),
-  leaveFree: (volume, bytes) => log.leaveFree?.(volume, bytes),
+  leaveSpaceForSnapshots: (volume, bytes) => log.leaveSpaceForSnapshots?.(volume, bytes),
   info: () => applyMigration(log.info(), migration),
   close: () => log.close(),
 });
@@ -59,7 +61,8 @@ export async function isUsable(migration: LogMigration): Promise<boolean> {
 
 /**
  * Rejects with RSL_WRONG_STORE unless the log is usable. If a migration was interrupted, marks this
- * log as `active`, so that a rerun of the migration cannot switch to an outdated copy of the log.
+ * log as `active`. The other log is about to become outdated, so a rerun of the migration must not
+ * switch to it.
  */
 export async function claimLog(log: LogStore, migration: LogMigration): Promise<void> {
   await checkLogIsUsable(migration);

@@ -1,6 +1,6 @@
 /** The options and the result of `migrateLog`. */
 import { statSync } from 'node:fs';
-import { checkSameCore } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { PrimaryLimits } from '../limits.ts';
 import { resolveLimits } from '../options.ts';
@@ -18,7 +18,7 @@ import { checkOptionNames, type OptionNames } from '../suggest.ts';
 export interface MigrateLogOptions {
   /** The replica's current `log` option. */
   readonly from: Factory<LogStore>;
-  /** The new `log` option: an empty store, or one that the replica has migrated away from. */
+  /** The new `log` option. This store must be empty, or be a previous log of the same replica. */
   readonly to: Factory<LogStore>;
   /** The replica's `group` option. */
   readonly group: string;
@@ -76,7 +76,7 @@ export function resolveMigrationOptions(options: MigrateLogOptions): MigrationSe
     if (typeof options[name]?.open === 'function') continue;
     throw new InvalidOptionError(name, 'expected a log store, such as fileLog(directory)');
   }
-  checkSameCore({ from, to });
+  checkNoDuplicateCore({ from, to });
   if (from === to || (to.location !== undefined && to.location === from.location))
     throw new InvalidOptionError('to', 'is the same store as `from`; pass another one');
   if (typeof group !== 'string' || group === '')

@@ -277,9 +277,9 @@ test('never lowers firstSlot on truncation or snapshot installation', () => {
   fixture.acceptor.truncate(4);
   fixture.acceptor.truncate(2);
   expect(fixture.acceptor.firstSlot).toBe(4);
-  fixture.acceptor.onInstalled(2);
+  fixture.acceptor.onSnapshotInstalled(2);
   expect(fixture.acceptor.firstSlot).toBe(4);
-  fixture.acceptor.onInstalled(4);
+  fixture.acceptor.onSnapshotInstalled(4);
   expect(fixture.acceptor.firstSlot).toBe(5);
 });
 

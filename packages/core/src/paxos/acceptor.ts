@@ -3,6 +3,8 @@
  * "dispatched" once it is decided and passed to the state machine. The `base` of a ballot is the
  * first slot in which its leader needs this acceptor's vote. The "backlog" holds the decided slots
  * that wait in the log for an earlier, missing slot.
+ *
+ * IDs such as (P1) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
@@ -39,7 +41,7 @@ export interface AcceptorOptions {
 
 /** Limits the votes in memory, as a multiple of `voteAheadSlotsMax`. See `#slotMax`. */
 const voteWindowsMax = 3;
-/** The most votes moved to the backlog per 2a. A 2a adds one vote, so moving two frees memory. */
+/** The most votes moved to the backlog per 2a. It must exceed the one vote that a 2a adds. */
 const backlogSlotsPer2a = 2;
 /**
  * Decided votes that closely follow a missing slot stay in memory. Their total size is limited to
@@ -164,8 +166,10 @@ export class Acceptor {
    * 2. Slots below the base.
    * 3. Slots that this 2a reports as decided, if this acceptor voted in them in the same ballot.
    *
-   * Cases 2 and 3 apply only while `#votes` has room, because a vote stays in memory until its slot
-   * is known to be decided.
+   * For example, with a window of 100 and slot 10 dispatched, the limit is 110. A base of 501
+   * raises it to 600. Once slots 501 to 550 are voted in and reported as decided, it is 650.
+   *
+   * Cases 2 and 3 apply only while `#votes` has room, which bounds the memory that votes use.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
@@ -285,9 +289,9 @@ export class Acceptor {
   }
 
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
-  onInstalled(slot: Slot): void {
+  onSnapshotInstalled(slot: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => slot <= dispatchedThrough, 'install-1 the executor installs first (R8)');
+    requires(() => slot <= dispatchedThrough, 'install-1 the slot counts as dispatched (R8)');
     const previous = old(() => this.#capture());
     this.#firstSlot = Math.max(this.#firstSlot, slot + 1);
     this.forgetDispatched();

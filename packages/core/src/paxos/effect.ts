@@ -39,17 +39,14 @@ export type Effect =
   /** The value of a `propose` input was refused. It was not proposed and never will be. */
   | { readonly kind: 'reject'; readonly value: Value; readonly leader: ReplicaId | undefined }
   | { readonly kind: 'read-ready'; readonly read: ReadId } // The linearizable read may now run.
-  /**
-   * Read the slots `fromSlot` … `through` from the log and send them as a learn-reply. `firstSlot`
-   * and `decidedThrough` describe this replica's log.
-   */
+  /** Help a replica catch up: send it the log's slots `fromSlot` … `through` in a learn-reply. */
   | {
       readonly kind: 'serve';
       readonly to: ReplicaId;
       readonly fromSlot: Slot;
       readonly through: Slot;
       readonly bytesMax: number;
-      readonly firstSlot: Slot;
+      readonly firstSlot: Slot; // The oldest slot in this replica's log.
       readonly decidedThrough: Slot;
     }
   /** This replica needs a snapshot, because `peer` cannot supply the missing `neededSlot`. */
@@ -63,8 +60,8 @@ export type Effect =
   /** Accept these non-members as peers, and stay connected to them. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** Ask the log to leave `bytes` free on `volume` for snapshots. See `LogStore.leaveFree`. */
-  | { readonly kind: 'leave-free'; readonly volume: string; readonly bytes: number }
+  /** Ask the log to leave `bytes` free on `volume`. See `LogStore.leaveSpaceForSnapshots`. */
+  | { readonly kind: 'leave-space-for-snapshots'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
   /** Send a message for a layer (middleware around the protocol), which `channel` identifies. */
@@ -97,7 +94,7 @@ export type Effect =
       readonly leader: ReplicaId | undefined;
       readonly cookie?: string | undefined;
     }
-  /** A requested leadership transfer failed, or its target was already the leader. */
+  /** The answer to a request for a leadership transfer, if the leader did not change. */
   | TransferReply
   /** The leader is stepping down, because it could not get this slot decided. */
   | { readonly kind: 'stalled'; readonly slot: Slot }

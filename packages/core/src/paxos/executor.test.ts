@@ -41,9 +41,9 @@ test('does not stop at the stop of an earlier configuration', () => {
 
 test('an installed snapshot advances both pointers and never rewinds them', () => {
   const executor = new Executor(group(3), 3);
-  executor.onInstalled(2);
+  executor.onSnapshotInstalled(2);
   expect(executor.dispatchedThrough).toBe(3);
-  executor.onInstalled(9);
+  executor.onSnapshotInstalled(9);
   expect([executor.dispatchedThrough, executor.executedThrough]).toEqual([9, 9]);
 });
 

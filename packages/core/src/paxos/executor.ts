@@ -1,4 +1,7 @@
-/** Dispatches (passes) each decided slot to the state machine, exactly once and in order. */
+/**
+ * Dispatches (passes) each decided slot to the state machine, exactly once and in order.
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, old, requires } from '@rsl/contracts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
@@ -47,7 +50,8 @@ export class Executor {
     requires(() => this.#stoppedAt === undefined, 'execute-2 nothing runs after a stop (R9)');
     this.#dispatchedThrough = slot;
     out.add({ kind: 'execute', slot, value, membership: this.#membership });
-    // Ignore a stop before this configuration's first slot: it ended an earlier configuration.
+    // A member that is catching up also dispatches the stops of earlier configurations. Those do
+    // not end this configuration.
     if (valueKindOf(value) === 'stop' && slot >= this.#membership.firstSlot) {
       this.#stoppedAt = slot;
       out.add({ kind: 'stopped', slot });
@@ -69,7 +73,7 @@ export class Executor {
   }
 
   /** Skips ahead to `slot` after the state machine has loaded a snapshot of that slot. */
-  onInstalled(slot: Slot): void {
+  onSnapshotInstalled(slot: Slot): void {
     if (slot <= this.#dispatchedThrough) return;
     const before = old(() => this.#executedThrough);
     this.#dispatchedThrough = slot;

@@ -1,7 +1,10 @@
-/** The leader's view of one follower in the current ballot, with go-back-N retransmission. */
+/**
+ * The leader's view of one follower in the current ballot, with go-back-N retransmission.
+ * IDs such as (P6) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, old, requires } from '@rsl/contracts';
 import { defaultEligibility } from './election/policy.ts';
-import { instantLinks } from './links/link-view.ts';
+import { zeroDelayLinks } from './links/link-view.ts';
 import { SendWindow } from './links/send-window.ts';
 import { TransferTimer } from './links/transfer-timer.ts';
 import type { ReplicaId } from './membership.ts';
@@ -17,7 +20,7 @@ export interface FollowerView {
   /** When the last 2a was sent or resent. */
   readonly sentAtMs: number | undefined;
   readonly executedThrough: Slot;
-  /** The application-defined vote payload of the latest 2b. Undefined until a 2b arrives. */
+  /** The follower's `setVotePayload` number, from its latest 2b. Undefined until a 2b arrives. */
   readonly payload: bigint | undefined;
 }
 
@@ -57,14 +60,14 @@ export class FollowerProgress implements FollowerView {
   #outstandingSinceMs: number | undefined;
 
   /**
-   * `base` is the first slot that the leader proposes in this ballot. `links` tells whether a late
-   * message is still in transit. `bytesMax` limits the bytes in flight.
+   * `base` is the first slot that the leader proposes in this ballot. `links` reports the progress
+   * of the connections. `bytesMax` limits the bytes in flight.
    */
   constructor(
     id: ReplicaId,
     base: Slot,
     resendMsMin: number,
-    { links = instantLinks, bytesMax = Infinity } = {},
+    { links = zeroDelayLinks, bytesMax = Infinity } = {},
   ) {
     this.id = id;
     this.base = base;
@@ -77,6 +80,7 @@ export class FollowerProgress implements FollowerView {
 
   on2b(through: Slot, nowMs: number): void {
     this.hasReplied = true;
+    // After a reconnection, the first 2b starts the resend of the slots in flight.
     if (this.#isAwaiting2b) this.#window.onResend(nowMs);
     this.#isAwaiting2b = false;
     if (through <= this.acceptedThrough) return;

@@ -1,7 +1,7 @@
 /** Tracks a leader's followers during one ballot, and sends each the proposals that it lacks. */
 import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
-import { instantLinks } from './links/link-view.ts';
+import { zeroDelayLinks } from './links/link-view.ts';
 import type { Member, ReplicaId } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import { FollowerProgress } from './follower-progress.ts';
@@ -61,7 +61,7 @@ export class FollowerTracker {
 
   /** Starts tracking a new ballot whose first slot is `base`. */
   beginBallot(base: Slot): void {
-    const { limits, links = instantLinks, timings } = this.#settings;
+    const { limits, links = zeroDelayLinks, timings } = this.#settings;
     const resendMs = 4 * timings.heartbeatMs;
     const link = { links, bytesMax: limits.sendQueueBytesMax };
     for (const id of this.#followerIds)
@@ -104,8 +104,9 @@ export class FollowerTracker {
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // A follower that is far behind skips all decided slots. Any other follower skips the decided
-      // slots that it has already acknowledged, in case a restart has made it forget one of them.
+      // If the follower is far behind, move its base past all decided slots. Otherwise, move it
+      // past the decided slots that the follower has acknowledged. A restart may have made the
+      // follower forget one of those slots, and its 2b cannot advance past a gap.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);
@@ -113,7 +114,7 @@ export class FollowerTracker {
   }
 
   /** Marks the values of a catch-up reply as sent, so that no 2a repeats them. */
-  onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
+  onServedCatchUp(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
     const progress = this.#progress.get(to);
     if (progress === undefined || fromSlot > progress.nextSlot) return;
     for (const { bytes } of values.slice(progress.nextSlot - fromSlot)) {

@@ -1,4 +1,7 @@
-/** Decides whether a replica is idle enough to suspend its timers, and restarts them on waking. */
+/**
+ * Decides whether a replica is idle enough to suspend its timers, and restarts them on waking.
+ * IDs such as (L1) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures } from '@rsl/contracts';
 import { compareBallots, type LeaderView } from './ballot.ts';
 import type { DecidedThroughWriter } from './learning/decided-through-writer.ts';
@@ -27,13 +30,12 @@ export class IdleCheck {
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
     // Stay awake if this replica leads but is no longer allowed to, or if it refuses to vote for
-    // its leader. In both cases, the leader's timers must run for the leader to notice.
+    // its leader. Either case may need a leader change, which depends on timers.
     const { willingness } = this.#context;
     if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
       return false;
     if (!proposer.isLeading) return true;
-    // With Infinity as the current time, the result is 0 only if no vote is waiting to be written.
-    const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
+    const { areOwnVotesDurable } = proposer;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0
     );

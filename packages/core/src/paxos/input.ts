@@ -14,7 +14,7 @@ export type ReadId = number;
 
 /** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** Delivered every `tickMs`. While the protocol is idle, the interval is up to about 100 ms. */
+  /** The periodic timer, set by `tickMs`. An idle replica skips ticks. */
   | { readonly kind: 'tick' }
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
@@ -63,7 +63,7 @@ export type Input =
    */
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
-  | { readonly kind: 'admitted' }
+  | { readonly kind: 'rollback-check-passed' }
   /** Ticks have resumed after an idle period in which the group paused its heartbeats and ticks. */
   | { readonly kind: 'woken' }
   /**
@@ -99,9 +99,7 @@ export type Input =
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   /** Delete the slots below `before` from the log. */
   | { readonly kind: 'truncate'; readonly before: Slot }
-  /**
-   * A message for the layer that `channel` identifies. The sender's permission has been checked.
-   */
+  /** A message for the layer that `channel` identifies, from a sender that the layer allows. */
   | {
       readonly kind: 'layer-message';
       readonly channel: number;

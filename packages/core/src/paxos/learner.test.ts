@@ -118,7 +118,7 @@ test('drops waiting values that an installed snapshot covers', () => {
   const executor = new Executor(group(3), 0);
   const learner = new Learner(executor, new Map(), 1_000);
   for (const slot of [3, 6]) learner.decide(slot, batch(`v${slot}`));
-  executor.onInstalled(5);
+  executor.onSnapshotInstalled(5);
   learner.onSnapshotInstalled(5);
   expect([...learner.undispatched.keys()]).toEqual([6]);
   expect([learner.knownThrough, learner.cacheFirstSlot]).toEqual([6, 6]);

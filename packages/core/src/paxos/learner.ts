@@ -2,6 +2,8 @@
  * The learner role: tracks decided slots and dispatches them to the state machine in order. While a
  * slot is missing, later decisions must wait. Those far beyond the gap form the *backlog*: their
  * values are kept only in the log, to save memory.
+ *
+ * IDs such as (P5) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
@@ -25,8 +27,8 @@ export class Learner {
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   /**
-   * The slots in the backlog. Never includes a slot that ends the configuration (a `stop` value): a
-   * new leader must see that value, and a 1b reports backlog slots without their values.
+   * The slots in the backlog. A 1b reports them without their values. A new leader must see any
+   * value that ends the configuration (a `stop`), so such a value never enters the backlog.
    */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
@@ -113,8 +115,7 @@ export class Learner {
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
     const order = compareBallots(ballot, this.#announcement.ballot);
     if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;
-    // Within a ballot, keep the lowest `base`. The leader may raise `base` to let a lagging replica
-    // skip slots, but its earlier announcements remain true.
+    // Within a ballot, keep the lowest `base`, because earlier announcements remain true.
     const lowestBase = order === 0 ? Math.min(base, this.#announcement.base) : base;
     this.#announcement = { ballot, base: lowestBase, through };
     ensures(
@@ -158,7 +159,7 @@ export class Learner {
 
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onSnapshotInstalled(slot: Slot): void {
-    requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
+    requires(() => this.dispatchedThrough === slot, 'install-4 the slot counts as dispatched (R8)');
     const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
     this.#backlog.deleteThrough(slot);

@@ -16,11 +16,13 @@ export type LogRecord =
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written at each start of a member. `count` is a start counter; `nonce` is 48 random bits. */
+  /** Written each time the replica starts. `count` counts the starts; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
-  /** The longest lease granted. After a restart, the replica makes no promise for this long. */
+  /**
+   * The longest read lease granted. After a restart, the replica sends no promise for this long.
+   */
   | { readonly kind: 'lease'; readonly leaseMs: number }
   /**
    * The slots that an operator chose to skip, in ascending order. Supersedes earlier records of
@@ -31,7 +33,7 @@ export type LogRecord =
    * Why this replica's state may be wrong, or undefined once the suspicion is cleared. Supersedes
    * earlier records of this kind.
    */
-  | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined }
+  | { readonly kind: 'divergence'; readonly difference: RecordedDivergence | undefined }
   /** Written by `migrateLog`. Supersedes earlier records of this kind. */
   | { readonly kind: 'migration'; readonly migration: LogMigration };
 
@@ -47,8 +49,8 @@ export interface LogMigration {
    */
   readonly phase: 'incoming' | 'outgoing' | 'active' | 'retired';
   /**
-   * The absolute path of a file that is unique to the migration, without the extension. The
-   * extension on disk, `.source` or `.target`, indicates which log to use.
+   * The absolute path, without the extension, of the file that says which log to use. If this is
+   * `/data/x`, the file is named either `/data/x.source` or `/data/x.target`.
    */
   readonly commitFile: string;
   /** The locations of the source and target logs, for display only. */
@@ -57,14 +59,12 @@ export interface LogMigration {
   /** The ID by which peers know this replica's log. A migration preserves it. */
   readonly store: StoreId;
   /**
-   * The ID that the underlying log store reported during the migration. Until that ID changes, the
-   * replica reports `store` to its peers instead.
+   * This log's own ID at the time of the migration. After a migration from log A to log B, B's
+   * record has `store` A and `ownStore` B. If `changeStoreId` later gives B a new ID, `store` and
+   * `lostTail` no longer apply.
    */
   readonly ownStore: StoreId;
-  /**
-   * Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. Ignored once the log
-   * store's ID differs from `ownStore`.
-   */
+  /** Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. */
   readonly lostTail?: { readonly through: Slot; readonly ballot: Ballot };
   /** The source's write counter (`LogInfo.position`) and start count before the migration. */
   readonly position: number;
@@ -74,8 +74,8 @@ export interface LogMigration {
 }
 
 /** A mismatch with another member. It remains on record until a quorum agrees with this replica. */
-export interface RecordedDifference {
-  /** The replica's state is suspect if it includes any slot after this one. */
+export interface RecordedDivergence {
+  /** The state as of any slot after this one may be wrong. */
   readonly after: Slot;
   /** The first slot known to differ. */
   readonly slot: Slot;

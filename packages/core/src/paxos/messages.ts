@@ -37,7 +37,8 @@ export interface Phase1a {
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
   /**
-   * The ballot of the leader that gave up its lease to hand over to the sender, or `zeroBallot`.
+   * In a leadership transfer, the old leader's ballot, whose lease acceptors may now ignore.
+   * Otherwise `zeroBallot`.
    */
   readonly releasedLeaseBallot: Ballot;
   /** Limits the total size of the values in one 1b. The first value may exceed the limit. */
@@ -59,8 +60,8 @@ export interface Phase1b {
   /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
   /**
-   * A report for each slot in which the acceptor has a vote or decision, from max(fromSlot,
-   * decidedThrough + 1) to `nextSlot` - 1.
+   * A report for each slot in which the acceptor has a vote or decision. The reports start at
+   * max(fromSlot, decidedThrough + 1), and end before `nextSlot` if that is set.
    */
   readonly reports: readonly SlotReport[];
 }
@@ -96,7 +97,7 @@ export interface Phase2a {
   readonly ballot: Ballot;
   /**
    * The first slot in which the leader needs the receiver's vote. All earlier slots are decided. It
-   * is the first slot that the leader proposes in this ballot, unless the receiver is far behind.
+   * starts as the ballot's first proposed slot, and may be raised for a receiver that lags.
    */
   readonly base: Slot;
   readonly slot: Slot;

@@ -314,15 +314,15 @@ test('a non-voter learns the leader from hints', () => {
 });
 
 test('a new voter does not vote until it is admitted (S2a)', () => {
-  const { paxos, step, receive } = createReplica(2, { isAwaitingAdmission: true });
+  const { paxos, step, receive } = createReplica(2, { isAwaitingRollbackCheck: true });
   expect(paxos.view.isVoter).toBe(false);
   expect(receive(1, phase1a(firstBallot))).toEqual([]);
   expect(step({ kind: 'campaign' })).toEqual([]);
-  step({ kind: 'admitted' });
+  step({ kind: 'rollback-check-passed' });
   expect(paxos.view.isVoter).toBe(true);
   expect(filterByKind(durableMessagesOf(receive(1, phase1a(firstBallot))), '1b')).toHaveLength(1);
-  const observer = createReplica(7, { isAwaitingAdmission: true });
-  observer.step({ kind: 'admitted' });
+  const observer = createReplica(7, { isAwaitingRollbackCheck: true });
+  observer.step({ kind: 'rollback-check-passed' });
   expect(observer.paxos.view.isVoter).toBe(false);
 });
 

@@ -61,7 +61,7 @@ export class MultiPaxos implements Protocol {
   /** Postpones elections while messages are delayed by a slow link. */
   readonly #electionHold: ElectionHold;
   /** Lets a follower ask the leader to announce decisions without delay. */
-  readonly #subscription = new NoticeSubscription();
+  readonly #decisionSubscription = new NoticeSubscription();
   readonly #out = new Outbox();
   #isVoter: boolean;
   /** The highest round of any ballot seen so far. */
@@ -83,7 +83,7 @@ export class MultiPaxos implements Protocol {
     this.#adjustableTimings = settings.timings;
     this.membership = membership;
     this.#settings = settings;
-    this.#isVoter = isVoter(membership, settings) && restored.isAwaitingAdmission !== true;
+    this.#isVoter = isVoter(membership, settings) && restored.isAwaitingRollbackCheck !== true;
     const others = peerIdsOf(membership.members, settings.self);
     const roles = createRoles(membership, restored, settings, nowMs);
     this.acceptor = roles.acceptor;
@@ -122,13 +122,15 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
-      idleDeadlineMs: proposer.isLeading ? proposer.nextHeartbeatMs : this.#electionHold.startsAtMs,
+      idleDeadlineMs: proposer.isLeading
+        ? proposer.nextHeartbeatMs
+        : this.#electionHold.firstCheckAtMs,
       followers: proposer.followers,
     };
   }
 
   get isIdle(): boolean {
-    if (!this.#succession.isIdle) return false;
+    if (this.#succession.isHandoverPending) return false;
     return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull && this.#transfer.isIdle;
   }
 
@@ -163,7 +165,7 @@ export class MultiPaxos implements Protocol {
         return this.#onPolicy(input.policy, nowMs);
       case 'clock-skew':
         return void (this.#skewedMembers = input.skewed);
-      case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
+      case 'rollback-check-passed': // Peers confirmed that our log is not an outdated copy.
         return void (this.#isVoter = isVoter(this.membership, this.#settings));
       case 'suspended': // The host slept, so the lease may have expired unnoticed.
         return this.proposer.reads?.lease.relinquish();
@@ -204,7 +206,7 @@ export class MultiPaxos implements Protocol {
   #onTurnEnd({ awaitsDecisions }: Input & { kind: 'turn-end' }, nowMs: number): void {
     if (this.proposer.isLeading) this.proposer.announceDue(nowMs, this.#out);
     else if (awaitsDecisions === true && this.#leader !== undefined)
-      this.#subscription.renewIfDue(this.#leader, nowMs, this.#out);
+      this.#decisionSubscription.renewIfDue(this.#leader, nowMs, this.#out);
   }
 
   #dispatch(nowMs: number): void {
@@ -269,12 +271,14 @@ export class MultiPaxos implements Protocol {
     this.#electionHold.onTick(this.#leader?.id, nowMs);
     const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
     const delayMs = this.willingness.campaignDelayMs(hasSkewedClock, nowMs);
+    const hasTimedOut = this.election.isDue(nowMs - delayMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
-    if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
+    if (!hasTimedOut || this.proposer.isPersistingPromise) return;
     if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     // Continue a phase 1 that is making progress. Otherwise start a new election.
-    if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
+    const isProgressing = this.proposer.resend1a(this.#out);
+    if (!isProgressing) return this.#startPreVote(nowMs);
     this.#extendCampaign(nowMs);
   }
 
@@ -285,11 +289,11 @@ export class MultiPaxos implements Protocol {
 
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
-    const hasContact = this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs);
+    const contactTimeoutMs = 1.5 * electionTimeoutMsMin;
+    const hasContact = this.proposer.hasQuorum(contactTimeoutMs, nowMs);
     if (!hasContact && !this.#electionHold.hasQuorumContact(nowMs)) {
-      // Another replica may already be the leader. Step down, which also notifies local callers.
-      this.election.onSteppedDown(nowMs);
-      return this.#follow(undefined);
+      // Another replica may already be the leader.
+      return this.#stepDown(nowMs);
     }
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
@@ -346,7 +350,7 @@ export class MultiPaxos implements Protocol {
     this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLeaseBallot);
   }
 
-  /** Stops leading or campaigning, and follows the given leader, if any. */
+  /** Stops leading or campaigning. Follows `nextLeader` if that is another replica. */
   #follow(nextLeader: LeaderView | undefined): void {
     const leader = nextLeader?.id === this.#settings.self ? undefined : nextLeader;
     const wasLeading = this.proposer.isLeading;
@@ -501,8 +505,8 @@ export class MultiPaxos implements Protocol {
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
-    // Decided votes that follow a missing slot cannot be dispatched yet. Move them to the log to
-    // free memory. The log has room at this point, because no 2a is delivered while it is full.
+    // Decided slots after a gap cannot be dispatched yet. Move their votes to disk to free memory.
+    // This is a good time to write: a 2a is delivered only while the log's write queue has room.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
@@ -513,10 +517,9 @@ export class MultiPaxos implements Protocol {
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
       // During a transfer, the nack may come from the successor, whose 1a is still on its way. Step
-      // down and give it time to be elected. Otherwise retry with a higher ballot if we still have
-      // a quorum.
-      if (this.#transfer.expectsSuccessor(nowMs)) this.election.onSteppedDown(nowMs);
-      if (hasQuorum && !this.#transfer.expectsSuccessor(nowMs)) this.#campaign(nowMs);
+      // down to give the successor time to be elected.
+      if (this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);
+      else if (hasQuorum) this.#campaign(nowMs);
       else this.#follow(undefined);
     } else if (this.proposer.isCandidate) {
       this.#follow(undefined);
@@ -542,7 +545,7 @@ export class MultiPaxos implements Protocol {
     const reply = { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull } as const;
     const eligibility = this.willingness.eligibility(nowMs);
     this.#out.send(from, eligibility === undefined ? reply : { eligibility, ...reply });
-    this.acceptor.acknowledge(ballot, base, this.#out);
+    this.acceptor.acknowledge(ballot, base, this.#out); // Sends a 2b for the votes so far.
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
 

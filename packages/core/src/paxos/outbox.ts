@@ -14,6 +14,7 @@ export class Outbox {
     this.#effects.push(effect);
   }
 
+  /** Sends a message that does not have to wait for a log write. */
   send(to: ReplicaId, message: VolatileMessage): void {
     this.#effects.push({ kind: 'send', to, message });
   }

@@ -6,14 +6,14 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * of its log). A peer can be in several classes. A peer in no other class is a `guest`.
  *
  * - `member`: the current configuration lists the peer's replica ID and store ID.
- * - `successor`: a later configuration, reported by a trusted peer, lists the peer.
+ * - `successor`: the peer is a member of a later configuration than this replica's.
  * - `former`: the latest membership change removed the peer.
  * - `predecessor`: the peer is `former`, and this replica still lacks slots from before the change.
  * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.
  * - `joiner`: a pending membership change adds the peer.
  * - `leaving`: the peer was removed, but is still handing over or completing its clients' commands.
- * - `seed`: a peer to contact while this replica has no group or cannot reach its group. Either
- *   the operator listed the peer, or the peer was a `joiner` when this replica lost contact.
+ * - `seed`: a peer to contact while this replica has no group or cannot reach its group.
+ *   Usually the operator lists these peers.
  */
 export type PeerClass =
   | 'member'
@@ -36,10 +36,16 @@ export interface MessageAccess {
 }
 
 /** The peers that are trusted to report what was decided. */
-export const sourceClasses: PeerClasses = ['member', 'successor', 'predecessor'];
+export const trustedSourceClasses: PeerClasses = ['member', 'successor', 'predecessor'];
 
 /** The peers that may read the log and the snapshots. */
-export const readerClasses: PeerClasses = ['member', 'successor', 'new-store', 'joiner', 'leaving'];
+export const logReaderClasses: PeerClasses = [
+  'member',
+  'successor',
+  'new-store',
+  'joiner',
+  'leaving',
+];
 
 /**
  * A non-member to which a protocol layer (middleware) grants access. If `store` is undefined, only

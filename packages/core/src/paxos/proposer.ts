@@ -2,6 +2,8 @@
  * The proposer role: runs both phases and counts votes (Paxos Made Simple, 2.2 and 3). A slot is
  * "dispatched" once it is passed to the state machine, and a "stop" ends a configuration. A voter's
  * "watermark" is the slot through which it has durably accepted this ballot's proposals.
+ *
+ * IDs such as (P1) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
@@ -83,17 +85,17 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * True if phase 1 gave the leader values for only some of the reported slots. This happens when
-   * an acceptor reports a range of slots as decided but omits their values. The leader then
-   * proposes only the slots before that range, and runs phase 1 again for the remaining slots.
+   * True if the leader adopted values for only some of the slots reported in phase 1. For example,
+   * an acceptor reports votes in slots 5 to 9, except that it lists slot 7 as decided and omits its
+   * value. The leader then proposes only slots 5 and 6, and runs phase 1 again for the rest.
    */
   get isAdoptionPartial(): boolean {
     return this.#isAdoptionPartial;
   }
 
   /**
-   * True if the leader must campaign again, because it has dispatched all the slots that a partial
-   * adoption lets it propose.
+   * True if `isAdoptionPartial` and the adopted slots are all dispatched, so phase 1 must run
+   * again.
    */
   get needsNewBallot(): boolean {
     const { dispatchedThrough } = this.#options.learner;
@@ -140,7 +142,7 @@ export class Proposer implements LeaderState {
     // In that case, count all values proposed in this ballot against `undecidedBytesMax`.
     const isMissingSlots = learner.dispatchedThrough + 1 < this.#base;
     if ((isMissingSlots ? this.#ballotBytes : this.#undecidedBytes) >= undecidedBytesMax) return 0;
-    // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
+    // Decided slots use memory until they are dispatched, so they are limited too.
     const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
   }
@@ -174,7 +176,10 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** Resends a candidate's 1a if a peer has replied since the last call. Returns true if it did. */
+  /**
+   * Asks again for the missing parts of a candidate's promises. Returns false and sends nothing if
+   * phase 1 has made no progress since the last call.
+   */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
   }
@@ -234,7 +239,7 @@ export class Proposer implements LeaderState {
     ensures(() => this.#nextSlot === slot + 1, 'propose-5 each slot is proposed once (P3)');
     ensures(
       () => valueKindOf(value) !== 'stop' || this.freeSlots === 0,
-      'propose-6 a stop closes the window (R9)',
+      'propose-6 no slot is free after a stop (R9)',
     );
   }
 
@@ -323,16 +328,21 @@ export class Proposer implements LeaderState {
     if (!this.isLeading) return;
     this.#notices.flush(this.#options.learner.dispatchedThrough);
     this.#followers.onTick(nowMs, out);
-    // If nothing is being decided, let lagging followers skip ahead and vote on the new slots.
+    // If nothing is being decided, let lagging followers vote on new slots before they catch up.
     this.#followers.raiseBasesIfStalled(nowMs);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
       this.sendHeartbeat(nowMs, out);
     }
   }
 
+  /** On the leader: true if its own vote is durable in every slot that it has proposed. */
+  get areOwnVotesDurable(): boolean {
+    return this.#ownWatermark >= this.#nextSlot - 1;
+  }
+
   /** How long the leader's log has had votes to write without completing any, or 0 if idle. */
   localLogStalledMs(nowMs: number): number {
-    if (!this.isLeading || this.#ownWatermark >= this.#nextSlot - 1) return 0;
+    if (!this.isLeading || this.areOwnVotesDurable) return 0;
     return nowMs - this.#ownProgressAtMs;
   }
 
@@ -392,8 +402,8 @@ export class Proposer implements LeaderState {
   }
 
   /** Records that a catch-up reply sent `values` to a follower, so that no 2a repeats them. */
-  onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
-    this.#followers.onServed(to, fromSlot, values, nowMs);
+  onServedCatchUp(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
+    this.#followers.onServedCatchUp(to, fromSlot, values, nowMs);
   }
 
   sendHeartbeat(nowMs: number, out: Outbox): void {

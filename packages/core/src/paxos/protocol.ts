@@ -20,7 +20,7 @@ export interface Protocol {
    */
   step(input: Input, nowMs: number): readonly Effect[];
   readonly view: ReplicaView;
-  /** True if the replica knows a leader (or is one) and has no work, so it needs no timer ticks. */
+  /** True if the replica knows a leader (or is one) and has no work, so regular ticks can stop. */
   readonly isIdle: boolean;
 }
 
@@ -61,9 +61,9 @@ export interface RestoredState {
   readonly promised: Ballot;
   /** The latest vote in each slot above `decidedThrough`. */
   readonly votes: ReadonlyMap<Slot, Vote>;
-  /** The decided values above `decidedThrough`. */
+  /** The decided slots above `decidedThrough` whose values are in memory. */
   readonly decided: ReadonlyMap<Slot, Value>;
-  /** The other decided slots above `decidedThrough`, whose values are only in the log. */
+  /** The decided slots above `decidedThrough` whose values are only in the log. */
   readonly backlog?: readonly SlotRange[];
   /** For each vote whose value can no longer be read from the log, the ballot of that vote. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -77,13 +77,13 @@ export interface RestoredState {
   /**
    * True if a membership change has just made this replica a voter, and its log might be an old
    * backup. The replica must not promise or vote until peers confirm that the log is current. The
-   * `admitted` input delivers that confirmation.
+   * `rollback-check-passed` input delivers that confirmation.
    */
-  readonly isAwaitingAdmission?: boolean;
+  readonly isAwaitingRollbackCheck?: boolean;
   /**
-   * Set if slots were truncated from the log and no snapshot includes them. In that case nothing
-   * has been executed, regardless of `decidedThrough`, and a layer must load a snapshot before any
-   * slot executes.
+   * Set if there is a gap between the restored state and the log: for example, the log starts at
+   * slot 100 and there is no snapshot. The state machine has then not reached `decidedThrough`, and
+   * a layer must load a snapshot before any slot executes.
    */
   readonly isAwaitingSnapshot?: true;
 }
@@ -99,7 +99,7 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Identifies an acceptor. `store` is its log's random ID, which changes if the log is lost. */
+/** Identifies an acceptor. `store` is a random ID that each new log receives. */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;

@@ -1,4 +1,7 @@
-/** Creates the Paxos roles of a replica, and applies changes that span several of them. */
+/**
+ * Creates the Paxos roles of a replica, and applies changes that span several of them.
+ * IDs such as (S6) refer to rules in docs/internals/protocol.md.
+ */
 import { requires } from '@rsl/contracts';
 import { Acceptor } from './acceptor.ts';
 import { Election } from './election/election.ts';
@@ -27,9 +30,9 @@ export interface Roles {
 
 /** Advances the executor, learner and acceptor past a durable snapshot of `slot`. */
 export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
-  roles.executor.onInstalled(slot);
+  roles.executor.onSnapshotInstalled(slot);
   roles.learner.onSnapshotInstalled(slot);
-  roles.acceptor.onInstalled(slot);
+  roles.acceptor.onSnapshotInstalled(slot);
   out.add({ kind: 'installed', slot });
   // Truncate the slots that the snapshot covers, because the log may have gaps among them.
   out.add({ kind: 'truncate-log', before: slot + 1 });
@@ -49,7 +52,7 @@ export function createRoles(
   nowMs: number,
 ): Roles {
   const { decidedThrough, firstSlot, promised, votes, lost } = restored;
-  requires(() => !restored.isAwaitingSnapshot, 'start-2 the state is not missing (S6)');
+  requires(() => !restored.isAwaitingSnapshot, 'start-2 no snapshot is awaited (S6)');
   requires(() => decidedThrough + 1 >= firstSlot, 'start-1 no undecided slot is truncated (P11)');
   const { self, limits, timings, random } = settings;
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
@@ -72,8 +75,8 @@ export function createRoles(
     userData: settings.userData,
   });
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
-  const { leaseMs } = restored;
-  const leaseGrantor = new LeaseGrantor({ self, timings, leaseMs, nowMs });
+  const restoredLeaseMs = restored.leaseMs;
+  const leaseGrantor = new LeaseGrantor({ self, timings, restoredLeaseMs, nowMs });
   const election = new Election({ quorum, random, timings, nowMs });
   const willingness = new Willingness(settings, executor, learner);
   return { executor, learner, acceptor, proposer, election, willingness, leaseGrantor };

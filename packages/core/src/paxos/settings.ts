@@ -17,7 +17,7 @@ export interface UserData {
 /** The identity, tuning and source of randomness of a `MultiPaxos` instance. */
 export interface PaxosSettings {
   readonly self: ReplicaId;
-  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
+  readonly store: StoreId; // Distinguishes the replica's current log from its earlier logs.
   readonly limits: Limits;
   readonly timings: Timings;
   readonly random: Random;

@@ -15,19 +15,19 @@ export interface Value {
 export type ValueKind = 'batch' | 'stop' | 'no-op';
 
 /** The first byte of a batch. */
-export const batchByte = 1;
+export const batchKindByte = 1;
 /** The first byte of a stop, the value that ends a configuration. */
-export const stopByte = 2;
+export const stopKindByte = 2;
 /** The first and only byte of a no-op. */
-export const noOpByte = 3;
+export const noOpKindByte = 3;
 
 /** The value that a new leader proposes for a slot in which phase 1 found no vote. */
-export const noOp: Value = { bytes: Uint8Array.of(noOpByte), checksum: 0x4b0bbe37 };
+export const noOp: Value = { bytes: Uint8Array.of(noOpKindByte), checksum: 0x4b0bbe37 };
 
 /** Returns the kind of a value. The codec has already rejected any unknown first byte. */
 export function valueKindOf(value: Value): ValueKind {
   const first = value.bytes[0];
-  return first === batchByte ? 'batch' : first === stopByte ? 'stop' : 'no-op';
+  return first === batchKindByte ? 'batch' : first === stopKindByte ? 'stop' : 'no-op';
 }
 
 /** True if two values have the same length and checksum. The bytes are not compared. */

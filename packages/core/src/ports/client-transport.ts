@@ -25,10 +25,9 @@ export interface ClientConnectionEvents {
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
-   * The connection ended. Called at most once, and not on the side that called `close`. The client
-   * reports `error` as the `cause` of its own error, and includes its message. Any Error works, but
-   * a ConnectError lets the client distinguish a protocol mismatch from a failure that is worth
-   * retrying.
+   * The connection ended. Called at most once, and not on the side that called `close`. `error` may
+   * be any Error, but a ConnectError lets the client distinguish a protocol mismatch from a failure
+   * that is worth retrying.
    */
   closed(error: Error | undefined): void;
 }

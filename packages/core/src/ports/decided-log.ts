@@ -19,13 +19,13 @@ export interface DecidedLog {
   readonly firstSlot: Slot;
   /** The last slot that this log shows to be decided. Other replicas may know of later ones. */
   readonly decidedThrough: Slot;
-  /** The slots that the replica has recorded as skipped, which a replay must not execute. */
+  /** The slots that an operator excluded with the `skip` option. A replay must not execute them. */
   readonly skippedSlots: readonly Slot[];
   /**
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
    * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT if the log is corrupt, and
-   * with RSL_OVERLOADED if putting the log's records in slot order needs more than 256 MiB.
+   * with RSL_OVERLOADED if the read would need to buffer more than 256 MiB.
    */
   read(
     from: Slot,

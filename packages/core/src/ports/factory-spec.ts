@@ -1,5 +1,5 @@
 /** Recreates the factory for a store, transport or middleware on a worker thread. */
-import { checkSameCore } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore } from '../errors/duplicate-core.ts';
 import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 
 /** Describes a factory as plain data: the function that creates it, and that function's options. */
@@ -20,7 +20,7 @@ export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>
       if (createFactory === undefined) throw new TypeError(`${module} exports no function ${name}`);
       const factory = createFactory(options);
       // Reject a factory that was built with a different copy of @rsl/core.
-      checkSameCore({ [name]: factory });
+      checkNoDuplicateCore({ [name]: factory });
       return factory.open(context);
     },
   };

@@ -20,11 +20,12 @@ export interface OpenContext extends ProcessContext {
   readonly group: string;
   readonly self: ReplicaId;
   /**
-   * Resolves with the slot of the replica's newest verified snapshot of `group`, or 0 if there is
-   * none. A log store that finds corruption may discard the slots up to that slot, instead of
-   * failing to open. This function reads the whole snapshot. Call it only while opening the log.
+   * Resolves with the slot of the replica's newest verified snapshot of the group, or 0 if there is
+   * none. A log store that finds corruption may discard the slots that this snapshot covers,
+   * instead of failing to open. This function reads the whole snapshot. Call it only while opening
+   * the log.
    */
-  readonly findSnapshotSlot?: (group: GroupId) => Promise<Slot>;
+  readonly findSnapshotSlot?: (groupId: GroupId) => Promise<Slot>;
 }
 
 /**
@@ -40,9 +41,8 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
    */
   readonly location?: string;
   /**
-   * Identifies the installed copy of `@rsl/core` that the factory uses. Set it to the `coreUrl`
-   * export of `@rsl/core/protocol`. Any other copy then refuses to open the factory, with
-   * RSL_DUPLICATE_CORE.
+   * Set this to the `coreUrl` export of `@rsl/core/protocol`. If `@rsl/core` is installed twice,
+   * and the factory and the replica use different copies, opening fails with RSL_DUPLICATE_CORE.
    */
   readonly coreUrl?: string;
   /**

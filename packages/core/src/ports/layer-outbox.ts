@@ -8,7 +8,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
   /** The number that identifies this layer in messages. */
   readonly #channel: number;
   #effects: Effect[] = [];
-  /** The wrapped protocol's effects, passed through without a copy unless more are added. */
+  /** The array that was passed to `addAll`. It is copied only if more effects follow. */
   #borrowed: readonly Effect[] | undefined;
 
   constructor(channel: number) {
@@ -26,7 +26,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
   }
 
   /** Sends a request to the part of this layer that runs on the state machine's thread. */
-  toApplication(request: Request): void {
+  sendToApplication(request: Request): void {
     this.add({ kind: 'layer-request', channel: this.#channel, request });
   }
 

@@ -63,10 +63,7 @@ export interface LayerContext {
    * restarted with different capabilities.
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
-  /**
-   * Returns the state of the connections to peers. A `TransferTimer` uses it to extend a timeout
-   * while a large message is in transit.
-   */
+  /** Returns the state of the connections to peers. */
   readonly links: () => LinkView;
   /**
    * Returns the group's protocol version, application version and payload size limit, as of the
@@ -124,7 +121,7 @@ export interface ApplicationLayerContext {
   readonly state: ReplicatedState;
   /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
   readonly group: GroupId | undefined;
-  /** The backup that the group was created from; undefined if none or not yet bootstrapped. */
+  /** The backup that the group was created from, if any. Undefined before bootstrap. */
   readonly initialState: InitialState | undefined;
   /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
   readonly membership?: Membership | undefined;
@@ -196,9 +193,8 @@ export interface ReplicatedState {
   /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
   readonly isSnapshotRequested: boolean;
   /**
-   * True if the output of `save` can be compared across replicas. False while this replica's client
-   * sessions lack some command results, for example from slots that a persistent state machine had
-   * applied before startup.
+   * True if the output of `save` can be compared across replicas. That output includes the command
+   * results that client sessions cache, so this is false while the replica lacks any of them.
    */
   readonly isComparable: boolean;
   /**
@@ -206,8 +202,7 @@ export interface ReplicatedState {
    * size, which the caller owns. Requires `canSave`. A caller that stops early must call `return`.
    *
    * With the purpose `comparison`, all replicas save the same bytes, provided that `isComparable`
-   * is true and the state machine saves deterministically. That output omits the running checksums
-   * of the executed slots, because not every replica knows them.
+   * is true and the state machine saves deterministically.
    */
   save(
     purpose?: 'snapshot' | 'comparison',

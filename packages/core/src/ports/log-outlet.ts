@@ -10,8 +10,8 @@ import { startHelperProcess } from './helper-process.ts';
 
 export interface LogOutlet {
   /**
-   * Writes `line`, which ends in a line break, from `offset` on. Returns the number of bytes
-   * accepted, which is 0 if the destination is full. Throws if the destination has failed.
+   * Writes the bytes of `line` starting at `offset`. Returns the number of bytes accepted, which is
+   * 0 if the destination is full. Throws if the destination has failed. `line` must end in `\n`.
    */
   write(line: Uint8Array, offset: number): number;
   /**
@@ -32,8 +32,7 @@ const handleOf = (stream: unknown): StreamHandle | undefined =>
 
 /** Returns an outlet that suits the type of `fd`. Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
-  // `bigint` avoids a Node bug: after a plain stat of a pipe, the next import does not resolve
-  // symbolic links.
+  // Keep `bigint`. Without it, this call triggers a Node bug that can break the next `import`.
   const stats = fs.fstatSync(fd, { bigint: true });
   // Write directly on Windows, which has no non-blocking descriptors, and to a device such as
   // /dev/null, which never blocks.
@@ -41,6 +40,7 @@ export function openLogOutlet(fd: number): LogOutlet {
     return { write: (line, offset) => writeNow(fd, line, offset) };
   const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;
   if (reopened !== undefined) return { write: (line, offset) => writeNow(reopened, line, offset) };
+  // Otherwise, switch Node's own stream to non-blocking mode for each write, if possible.
   const isStream = (stats.isFIFO() || stats.isSocket()) && (fd === 1 || fd === 2);
   const handle = isStream ? handleOf(fd === 1 ? process.stdout : process.stderr) : undefined;
   if (handle === undefined) return new RelayOutlet(fd);
@@ -103,16 +103,18 @@ const relayScript = `
 const fs = require('node:fs');
 const chunk = Buffer.alloc(65536);
 let rest = Buffer.alloc(0);
-let isMidLine = false;
+const newline = 10;
+const sleep = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+let hasUnfinishedLine = false;
 function copy(line) {
-  if (isMidLine) line = Buffer.concat([Buffer.of(10), line]);
+  if (hasUnfinishedLine) line = Buffer.concat([Buffer.of(newline), line]);
   for (let at = 0; at < line.length; ) {
     try {
       at += fs.writeSync(3, line, at);
-      isMidLine = line[at - 1] !== 10;
+      hasUnfinishedLine = line[at - 1] !== newline;
     } catch (error) {
       if (error.code !== 'EAGAIN') return 0;
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+      sleep(50);
     }
   }
   return 1;
@@ -123,7 +125,7 @@ function read() {
 for (let length; (length = read()) > 0; ) {
   rest = Buffer.concat([rest, chunk.subarray(0, length)]);
   for (let end; (end = rest.indexOf(0)) >= 0; rest = rest.subarray(end + 1)) {
-    rest[end] = 10;
+    rest[end] = newline;
     const outcome = copy(rest.subarray(0, end + 1));
     try { fs.writeSync(1, Buffer.of(outcome)); } catch {}
   }

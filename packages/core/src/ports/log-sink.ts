@@ -70,8 +70,9 @@ export class LogSink {
   #encode(text: string, reportedDrops: number): Line {
     const prefix = this.#isMidLine ? '\n' : '';
     this.#isMidLine = false;
-    // Replace NUL, because the outlet that writes through a helper process uses it as a separator.
-    // Avoid `Buffer`: a small Buffer keeps its whole pool alive, so memory could exceed the limit.
+    // Replace NUL, which an outlet may use as a separator. Do not encode with `Buffer.from`: a
+    // small Buffer keeps its whole pool alive, so the queue could hold far more memory than it
+    // counts.
     const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
     return { bytes, reportedDrops };
   }
@@ -113,7 +114,8 @@ export class LogSink {
         if (this.#offset < line.bytes.length) continue;
       } catch {
         isWritten = false;
-        this.#isMidLine ||= this.#offset > 0 || line.bytes[0] === lineFeed;
+        const wasAlreadyMidLine = line.bytes[0] === lineFeed;
+        this.#isMidLine ||= this.#offset > 0 || wasAlreadyMidLine;
       }
       this.#offset = 0;
       this.#unsent.shift();
@@ -144,7 +146,7 @@ export class LogSink {
   }
 
   #countDropped({ reportedDrops }: Line): void {
-    // A dropped notice is not a lost line, but the drops that it reported must be reported again.
+    // If this line was itself a notice of 5 dropped lines, the next notice must include those 5.
     if (reportedDrops === 0) this.#droppedLines += 1;
     this.#unreportedDrops += Math.max(1, reportedDrops);
   }

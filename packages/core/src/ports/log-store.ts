@@ -24,8 +24,8 @@ export interface LogInfo {
   readonly lastSlot: Slot;
   readonly bytesUsed: number;
   /**
-   * A write counter that never decreases, even across restarts. Data that was durable at one
-   * position is durable at every later one. If a store opens at a lower position than it once
+   * A write counter that never decreases, even across restarts. A store at position 9 must include
+   * every write that was durable at position 8. If a store opens at a lower position than it once
    * reported, it was replaced by an older copy. `recover` returns the position as of `open`.
    */
   readonly position: number;
@@ -43,8 +43,9 @@ export interface LogInfo {
   readonly damaged: ReadonlyMap<Slot, Ballot>;
   /**
    * Upper bounds on the votes that may be missing. Set if the log has ever lost its tail (its
-   * newest durable records) under this store ID. In phase 1, the replica abstains in each affected
-   * slot until the log has the slot's decided value, or a vote at or above `lostTail.ballot`.
+   * newest durable records) under this store ID. For a slot whose vote may be missing, the replica
+   * does not count toward a phase 1 quorum. It counts again once the log has the slot's decided
+   * value, or a vote at or above `lostTail.ballot`.
    */
   readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
@@ -71,11 +72,13 @@ export interface StoredValue {
  * append and on `close`. If records are missing, `open` must do one of the following:
  *
  * - Reject with RSL_LOG_CORRUPT.
- * - Durably set `LogInfo.lostTail`, and restore `position`, `firstSlot`, the promise and the other
- *   records that `truncate` retains. Never restore a lost `decided-through` record, because it
- *   could mark an older vote as decided.
+ * - Durably set `LogInfo.lostTail`. Restore `position`, `firstSlot`, the promise and the other
+ *   records that `truncate` retains, from a copy kept outside the lost records.
  *
- * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
+ * Never restore a lost `decided-through` record. Suppose that the replica voted for A and later for
+ * B in slot 7, and B was decided. If the vote for B is lost, "decided through 7" would select A.
+ *
+ * `@rsl/core/conformance` tests these requirements, but does not simulate a crash between writes.
  */
 export interface LogStore {
   /**
@@ -108,10 +111,12 @@ export interface LogStore {
    */
   changeStoreId(): Promise<StoreId>;
   /**
-   * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
-   * promises (including the ballots of discarded votes), the longest lease, and the newest
-   * `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`, `divergence` and
-   * `migration` records.
+   * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains:
+   *
+   * - Promises. A vote also counts as a promise of its ballot, even after the vote is discarded.
+   * - The `lease` record with the longest duration.
+   * - The newest `configuration`, `bootstrap`, `start`, `store-versions`, `skipped-slots`,
+   *   `divergence` and `migration` records.
    *
    * The truncation must become durable before or with the next append. Otherwise, after a crash, a
    * `decided-through` record could refer to slots that are neither stored nor truncated.
@@ -123,7 +128,7 @@ export interface LogStore {
    * is on another volume. A log may omit this method if it has a fixed size or shares no volume
    * with snapshots.
    */
-  leaveFree?(volume: string, bytes: number): void;
+  leaveSpaceForSnapshots?(volume: string, bytes: number): void;
   /** Returns the current state, counting only the appends that are durable. */
   info(): LogInfo;
   /** Waits for all appends, then releases the lock. Idempotent. */

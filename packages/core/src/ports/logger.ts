@@ -1,10 +1,8 @@
 /** The pluggable interface for logging. */
 
 /**
- * A structured logger; a pino logger can be passed directly. The library does not log successful
- * commands, and warns about slow operations at most three times per second. A method should not
- * block. If it throws or returns a promise that rejects, the line is counted as dropped, and
- * nothing else fails.
+ * A structured logger; a pino logger can be passed directly. A method should not block. If it
+ * throws or returns a promise that rejects, the line is counted as dropped, and nothing else fails.
  */
 export interface Logger {
   /** Logs details that are useful only for troubleshooting. */
@@ -15,7 +13,7 @@ export interface Logger {
   warn(fields: object, message: string): void;
   /** Logs failures that need attention. The error, if any, is in `fields.err`. */
   error(fields: object, message: string): void;
-  /** How many lines this logger has lost, if it counts them. Included in `logLinesDropped`. */
+  /** How many lines this logger has lost. Added to `status().counters.logLinesDropped`. */
   readonly droppedLines?: number;
 }
 

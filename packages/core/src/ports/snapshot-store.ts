@@ -57,7 +57,7 @@ export interface SnapshotStore {
    * Deletes the snapshots of slots below `before`. If such a snapshot is open, it disappears from
    * `list` immediately, but stays readable and is deleted when it is closed.
    */
-  discard(before: Slot): Promise<void>;
+  discardBefore(before: Slot): Promise<void>;
   /**
    * Excludes a snapshot that failed verification from `list`, even after a restart. The most
    * recently quarantined snapshot is retained for inspection.
@@ -71,9 +71,9 @@ export interface SnapshotStore {
    */
   footprint?(): Promise<SnapshotFootprint>;
   /**
-   * Frees the space that no committed snapshot uses. Deletes any quarantined snapshot and, with
-   * `partialCopy`, a partial copy that is not open. A store that deletes files gradually must
-   * finish doing so now. Called when space is low.
+   * Called when space is low, to free the space that no committed snapshot uses. Deletes any
+   * quarantined snapshot and, with `partialCopy`, a partial copy that is not open. Also completes
+   * any deletions that are running in the background.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
   /** Aborts all writers and closes all readers. Idempotent. */

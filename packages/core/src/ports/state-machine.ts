@@ -39,7 +39,7 @@ export interface Batch extends SlotContext {
  * results to detect divergence, so neither may depend on `live` or on the replica.
  */
 export interface BatchResults {
-  /** False if no caller, session or comparison needs result `i`. It may then be left empty. */
+  /** False if nothing will read result `i`. You may then push an empty result in its place. */
   isWanted(i: number): boolean;
   /**
    * Adds the result of the next command. The bytes are copied, so the buffer can be reused. If
@@ -47,22 +47,22 @@ export interface BatchResults {
    */
   push(result: Uint8Array, error?: RslError): void;
   /**
-   * Records that the command whose result is pushed next has failed. Call it whether or not the
-   * result is wanted. Replicas compare `code` instead of the result, so the error's message may
-   * change between versions. Pass `exception` if the failure was unexpected, to have it logged and
-   * counted.
+   * Records that a command has failed, so that replicas can compare their failures. Call it just
+   * before pushing the command's result, whether or not the result is wanted.
    *
-   * If a command consists of several operations, pass a number that identifies the failed operation
-   * as `part`. Replicas then compare both `code` and the result, so the result must not contain the
-   * error's message.
+   * - `code` is compared instead of the result, so the error's message may change between versions.
+   * - `exception` is logged and counted. Pass it if the failure was unexpected.
+   * - `part` identifies the failed operation, if the command consists of several. The result is
+   *   then compared as well as `code`, so it must not contain the error's message.
    */
   recordError(code: string, exception?: unknown, part?: number): void;
   /**
-   * Makes replicas compare `summary`, a 32-bit integer, instead of the next result to be pushed.
-   * `isWanted` is then true for that result only if a caller or session awaits it. Use this for a
-   * result that is expensive to compute. Every replica must call `summarize` for the same results,
-   * whether or not they are wanted. This method is absent if results are not compared, as in
-   * offline tools.
+   * Avoids computing an expensive result only to compare it. Replicas compare `summary`, a 32-bit
+   * integer, instead of the next result to be pushed. `isWanted` is then true for that result only
+   * if a caller or session awaits it.
+   *
+   * Every replica must call `summarize` for the same results, whether or not they are wanted. This
+   * method is absent if results are not compared, as in offline tools.
    */
   summarize?(summary: number): void;
 }
@@ -82,16 +82,14 @@ export interface StateMachine {
    */
   readonly version?: number;
   /**
-   * For a state machine that packs several operations into one command: the number of operations
-   * that the last `execute` ran. Only the metric `batchCommands` uses this. Defaults to
-   * `batch.count`.
+   * The value of the `batchCommands` metric for the last `execute`. Defaults to `batch.count`. Set
+   * it if one command can bundle several, so that the metric counts each of them.
    */
   readonly lastBatchCommands?: number;
   /**
    * Set this to true while local clients, such as subscribers, wait for the effects of other
-   * clients' commands. A follower then executes each slot as soon as possible. Otherwise, it may
-   * execute the last slot of a burst up to `tickMs` late, unless a local command, read or stream is
-   * waiting. Default: false.
+   * clients' commands. A follower then executes each slot as soon as possible. A follower on which
+   * nobody is waiting may execute a slot up to `tickMs` late. Default: false.
    */
   readonly hasWaitingClients?: boolean;
   /**
@@ -102,8 +100,8 @@ export interface StateMachine {
    */
   commandVersion?(bytes: Uint8Array, start: number, end: number): number | undefined;
   /**
-   * Returns the role that a remote client needs for a command. At least `read-write` is always
-   * required, even if this method returns undefined or `read-only`.
+   * Returns the role that a remote client needs for a command. A result of undefined or `read-only`
+   * is treated as `read-write`.
    *
    * Called before the command enters the log, on the replica that serves the client. Not called for
    * admin clients. The bytes are untrusted: parse them exactly as `execute` does. If this method
@@ -127,8 +125,8 @@ export interface StateMachine {
    * If the replica stops reading early, it calls the iterator's `return`. The replica may call
    * `save` again before it has read an earlier result to the end, so results must be independent.
    *
-   * `version` is the group's application version. Code that supports up to that version must be
-   * able to load the state, and all replicas must save the same bytes.
+   * `version` is the group's application version. If it is 2, save in the format of version 2, even
+   * if this code supports version 3. All replicas must save the same bytes.
    */
   save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the entire state with one that `save(version)` produced. */
@@ -146,7 +144,7 @@ export interface StateMachine {
   /**
    * Answers a client's query from the current state, without modifying the state. The result is
    * copied at once, so its buffer can be reused. If this method throws, the replica keeps running.
-   * The client receives an RslError unchanged, and any other exception as RSL_QUERY_FAILED.
+   * A thrown RslError is passed on to the client. Any other exception becomes RSL_QUERY_FAILED.
    */
   query?(query: Uint8Array): Uint8Array;
   /**

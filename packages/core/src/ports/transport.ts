@@ -62,8 +62,8 @@ export interface TransportEvents {
  * that group, even if another group admits it. A guest causes `peer` and `frame` events too, but:
  *
  * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at
- *   most `guestQueueBytesMax`. On both sides, `send` returns false for a larger frame, and `drain`
- *   follows once the guest is admitted.
+ *   most `guestQueueBytesMax`. `send` returns false for a larger frame to or from a guest, and
+ *   `drain` follows once the guest is admitted.
  * - The transport disconnects a guest after a few seconds, or sooner to make room for another peer.
  *   The guest may connect again.
  *
@@ -95,12 +95,13 @@ export interface Endpoint {
    * false for a frame above `limits.frameBytesMax`, which can never be sent.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
-  /** The bytes queued for a peer on both lanes. Each holds at most `limits.sendQueueBytesMax`. */
+  /** Returns the total bytes queued for a peer: at most `limits.sendQueueBytesMax` per lane. */
   queuedBytes(to: ReplicaId): number;
   /**
-   * Returns how many bytes of an incomplete frame have arrived on the bulk lane from a peer's
-   * process, or 0. A growing count shows that the peer is alive, even if that frame saturates the
-   * network and delays heartbeats. A transport that cannot tell may omit this method.
+   * Returns how many bytes have arrived of the frame that a peer is now sending on the bulk lane,
+   * or 0 if there is none. The frame may belong to any group in the peer's process. A growing count
+   * shows that the peer is alive, even if its heartbeats are delayed. A transport that cannot tell
+   * may omit this method.
    */
   partialFrameBytes?(from: ReplicaId): number;
   /**

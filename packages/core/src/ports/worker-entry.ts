@@ -10,13 +10,12 @@ import { existsSync } from 'node:fs';
  * A CommonJS bundle has no `import.meta.url`. `base` then defaults to a placeholder, so that the
  * program fails only if it starts a worker.
  */
-export const workerModuleOf = (file: string, base = 'bundle:/'): URL =>
+export const resolveWorkerModule = (file: string, base = 'bundle:/'): URL =>
   new URL(base.endsWith('.ts') ? file.replace(/\.js$/, '.ts') : file, base);
 
 /**
- * Returns the URL to pass to `new Worker` in order to run the module `file`. It is a `data:` URL
- * that imports the file. A worker inherits the flags of its process, and under `--input-type` (as
- * in `node --input-type=module -e …`) Node would refuse the file itself as the entry point.
+ * Returns a `data:` URL that imports the module `file`. Pass it to `new Worker` instead of `file`,
+ * which Node would refuse if the process was started with `--input-type`.
  */
 export function workerEntryOf(file: URL): URL {
   if (file.protocol !== 'data:' && !existsSync(file)) {

@@ -1,4 +1,4 @@
-/** Settles the promise of one proposed command. A class allocates less than closures would. */
+/** Settles the promise of one proposed command. */
 import type { ResultListener } from '../api.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
@@ -42,7 +42,8 @@ export class AwaitedResult<R> implements ResultListener {
 
   resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
     const codec = this.#codec;
-    this.#sampler?.onResult(0);
+    const commandIndex = 0;
+    this.#sampler?.onResult(commandIndex);
     this.#removeAbortListener?.();
     try {
       this.#resolve(

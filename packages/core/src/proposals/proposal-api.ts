@@ -26,7 +26,7 @@ export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
   return timeoutMs;
 }
 
-/** Says which client session a proposal belongs to. */
+/** The client session that a proposal belongs to, and the placement that the client asked for. */
 export interface SessionTag {
   /** `controlMarker` for commands that the library executes itself, such as opening a session. */
   readonly session: SessionRef | typeof controlMarker;
@@ -46,7 +46,7 @@ export interface ProposalSink {
     firstSessionSequence?: number,
   ): number;
   /** Gives the command that was just proposed as `sequence` a slot of its own. */
-  place(sequence: number, placement: Placement): void;
+  setPlacement(sequence: number, placement: Placement): void;
   cancel(sequence: number, reason: unknown): void;
 }
 
@@ -78,7 +78,7 @@ export class ProposalApi<C, R> {
     this.#startSample = startSample ?? (() => undefined);
   }
 
-  /** Proposes one command. In a session, `tag()` assigns the command its sequence number. */
+  /** Proposes one command. In a session, `tag()` assigns the command its number in that session. */
   propose(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     return commandChannel.hasSubscribers
       ? this.#proposeTraced(command, options, tag)
@@ -124,7 +124,7 @@ export class ProposalApi<C, R> {
       const bytes = codec.encodeCommand(command);
       const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);
       const sequence = this.#propose([bytes], listener, deadlineMs, tag?.());
-      if (placement !== undefined) this.#target.place(sequence, placement);
+      if (placement !== undefined) this.#target.setPlacement(sequence, placement);
       if (signal) listener.cancelOn(signal, this.#target, sequence);
     });
   }
@@ -143,7 +143,7 @@ export class ProposalApi<C, R> {
       this.#logger,
     );
     const sequence = this.#propose(commands, listener, deadlineMs, tag);
-    if (tag?.placement !== undefined) this.#target.place(sequence, tag.placement);
+    if (tag?.placement !== undefined) this.#target.setPlacement(sequence, tag.placement);
   }
 
   /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
@@ -155,11 +155,15 @@ export class ProposalApi<C, R> {
    * Registers `flush` to run before the next proposal, so that new commands cannot overtake
    * commands that the caller is holding back. Any previously registered callback runs now.
    */
-  beforeNextProposal(flush: (() => void) | undefined): void {
-    const previous = this.#flushHeldCommands;
-    this.#flushHeldCommands = undefined;
-    previous?.();
+  beforeNextProposal(flush: () => void): void {
+    this.#runPendingFlush();
     this.#flushHeldCommands = flush;
+  }
+
+  #runPendingFlush(): void {
+    const flush = this.#flushHeldCommands;
+    this.#flushHeldCommands = undefined;
+    flush?.();
   }
 
   computeDeadline(timeoutMs?: number): number {
@@ -172,8 +176,7 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: SessionTag,
   ): number {
-    // Run and clear the registered callback, so that held-back commands are proposed first.
-    if (this.#flushHeldCommands !== undefined) this.beforeNextProposal(undefined);
+    if (this.#flushHeldCommands !== undefined) this.#runPendingFlush();
     const firstSequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }

@@ -100,7 +100,7 @@ test('uses the current acknowledged sequence on each send', () => {
   sessionA.acknowledged = 3;
   expect(takeAll(queue)).toEqual([['8.1 from 5, has 3', 1, 'a']]);
   sessionA.acknowledged = 4;
-  queue.requeueFromOlderBallots(ballot(2));
+  queue.abandonOlderBallots(ballot(2));
   expect(takeAll(queue, 2)).toEqual([['8.1 from 5, has 4', 1, 'a']]);
 });
 
@@ -128,7 +128,7 @@ test('rejects a command once and releases its bytes', () => {
   queue.reject(first + 1, new ResultGoneError('gone'));
   expect(errors).toEqual(['1 RSL_RESULT_GONE']);
   expect([queue.pendingCount, queue.pendingBytes]).toEqual([1, 1]);
-  queue.requeueFromOlderBallots(ballot(2));
+  queue.abandonOlderBallots(ballot(2));
   queue.reject(first, new ResultGoneError('gone'));
   expect([queue.pendingCount, queue.queuedCount]).toEqual([0, 0]);
   expect(takeAll(queue, 2)).toEqual([]);
@@ -155,7 +155,7 @@ test('after a snapshot install, resends session commands and fails plain ones', 
     ['plain', 5, 'e'],
   ]);
   // The copies sent in ballot 1 may be in the snapshot, so a higher ballot proves nothing.
-  queue.requeueFromOlderBallots(ballot(2));
+  queue.abandonOlderBallots(ballot(2));
   expect(takeAll(queue, 2)).toEqual([]);
 });
 
@@ -164,7 +164,7 @@ test('a command that a snapshot may include is never reported as not executed', 
     (queue: ProposalQueue) => queue.reject(1, new OverloadedError('sessionWindowMax', 'full')),
     (queue: ProposalQueue) => {
       // This rules out the second copy, but not the first.
-      queue.requeueFromOlderBallots(ballot(2));
+      queue.abandonOlderBallots(ballot(2));
       queue.expire(1e9);
     },
   ];

@@ -61,7 +61,7 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
   proposals.takeSegment(ballot(1), 2, 10_000);
   proposals.takeSegment(ballot(2), 2, 10_000);
   proposals.resolve(first, noBytes);
-  proposals.requeueFromOlderBallots(ballot(2));
+  proposals.abandonOlderBallots(ballot(2));
   expect(proposals.queuedCount).toBe(3);
   // Sequence 2 is requeued, 3 and 4 are in flight in ballot 2, and 5 and 6 were never sent.
   expect(headerOf(proposals.takeSegment(ballot(2), 10, 10_000))).toMatchObject({
@@ -72,7 +72,7 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
     firstSequence: first + 4,
     count: 2,
   });
-  proposals.requeueFromOlderBallots(ballot(2));
+  proposals.abandonOlderBallots(ballot(2));
   expect(proposals.queuedCount).toBe(0);
 });
 
@@ -162,7 +162,7 @@ test('lets a listener propose from its result callback', () => {
 });
 
 test("keeps segments small enough for any member until the group's size limit is known", () => {
-  const options = { self: 3, runId: 7, limits: defaultLimits, awaitsGroupLimit: true };
+  const options = { self: 3, runId: 7, limits: defaultLimits, awaitsGroupSizeLimit: true };
   const proposals = new ProposalQueue(options);
   proposals.add(commands(100, 1_000), new Caller(), 1_000);
   expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(31);

@@ -7,6 +7,8 @@
  * when its first copy can no longer execute. That is the case once a batch created in a higher
  * ballot has executed, because replicas then skip batches created in lower ballots (see
  * `StateMachineRunner.execute`).
+ *
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, PackedCommands, ResultListener } from '../api.ts';
@@ -59,8 +61,8 @@ export interface ProposalQueueOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
-  /** If true, a command above `alwaysFitsBytes` is not sent until `setGroupLimit` is called. */
-  readonly awaitsGroupLimit?: boolean;
+  /** If true, large commands wait until `setGroupLimit` gives the size that all members accept. */
+  readonly awaitsGroupSizeLimit?: boolean;
   /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
@@ -84,12 +86,12 @@ export class ProposalQueue {
    * still execute.
    */
   readonly #possiblyExecuted = new Set<number>();
-  /** The placement of each pending command that needs a slot to itself. See `place`. */
+  /** The pending commands that need a slot to themselves, by sequence. */
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
   /** True while all sending is paused, because a large command is waiting for `setGroupLimit`. */
-  #isHeld = false;
+  #isPausedForGroupLimit = false;
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -145,7 +147,7 @@ export class ProposalQueue {
     const [bytes, largest] = commandSizesOf(commands);
     if (largest > commandBytesMax && session !== controlMarker)
       throw new CommandTooLargeError(largest, commandBytesMax);
-    if (largest > (this.#groupBytesMax ?? largest) && session !== controlMarker)
+    if (largest > (this.#groupBytesMax ?? Infinity) && session !== controlMarker)
       throw this.#tooLargeForGroupError(largest);
     this.#checkRoom(count, bytes);
     if (session !== controlMarker)
@@ -158,7 +160,7 @@ export class ProposalQueue {
       listener,
       deadlineMs,
       session,
-      sessionShift: firstSessionSequence - first,
+      sessionSequenceDelta: firstSessionSequence - first,
       packed: isPacked(commands) ? commands.bytes : undefined,
       pendingCount: count,
     };
@@ -171,7 +173,7 @@ export class ProposalQueue {
     this.#pendingBytes += bytes;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
     if (largest > alwaysFitsBytes && this.#groupBytesMax === undefined)
-      this.#isHeld = this.#options.awaitsGroupLimit === true;
+      this.#isPausedForGroupLimit = this.#options.awaitsGroupSizeLimit === true;
     return first;
   }
 
@@ -191,8 +193,9 @@ export class ProposalQueue {
     // An empty queue accepts a single command even above `pendingBytesMax`. Otherwise such a
     // command could never run.
     const isOnlyCommand = count === 1 && this.#pendingCount === 0;
+    const splittableBytes = count > 1 ? bytes : 0; // A call with one command cannot be split.
     if (this.#pendingBytes + bytes > pendingBytesMax && !isOnlyCommand)
-      throw pendingLimitError('pendingBytesMax', pendingBytesMax, count > 1 ? bytes : 0);
+      throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
     // Finished commands still occupy the ring until all older commands have finished too.
     if (this.#tail - this.#head + count > pendingCommandsMax)
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
@@ -202,8 +205,8 @@ export class ProposalQueue {
    * Requests a separate slot for an unsent command. The command is sent in its own segment, whose
    * header carries `placement` to the leader.
    */
-  place(sequence: number, placement: Placement): void {
-    requires(() => this.isUnsent(sequence), 'proposals-6 a command is placed before it is sent');
+  setPlacement(sequence: number, placement: Placement): void {
+    requires(() => this.isUnsent(sequence), 'proposals-6 the command has not been sent yet');
     this.#placements.set(sequence, placement);
   }
 
@@ -215,7 +218,7 @@ export class ProposalQueue {
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
     this.#groupBytesMax = bytesMax;
-    this.#isHeld = false;
+    this.#isPausedForGroupLimit = false;
     this.#failOversized();
   }
 
@@ -242,11 +245,11 @@ export class ProposalQueue {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array | undefined {
-    if (this.#queuedCount === 0 || this.#isHeld) return undefined;
+    if (this.#queuedCount === 0 || this.#isPausedForGroupLimit) return undefined;
     this.#seekQueued();
     const from = this.#cursor;
     const header = this.#headerAt(from);
-    const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsGroupLimit;
+    const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsGroupSizeLimit;
     const segmentBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
     this.#cursor = this.#markSent(
       from,
@@ -379,7 +382,9 @@ export class ProposalQueue {
     for (let s = first, i = at, end = first + count; s < end; ) {
       const to = this.#endOfSentRun(s, end);
       if (to === s) {
-        this.resolve(s++, bytes, offsets[i], offsets[++i]);
+        this.resolve(s, bytes, offsets[i], offsets[i + 1]);
+        s += 1;
+        i += 1;
         continue;
       }
       const call = this.#ring.callOf(s);
@@ -431,7 +436,7 @@ export class ProposalQueue {
    * Requeues commands sent in lower ballots, as not executed. Call only after a batch of `ballot`
    * has executed.
    */
-  requeueFromOlderBallots(ballot: Ballot): void {
+  abandonOlderBallots(ballot: Ballot): void {
     this.#requeueSentBefore(ballot, stateQueued);
   }
 
@@ -444,7 +449,7 @@ export class ProposalQueue {
   }
 
   /** Requeues one command even if it may have executed. The command must have a session. */
-  resend(sequence: number): void {
+  resendCommand(sequence: number): void {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateResend);
   }
 
@@ -585,27 +590,27 @@ export class ProposalQueue {
 }
 
 /** True if both calls have the same session (or none), with no gap in the session's numbering. */
-function canShareSegment({ session, sessionShift }: Call, next: Call): boolean {
+function canShareSegment({ session, sessionSequenceDelta }: Call, next: Call): boolean {
   if (session !== next.session) return false;
   if (session === undefined || session === controlMarker) return true;
-  return sessionShift === next.sessionShift;
+  return sessionSequenceDelta === next.sessionSequenceDelta;
 }
 
 function segmentSessionOf(call: Call, sequence: number): SegmentSession | undefined {
   if (call.session === undefined || call.session === controlMarker) return undefined;
   const { slot, offset, acknowledged } = call.session;
-  return { slot, offset, firstSequence: sequence + call.sessionShift, acknowledged };
+  return { slot, offset, firstSequence: sequence + call.sessionSequenceDelta, acknowledged };
 }
 
 function deliver(
-  to: ResultListener,
-  i: number,
+  listener: ResultListener,
+  index: number,
   bytes: Uint8Array,
   start: number,
   end: number,
 ): void {
-  if (to.resultRange === undefined) to.result(i, copyBytes(bytes, start, end));
-  else to.resultRange(i, bytes, start, end);
+  if (listener.resultRange === undefined) listener.result(index, copyBytes(bytes, start, end));
+  else listener.resultRange(index, bytes, start, end);
 }
 
 const retryAdvice = 'check whether it took effect before sending it again';

@@ -26,7 +26,7 @@ export interface Call {
   readonly deadlineMs: number;
   readonly session: SessionRef | typeof controlMarker | undefined;
   /** Add this to a command's sequence number in the ring to get its number in the session. */
-  readonly sessionShift: number;
+  readonly sessionSequenceDelta: number;
   /** The buffer that holds all the commands, if the caller passed them in a single buffer. */
   readonly packed: Uint8Array | undefined;
   pendingCount: number;
@@ -46,7 +46,8 @@ export class ProposalRing {
   #ends = new Uint32Array(0);
   /**
    * Each call is stored once, at the index of its last command, so it is not overwritten while any
-   * of its commands is in the ring. `#distancesToLast` holds each command's distance to that index.
+   * of its commands is in the ring. For example, a call with commands at indexes 5, 6 and 7 is in
+   * `#calls[7]`, and their `#distancesToLast` are 2, 1 and 0.
    */
   #calls: (Call | undefined)[] = [];
   #distancesToLast = new Uint32Array(0);

@@ -33,29 +33,31 @@ export type Control =
   /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
   | { readonly kind: 'reset-time' };
 
+const tags = { open: 1, openWithOwner: 129, close: 2, keepAlive: 3, settings: 4, resetTime: 5 };
+
 export function encodeControl(control: Control): Uint8Array {
   const out = new ByteWriter();
   switch (control.kind) {
     case 'open':
-      out.u8(control.owner === undefined ? 1 : 129);
+      out.u8(control.owner === undefined ? tags.open : tags.openWithOwner);
       out.u32(control.ttlMs);
       if (control.owner !== undefined) writeOwner(control.owner, out);
       break;
     case 'close':
-      out.u8(2);
+      out.u8(tags.close);
       writeKey(control.key, out);
       break;
     case 'keep-alive':
-      out.u8(3);
+      out.u8(tags.keepAlive);
       writeKey(control.key, out);
       out.u64(control.acknowledged);
       break;
     case 'settings':
-      out.u8(4);
+      out.u8(tags.settings);
       writeGroupSettings(control.settings, out);
       break;
     case 'reset-time':
-      out.u8(5);
+      out.u8(tags.resetTime);
   }
   return out.copy();
 }
@@ -70,12 +72,14 @@ export function decodeControl(bytes: Uint8Array): Control {
 
 function readControl(reader: ByteReader): Control {
   const kind = reader.u8();
-  if (kind === 1) return { kind: 'open', ttlMs: reader.u32() };
-  if (kind === 129) return { kind: 'open', ttlMs: reader.u32(), owner: readOwner(reader) };
-  if (kind === 2) return { kind: 'close', key: readKey(reader) };
-  if (kind === 3) return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
-  if (kind === 4) return { kind: 'settings', settings: readGroupSettings(reader) };
-  if (kind === 5) return { kind: 'reset-time' };
+  if (kind === tags.open) return { kind: 'open', ttlMs: reader.u32() };
+  if (kind === tags.openWithOwner)
+    return { kind: 'open', ttlMs: reader.u32(), owner: readOwner(reader) };
+  if (kind === tags.close) return { kind: 'close', key: readKey(reader) };
+  if (kind === tags.keepAlive)
+    return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
+  if (kind === tags.settings) return { kind: 'settings', settings: readGroupSettings(reader) };
+  if (kind === tags.resetTime) return { kind: 'reset-time' };
   throw new FrameError(`unknown control command kind ${kind}`);
 }
 

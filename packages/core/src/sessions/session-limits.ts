@@ -2,7 +2,7 @@
 export const sessionLimits = {
   /** The maximum number of open sessions per group. Opening another is refused. */
   sessionsMax: 16_384,
-  /** How far a session's sequence numbers may run ahead of its last acknowledged result. */
+  /** The maximum number of commands per session whose results the client has not acknowledged. */
   sessionWindowMax: 4_096,
   /** The limit on one session's cached results. If it is exceeded, all of them are dropped. */
   sessionResultBytesMax: 4 * 1024 * 1024,
@@ -13,7 +13,7 @@ export const sessionLimits = {
   resultBytesMax: 256 * 1024 * 1024,
   /** For these limits, a cached result counts as its length plus this many bytes. */
   resultOverheadBytes: 64,
-  /** The bounds on a session's TTL. The TTL elapses only while a leader is able to propose. */
+  /** The bounds on a session's TTL: how long it may go unused before it expires. */
   sessionTtlMsMin: 1_000,
   sessionTtlMsMax: 86_400_000,
 } as const;

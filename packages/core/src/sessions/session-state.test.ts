@@ -66,12 +66,12 @@ test('acknowledged sequence numbers are gone forever, whether or not they execut
 test('refuses sequence numbers more than sessionWindowMax above the acknowledged one', () => {
   const session = createSession();
   expect(session.statusOf(sessionWindowMax)).toBe('new');
-  expect(session.statusOf(sessionWindowMax + 1)).toBe('refused');
+  expect(session.statusOf(sessionWindowMax + 1)).toBe('window-full');
   execute(session, sessionWindowMax);
   session.acknowledge(1);
   expect(session.statusOf(sessionWindowMax)).toBe('executed');
   expect(session.statusOf(sessionWindowMax + 1)).toBe('new');
-  expect(session.statusOf(sessionWindowMax + 2)).toBe('refused');
+  expect(session.statusOf(sessionWindowMax + 2)).toBe('window-full');
 });
 
 test('retains the right results when a full window executes out of order', () => {

@@ -1,4 +1,7 @@
-/** The state of one client session, whose commands carry sequence numbers and run at most once. */
+/**
+ * The state of one client session, whose commands carry sequence numbers and run at most once.
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { FrameError } from '../errors/errors.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
@@ -11,9 +14,9 @@ const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
  * - `new`: the command may run.
  * - `executed`: the command ran, and its result is retained.
  * - `gone`: the command ran or was acknowledged, and no result is retained.
- * - `refused`: the number exceeds `acknowledged + sessionWindowMax`.
+ * - `window-full`: the number exceeds `acknowledged + sessionWindowMax`.
  */
-export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
+export type SequenceStatus = 'new' | 'executed' | 'gone' | 'window-full';
 
 /** The concatenated results of consecutive sequence numbers. */
 export interface PackedResults {
@@ -29,13 +32,14 @@ export interface PackedResults {
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
+const initialCapacity = 16;
 /** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
-const shrinkAboveCapacity = 256;
+const keptCapacity = 256;
 /**
- * To shrink, the capacity must also exceed this multiple of the number of incoming commands. A busy
- * session would otherwise have to grow the buffer again soon.
+ * A busy session keeps a larger buffer: this many entries per incoming command. With 10 incoming
+ * commands, a buffer of 512 entries is kept, and a buffer of 1,024 shrinks.
  */
-const shrinkAboveCapacityPerCommand = 64;
+const keptCapacityPerCommand = 64;
 const stateNew = 0;
 const stateExecuting = 1;
 const stateExecuted = 2;
@@ -56,11 +60,11 @@ export class SessionState implements SessionKey {
   bytes = 0;
   #highestSequence = 0;
   /** The state of each sequence number. This array and the next three form the ring buffer. */
-  #states = new Uint8Array(16);
+  #states = new Uint8Array(initialCapacity);
   /** The buffer that holds each result. Results of the same slot may share one. */
-  #results: (Uint8Array | undefined)[] = new Array<undefined>(16).fill(undefined);
-  #starts = new Uint32Array(16);
-  #ends = new Uint32Array(16);
+  #results: (Uint8Array | undefined)[] = new Array<undefined>(initialCapacity).fill(undefined);
+  #starts = new Uint32Array(initialCapacity);
+  #ends = new Uint32Array(initialCapacity);
 
   constructor({ slot, offset }: SessionKey, ttlMs: number, lastUsedMs: number) {
     this.slot = slot;
@@ -87,7 +91,7 @@ export class SessionState implements SessionKey {
       if (state === stateGone) return 'gone';
       if (state !== stateNew) return 'executed';
     }
-    return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'refused';
+    return sequence - this.acknowledged <= sessionWindowMax ? 'new' : 'window-full';
   }
 
   /**
@@ -115,8 +119,9 @@ export class SessionState implements SessionKey {
 
   /**
    * Stores bytes `start` to `end` of `result`, and returns the size retained. `result` is undefined
-   * if this replica does not know the result. A missing result cannot make replicas diverge,
-   * because stored results do not affect which commands execute later.
+   * if this replica has no result, for example because the slot was skipped. A missing result
+   * cannot make replicas diverge, because stored results do not affect which commands execute
+   * later.
    */
   finish(
     sequence: number,
@@ -189,17 +194,18 @@ export class SessionState implements SessionKey {
   acknowledge(through: number, incoming = 0): number {
     const before = this.bytes;
     const last = Math.min(through, this.#highestSequence);
+    // Reset the entries, so that later sequence numbers can reuse them.
     for (let s = this.acknowledged + 1; s <= last; s += 1) this.#dropResult(s, stateNew);
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#highestSequence = Math.max(this.#highestSequence, through);
     const isOversized =
-      this.#states.length > Math.max(shrinkAboveCapacity, shrinkAboveCapacityPerCommand * incoming);
+      this.#states.length > Math.max(keptCapacity, keptCapacityPerCommand * incoming);
     if (this.acknowledged === this.#highestSequence && isOversized) this.#shrink();
     ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(
       () => this.bytes === 0,
       'session-4 a fully acknowledged session retains no bytes',
-      () => this.acknowledged === this.#highestSequence,
+      /* when */ () => this.acknowledged === this.#highestSequence,
     );
     return before - this.bytes;
   }
@@ -236,10 +242,10 @@ export class SessionState implements SessionKey {
   }
 
   #shrink(): void {
-    this.#states = new Uint8Array(16);
-    this.#results = new Array<undefined>(16).fill(undefined);
-    this.#starts = new Uint32Array(16);
-    this.#ends = new Uint32Array(16);
+    this.#states = new Uint8Array(initialCapacity);
+    this.#results = new Array<undefined>(initialCapacity).fill(undefined);
+    this.#starts = new Uint32Array(initialCapacity);
+    this.#ends = new Uint32Array(initialCapacity);
   }
 
   /** Grows the ring to a power of two that holds at least `count` unacknowledged entries. */

@@ -2,6 +2,8 @@
  * The client sessions of a group. They are part of the replicated state, so the table is identical
  * on all replicas after the same slot. TTLs are measured in *leader time*, a clock carried in the
  * batches that runs only while a leader can propose. Sessions therefore do not expire in an outage.
+ *
+ * IDs such as (P10) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { ExpiryQueue } from './expiry-queue.ts';
@@ -35,7 +37,7 @@ export class SessionTable {
    * sessions are open.
    */
   open(key: SessionKey, ttlMs: number, lastUsedMs = this.leaderTimeMs): SessionState | undefined {
-    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2 a key is used once (P9)');
+    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2 a session is opened once (P9)');
     if (this.#byId.size >= sessionsMax) return undefined;
     const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
     const session = new SessionState(key, clampedMs, lastUsedMs);
@@ -75,8 +77,8 @@ export class SessionTable {
 
   /**
    * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
-   * `bytes` is not copied and must not be modified. Pass undefined for a command that bypassed the
-   * state machine and so has no result.
+   * `bytes` is not copied and must not be modified. Pass undefined if there is no result, for
+   * example because the command's slot was skipped.
    */
   finish(
     session: SessionState,
@@ -101,7 +103,7 @@ export class SessionTable {
       if (session.bytes === 0) this.#withResults.set(session.id, session);
       session.finishAll(firstSequence, packed);
       this.bytes += addedBytes;
-      invariant(() => this.#bytesAddUp(), 'sessions-6 packed results count like single ones');
+      invariant(() => this.#bytesAddUp(), 'sessions-6 bytes stays correct after finishAll');
       return;
     }
     const { bytes, ends } = packed;

@@ -1,7 +1,7 @@
 /**
- * The simulator's default workload: a random mix of reads and proposals for `DigestMachine`. A
- * workload's argument, `turn`, makes calls on behalf of one simulated client. All chances are
- * percentages.
+ * The simulator's default workload: a random mix of reads and proposals for `DigestMachine`. The
+ * workload runs once per *turn*, in which one simulated client makes a few calls to one replica.
+ * All chances are percentages.
  */
 import { RslError } from '../errors/errors.ts';
 import { check } from './checkers/check.ts';
@@ -14,8 +14,8 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** The maximum size of a command. Set only if the run tests extreme limits. */
-  readonly boundaryBytes: number | undefined;
+  /** The command size limit that bursts of commands test. If undefined, there are no bursts. */
+  readonly commandBytesMax: number | undefined;
   /**
    * Returns true while faults are injected. Bursts of commands are proposed only then, because they
    * can saturate the simulated network.
@@ -28,11 +28,11 @@ export interface DigestWorkloadOptions {
 /** Creates a workload of ordinary calls, plus any special commands that the enabled faults need. */
 export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
   const { exclusiveCommand, limitsChange, throwingCommand, versionChange } = options.faultProfile;
-  const { boundaryBytes } = options;
+  const { commandBytesMax } = options;
   return async (turn) => {
     const { random } = turn;
-    if (boundaryBytes !== undefined && options.isFaultPhase() && random.chance(4)) {
-      await proposeBurst(turn, randomBurst(turn, boundaryBytes), boundaryBytes);
+    if (commandBytesMax !== undefined && options.isFaultPhase() && random.chance(4)) {
+      await proposeBurst(turn, randomBurst(turn, commandBytesMax), commandBytesMax);
     } else if (throwingCommand > 0 && random.chance(2 * throwingCommand)) {
       options.onThrowingCommand(turn.replica);
       await proposeThrowing(turn);
@@ -40,9 +40,8 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
       const version = options.groupVersion() + random.nextInt(2);
       await turn.propose(encodeInstruction({ kind: 'version', version }));
     } else if (limitsChange > 0 && random.chance(5)) {
-      await turn.propose(
-        Buffer.alloc(largeCommandBytesMax / random.pick([1, 1, 8]) - commandIdBytes),
-      );
+      const bytesWithId = largeCommandBytesMax / random.pick([1, 1, 8]);
+      await turn.propose(Buffer.alloc(bytesWithId - commandIdBytes));
     } else if (exclusiveCommand > 0 && random.chance(4 * exclusiveCommand)) {
       await proposeExclusive(turn);
     } else await makeOrdinaryCall(turn);
@@ -56,7 +55,7 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
 async function proposeThrowing(turn: ClientTurn): Promise<void> {
   const kind = turn.random.pick(['throw', 'undecodable'] as const);
   const command = encodeInstruction({ kind });
-  if (turn.random.chance(25)) return turn.proposeInSession(command, 5_000);
+  if (turn.random.chance(25)) return turn.proposeInSession(command, /* ttlMs */ 5_000);
   const error = await turn.propose(command).then(
     () => undefined,
     (rejection: unknown) => rejection,
@@ -86,6 +85,7 @@ const makeOrdinaryCall: Workload = async (turn) => {
  * share its batch.
  */
 async function proposeExclusive(turn: ClientTurn): Promise<void> {
+  // `last` is like `exclusive`, but also ends the leader's term.
   const options = turn.random.chance(20) ? { last: true } : { exclusive: true };
   await Promise.all([
     turn.proposeMany(randomCommands(turn, 2)),

@@ -29,6 +29,9 @@ export interface ExternalClientsOptions {
 
 const ttlsMs = [1_500, 5_000, 60_000] as const;
 const longTtlsMs = [30_000, 300_000] as const;
+const queryPercent = 15;
+/** A client does not know which replica answered its query. */
+const unknownReplica = 0;
 
 export const clientAddress = (id: number): string => `client:${id}`;
 
@@ -87,7 +90,7 @@ export class ExternalClients {
       logger: silentLogger,
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // A keep-alive is sent every TTL / 3. Make that gap long enough for the group to go idle.
+      // Keep-alives must be rare enough for the group to go idle between them.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
       ...(isSoak ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
@@ -119,7 +122,7 @@ export class ExternalClients {
   async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
     const { checkers, world } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
-    const isQuery = random.chance(15);
+    const isQuery = random.chance(queryPercent);
     const description = `an external client's ${isQuery ? 'query' : 'command'}`;
     const deadlineMs = world.nowMs + callDeadlineMs(timeoutMs);
     const call = checkers.calls.begin({ description, deadlineMs });
@@ -141,8 +144,10 @@ export class ExternalClients {
     const response = await client.query(new Uint8Array(0), { timeoutMs }).catch(ignoreRslError);
     if (response === undefined) return;
     const slot = Number(Buffer.from(response).toString());
-    // The client does not know which replica answered, so report replica ID 0.
-    this.#options.checkers.runGuarded(() => reads.onRead(0, highestAcknowledgedSlot, slot, slot));
+    const executedThrough = slot;
+    this.#options.checkers.runGuarded(() =>
+      reads.onRead(unknownReplica, highestAcknowledgedSlot, slot, executedThrough),
+    );
   }
 
   async #propose(

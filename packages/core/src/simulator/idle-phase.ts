@@ -18,7 +18,7 @@ export interface IdlePhaseOptions {
 
 export class IdlePhase {
   readonly #options: IdlePhaseOptions;
-  /** A running total of quiescent replicas, which `run` counts before and after the fault. */
+  /** The sum of all samples. Each `run` samples the number of quiescent replicas twice. */
   quiescentSamples = 0;
 
   constructor(options: IdlePhaseOptions) {

@@ -31,7 +31,7 @@ export class LocalClients {
   readonly nextCommandId = (): number => (this.#lastCommandId += 1);
 
   /** The number of session commands that succeeded after more than one attempt. */
-  get retried(): number {
+  get retriedCount(): number {
     return this.#sessions.reduce((sum, { retried }) => sum + retried, 0);
   }
 

@@ -52,7 +52,7 @@ export interface SimProcessOptions {
   readonly world: SimWorld;
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
-  /** The speed of the machine's clock relative to simulated time; 1 is exact. */
+  /** The speed of the host's clock relative to simulated time; 1 is exact. */
   readonly clockRate: number;
   readonly peers: readonly PeerAddress[];
   readonly limits: Partial<Limits>;
@@ -60,7 +60,7 @@ export interface SimProcessOptions {
   readonly logBounds?: LogBounds;
   readonly timings: Partial<Timings>;
   readonly lease?: LeaseOptions | undefined;
-  /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
+  /** Simulates running the engine in a worker thread. Defaults to false. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
   /** Creates the state machine for an application version. Called each time the process starts. */
@@ -110,7 +110,7 @@ const stallMsMax = 600;
 /** Returns a replica's address on the memory network. */
 export const memoryAddress = (id: ReplicaId): string => `memory:${id}`;
 
-/** A process that can be paused, killed and restarted. Its disks and machine clock survive. */
+/** A process that can be paused, killed and restarted. Its disks and its host's clock survive. */
 export class SimProcess {
   readonly id: ReplicaId;
   /** The limits with which the process was last started. */
@@ -284,7 +284,7 @@ export class SimProcess {
     if (this.#applicationClock !== this.#clock) this.#applicationClock?.pause(forMs);
   }
 
-  /** Suspends the machine, which also stops the machine's monotonic clock. */
+  /** Suspends the host, which also stops the host's monotonic clock. */
   suspend(forMs: number): void {
     this.machineClock.suspend(forMs);
   }

@@ -49,7 +49,7 @@ export class SimSession {
     const previous = this.#results.get(commandId);
     if (previous !== undefined) {
       check(Buffer.compare(previous, result) === 0, () => {
-        return `command ${commandId} has two results: ${hex(previous)} and ${hex(result)} (P9)`;
+        return `command ${commandId} has two results: ${hex(previous)} and ${hex(result)}`;
       });
       return false;
     }

@@ -24,8 +24,8 @@ export type Instruction =
       readonly origin: ReplicaId;
     }
   /**
-   * Simulates a corrupt decided value. The command is proposed with `copy: 0`. A fault injector
-   * later corrupts it in one replica's log, by setting `copy` to a digit derived from its ID.
+   * Simulates a corrupt decided value. The command is proposed with `copy: 0`. To corrupt it on
+   * replica 3, for example, the simulator changes it to `copy: 3` in that replica's log.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
@@ -117,10 +117,10 @@ export class SimMachine implements StateMachine {
       this.#deviate({ kind: 'value', slot, source: instruction.copy });
     if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
     const { kind, origin } = instruction;
-    // Change a result only if the replicas will compare it, which they do in a sample of slots.
-    // `isWanted` reveals those slots, except on `origin`, which also wants the result for its
-    // caller.
-    if (kind === 'other-result' && (id === origin || !isWanted)) return '';
+    // Replicas compare results only in some slots, and a wrong result elsewhere would go unnoticed.
+    // On every replica but the proposer, a result is wanted only if it will be compared.
+    const isSureToBeCompared = isWanted && id !== origin;
+    if (kind === 'other-result' && !isSureToBeCompared) return '';
     this.#deviate({ kind, slot, source: id });
     if (kind === 'other-result') return ` on ${id}`;
     throw Object.assign(new Error('a command that throws on one replica'), { name: `Error${id}` });
@@ -162,5 +162,5 @@ interface SavedState {
 }
 
 /** Returns how a state differs from the correct one, if an injected fault has made it differ. */
-export const deviationOf = (machine: StateMachine | undefined): Deviation | undefined =>
+export const injectedDeviationOf = (machine: StateMachine | undefined): Deviation | undefined =>
   machine instanceof SimMachine ? machine.deviation : undefined;

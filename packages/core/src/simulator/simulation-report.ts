@@ -21,7 +21,7 @@ export interface SimulationReport {
   readonly reads: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
-  /** How many times a replica was found quiescent (idle, with its heartbeats suspended). */
+  /** The number of replicas that had suspended their heartbeats, summed over periodic checks. */
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;
@@ -37,7 +37,7 @@ export interface SimulationReport {
   readonly incompatibleStops: number;
   /** How often `resetTime` corrected the group's time after a quorum of clocks ran ahead. */
   readonly timeResets: number;
-  /** Counts of the replicas that diverged. All zero without the `divergence` fault. */
+  /** How many replicas diverged, and in what way. All zero without the `divergence` fault. */
   readonly divergence: DivergenceCounts;
   readonly frames: number;
   /**

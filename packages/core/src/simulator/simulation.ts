@@ -9,7 +9,7 @@ import { check, CheckFailedError } from './checkers/check.ts';
 import { checkStates } from './checkers/states.ts';
 import type { Workload } from './client-turn.ts';
 import { createDigestWorkload } from './digest-workload.ts';
-import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
+import { type Deviation, injectedDeviationOf, SimMachine } from './sim-machine.ts';
 import { BandwidthFaults } from './faults/bandwidth-faults.ts';
 import { ClockFaults } from './faults/clock-faults.ts';
 import { DivergenceFaults } from './faults/divergence-faults.ts';
@@ -62,7 +62,7 @@ export interface SimulationOptions extends ResourceOptions {
   readonly useWorker?: boolean;
   /** Creates each replica's protocol extensions (layers), such as snapshots. Defaults to none. */
   readonly layers?: SimLayerFactory;
-  /** In-process clients: 4 by default. Half of them make new calls while others are pending. */
+  /** The number of in-process clients. Defaults to 4. */
   readonly clients?: number;
   /** The initial number of members: 3 or 5 by default. */
   readonly replicas?: number;
@@ -235,7 +235,7 @@ export class Simulation {
   #createWorkload(): Workload {
     return createDigestWorkload({
       faultProfile: this.faultProfile,
-      boundaryBytes: this.#resources.sizes?.commandBytesMax,
+      commandBytesMax: this.#resources.sizes?.commandBytesMax,
       isFaultPhase: () => this.#faultContext.isFaultPhase,
       groupVersion: () => this.checkers.versions.version,
       onThrowingCommand: (id) => this.#faultContext.recordFault('throwingCommand', id),
@@ -287,8 +287,8 @@ export class Simulation {
 
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   async run(): Promise<SimulationReport> {
-    // `isScarce` means that `boundaryLimits` or `finiteBandwidth` is set.
-    const { durationMs = durationMsMin / (this.#resources.isScarce ? 2 : 1) } = this.#options;
+    const isSlowToSimulate = this.#resources.hasBoundaryLimitsOrFiniteBandwidth;
+    const { durationMs = isSlowToSimulate ? durationMsMin / 2 : durationMsMin } = this.#options;
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
     this.#repeatEvery(10, () => this.#leaderChurn.tick());
     this.#repeatEvery(500, () => this.#checkReplicas());
@@ -315,7 +315,7 @@ export class Simulation {
 
   /** Checks that bursts of maximum-size commands complete without needless resends. */
   async #runBurstPhase(): Promise<void> {
-    if (!this.#resources.isScarce) return;
+    if (!this.#resources.hasBoundaryLimitsOrFiniteBandwidth) return;
     await runBurstPhase({
       faultContext: this.#faultContext,
       bandwidth: this.#bandwidthFaults,
@@ -339,7 +339,7 @@ export class Simulation {
     });
     bootstrap.start();
     // Faults may stall bootstrap, so it is required to complete only after `#endFaults`.
-    await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, 10_000);
+    await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, /* giveUpMs */ 10_000);
     this.#endFaults();
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone);
     this.#lossBudget.enable();
@@ -410,16 +410,16 @@ export class Simulation {
   }
 
   /**
-   * Runs until `isDone`. If `giveUpMs` is set, returns after that time at the latest. Otherwise,
-   * throws a liveness failure if the time limit for recovery passes.
+   * Runs until `isDone`. If `softTimeoutMs` is set, returns after that time at the latest.
+   * Otherwise, throws a liveness failure if the time limit for recovery passes.
    */
-  readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
+  readonly #runUntil: RunUntil = async (goal, isDone, softTimeoutMs) => {
     if (isDone()) return;
-    const waitMs = giveUpMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();
+    const waitMs = softTimeoutMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();
     const deadlineMs = this.world.nowMs + waitMs;
     while (!isDone()) {
       if (this.world.nowMs < deadlineMs) await this.#advance(100);
-      else if (giveUpMs !== undefined) return;
+      else if (softTimeoutMs !== undefined) return;
       else throw new CheckFailedError('liveness', `timed out waiting for ${goal}`);
     }
   };
@@ -460,7 +460,7 @@ export class Simulation {
         on: {
           executed: (executed, commands) => {
             this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
-            if (deviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
+            if (injectedDeviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
             this.checkers.onExecuted(id, executed, commands);
           },
           started: () => {
@@ -578,9 +578,9 @@ export class Simulation {
       if (replica === undefined) continue;
       const status = replica.status();
       monotonicityChecker.onStatus(status, this.checkers.time);
-      const unwrittenBytes = disk.pendingBytes;
+      const waitingBytes = disk.pendingBytes;
       const longestQueueBytes = this.network.longestQueueBytes(id);
-      checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
+      checkBounds({ status, limits, waitingBytes, longestQueueBytes });
       this.#membershipFaults.handleAlarms(process, status.alarms);
     }
   }
@@ -600,7 +600,7 @@ export class Simulation {
   }
 
   #report(): SimulationReport {
-    const { acknowledged, notExecuted, executed, unknown } = this.checkers.outcomes;
+    const { acknowledged, notExecuted, executed, unknownCount: unknown } = this.checkers.outcomes;
     check(acknowledged <= executed, () => 'more commands were acknowledged than executed');
     return {
       seed: this.#options.seed,
@@ -614,7 +614,7 @@ export class Simulation {
       unknown,
       notExecuted,
       reads: this.checkers.reads.readCount,
-      retried: this.#localClients.retried,
+      retried: this.#localClients.retriedCount,
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
       transfers: this.#transferFaults.completedCount,

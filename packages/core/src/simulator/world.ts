@@ -65,7 +65,7 @@ export class SimWorld {
     return this.#queue.size;
   }
 
-  /** Calls `run` after `delayMs` of simulated time. */
+  /** Schedules a callback after `delayMs` of simulated time. */
   schedule(delayMs: number, run: () => void): void {
     this.#queue.push(this.nowMs + Math.max(0, delayMs), run);
   }
@@ -138,12 +138,15 @@ const wallStartMs = 1_700_000_000_000;
 export class MachineClock {
   readonly #world: SimWorld;
   #rate: number;
-  /** The clock shows `#baseMs` until simulated time `#sinceMs`, and advances from then on. */
+  /**
+   * The clock's reading is `#baseMs` plus `#rate` times the simulated time since `#sinceMs`. During
+   * a suspension, `#sinceMs` is in the future, and the reading stays at `#baseMs`.
+   */
   #sinceMs = 0;
   #baseMs = 0;
-  /** An offset that is added to the wall clock only. */
+  /** A lasting offset of the wall clock, such as the time spent suspended. */
   wallOffsetMs = 0;
-  /** An additional wall clock offset, which the `wrongClock` fault sets and later clears. */
+  /** A temporary offset of the wall clock, which the `wrongClock` fault sets and later clears. */
   wallErrorMs = 0;
   /** The highest wall time that a process has read. */
   highestWallMs = 0;
@@ -211,8 +214,8 @@ export class ProcessClock implements Clock {
   }
 
   /**
-   * Returns the monotonic time. While the process is blocked, this is the time at which the process
-   * will resume. The result never decreases, even if the machine's clock slows down meanwhile.
+   * Returns the monotonic time, which never decreases. The result includes the rest of any pause.
+   * For example, code that calls `pause(10)` to simulate slow work then reads a time 10 ms later.
    */
   nowMs(): number {
     this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#unblockedAtMs()));

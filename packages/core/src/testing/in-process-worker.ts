@@ -5,7 +5,7 @@ import type { ResolvedOptions } from '../options.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import type { ReplicaSides } from '../running-replica.ts';
+import type { ReplicaParts } from '../running-replica.ts';
 import { startReplicaWith } from '../start-replica.ts';
 import { startWorkerEngine } from '../worker/start-worker-engine.ts';
 import { WorkerHandle } from '../worker/worker-handle.ts';
@@ -14,8 +14,8 @@ import { transferListOf } from '../worker/transfer-list.ts';
 
 /**
  * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and
- * transport) on the calling thread. As between real threads, messages to and from the engine are
- * cloned or transferred, and arrive asynchronously. `engineClock` defaults to the replica's clock.
+ * transport) on the calling thread. Messages to and from the engine are still cloned or
+ * transferred, and still arrive asynchronously. `engineClock` defaults to the replica's clock.
  */
 export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,
@@ -29,7 +29,7 @@ function startEngineAndApplication<C, R>(
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
-): Promise<ReplicaSides> {
+): Promise<ReplicaParts> {
   const { clock, random, logger } = context;
   return startWorkerEngine(options, resolved, context, events, (data) => {
     const handle: WorkerHandle = new WorkerHandle(

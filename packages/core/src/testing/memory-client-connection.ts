@@ -7,7 +7,7 @@ import type {
 import type { Clock } from '../ports/clock.ts';
 import { concatBytes } from './concat-bytes.ts';
 
-/** Identifies one direction of the connections to the listener at `address`. */
+/** Which way a frame travels, between a client and the replica that listens at `address`. */
 export interface ClientDirection {
   readonly address: string;
   readonly toward: 'client' | 'replica';
@@ -126,7 +126,7 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   pause(): void {
-    this.#isPaused = this.#isOpen;
+    if (this.#isOpen) this.#isPaused = true;
   }
 
   resume(): void {
@@ -142,7 +142,7 @@ export class MemoryClientConnection implements ClientConnection {
     if (other !== undefined) this.transmitControl(() => other.fail(undefined));
   }
 
-  /** Closes this side and emits `closed`. */
+  /** Closes this side and emits `closed`. `error` is undefined if the other side closed first. */
   fail(error: Error | undefined): void {
     if (!this.#markClosed()) return;
     this.#inFlight = [];
@@ -215,7 +215,7 @@ export class MemoryClientConnection implements ClientConnection {
   #emitDrainIfDue(): void {
     const { sendQueueBytesMax } = this.#process.limits;
     if (this.#refusedBytes === 0 || this.#isClosed) return;
-    if (this.#queuedBytes * 2 > sendQueueBytesMax) return;
+    if (this.#queuedBytes > sendQueueBytesMax / 2) return;
     if (this.#queuedBytes + this.#refusedBytes > sendQueueBytesMax) return;
     this.#refusedBytes = 0;
     this.#handlers?.drain();

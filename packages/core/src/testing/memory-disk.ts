@@ -40,7 +40,8 @@ export class MemoryDisk {
   lostTail: VoteBounds | undefined;
   /** The highest slot and ballot of any vote under the current store ID. Survives `loseTail`. */
   #voteBounds = { through: 0, ballot: zeroBallot };
-  bytes = 0; // The disk usage that the store reports.
+  /** The total size of `values`, which the store reports as its disk usage. */
+  bytes = 0;
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
   /** The duration of the longest lease recorded in the log. */
@@ -52,7 +53,7 @@ export class MemoryDisk {
   /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
   /** Test hook: whether the store reports that its files were copied or restored from a backup. */
-  copied: LogInfo['copyStatus'] = 'no';
+  copyStatus: LogInfo['copyStatus'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
   /**
@@ -175,7 +176,7 @@ export class MemoryDisk {
     this.#voteBounds = { through: 0, ballot: zeroBallot };
     this.store = store;
     this.position += 1;
-    this.copied = 'no';
+    this.copyStatus = 'no';
   }
 
   /** Corrupts a slot's value, or returns false if it has none. Call it while the log is closed. */
@@ -190,17 +191,16 @@ export class MemoryDisk {
   }
 
   /**
-   * Simulates the loss of the last `count` records. Metadata records other than `decided-through`
-   * are kept, because a real store recovers them from a separate copy. Call it while the log is
-   * closed.
+   * Simulates the loss of the last `count` records. Only `vote`, `decided` and `decided-through`
+   * records are lost, because a real store has a second copy of the others. Call it while the log
+   * is closed.
    */
   loseTail(count: number): void {
     const tail = this.records.splice(Math.max(0, this.records.length - count));
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Lose only the values above `decidedThrough`. Any other value was appended as a repair, and
-      // losing it would bring back the corruption, which this class does not model.
+      // Keep the values up to `decidedThrough`: this class does not model their loss.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
@@ -236,6 +236,7 @@ export class MemoryDisk {
     return copy;
   }
 
+  /** Stores a vote's value or, if `ballot` is undefined, a decided value. */
   #put(slot: Slot, ballot: StoredValue['ballot'], value: StoredValue['value']): void {
     if (slot < this.firstSlot) return;
     const existing = this.values.get(slot);

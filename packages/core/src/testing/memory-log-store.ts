@@ -118,16 +118,8 @@ class MemoryLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const {
-      store,
-      firstSlot,
-      lastSlot,
-      bytes,
-      bytesFree,
-      copied: copyStatus,
-      damaged,
-      position,
-    } = this.#disk;
+    const { store, firstSlot, lastSlot, bytes, bytesFree, copyStatus, damaged, position } =
+      this.#disk;
     return {
       store: store as string,
       created: this.#isNewStore,
@@ -195,10 +187,7 @@ class MemoryLogStore implements LogStore {
     });
   }
 
-  /**
-   * Returns how many of the first `count` appends fit on the disk. Empty appends at the head of the
-   * queue fit even on a full disk.
-   */
+  /** Returns how many of the first `count` appends fit on the disk. */
   #countAppendsThatFit(appends: readonly PendingAppend[], count: number): number {
     const disk = this.#disk;
     if (!disk.isFull && disk.capacityBytes === Infinity) return count;

@@ -63,7 +63,7 @@ test('a snapshot whose commit failed may appear after reopening', async () => {
   const store = await openOn(disk);
   const writer = await writeUncommitted(store, 1);
   disk.failure = new StorageError('RSL_STORAGE_FAILED', 'injected failure');
-  disk.keepsFailedCommit = true;
+  disk.commitsDespiteFailure = true;
   await expect(writer.commit()).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await writer.abort();
   disk.failure = undefined;

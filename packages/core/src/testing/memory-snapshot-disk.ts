@@ -41,7 +41,7 @@ export class MemorySnapshotDisk {
   /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
   /** Test hook: if true, a failed commit still takes effect, and is visible after the next open. */
-  keepsFailedCommit = false;
+  commitsDespiteFailure = false;
   /** Test hook: while set, reads fail with this error. */
   readFailure: RslError | undefined;
   /** Test hook: extra latency for an operation that starts now. Applied by the simulator. */
@@ -107,9 +107,9 @@ export class MemorySnapshotDisk {
     this.snapshots.set(snapshot.meta.slot, snapshot);
   }
 
-  /** Records a failed commit, which still takes effect if `keepsFailedCommit` is set. */
+  /** Records a failed commit, which still takes effect if `commitsDespiteFailure` is set. */
   failCommit(snapshot: MemorySnapshot): void {
-    if (this.keepsFailedCommit) this.#hiddenUntilOpen.push(snapshot);
+    if (this.commitsDespiteFailure) this.#hiddenUntilOpen.push(snapshot);
   }
 
   /** Removes snapshots. Readers that already have them open can still read them. */

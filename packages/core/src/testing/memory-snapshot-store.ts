@@ -82,12 +82,12 @@ class MemorySnapshotStore implements SnapshotStore {
     return openReader(this.#disk, snapshot, this.#ioDelay);
   }
 
-  async discard(before: Slot): Promise<void> {
+  async discardBefore(before: Slot): Promise<void> {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isAlive) return;
-    // If `checkWritable` throws, an old snapshot stays on the disk, so tell the simulator's checks
-    // to allow one more. `remove` resets the allowance.
+    // The simulator checks the number of snapshots. Allow one more, in case the removal fails. A
+    // successful `remove` resets the allowance.
     this.#disk.extraSnapshotsAllowed += 1;
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
@@ -168,7 +168,7 @@ class MemoryWriter implements SnapshotWriter {
     this.#disk = disk;
     this.#isAlive = isAlive;
     this.#ioDelay = ioDelay;
-    this.#descriptor = { slot, membership, layout }; // `layout` is the content's format version.
+    this.#descriptor = { slot, membership, layout };
     this.#source = source;
     this.#onEnd = onEnd;
     const { partialCopy } = disk;
@@ -236,7 +236,9 @@ class MemoryWriter implements SnapshotWriter {
     checkWritable(disk, this.#operation);
     // `disk.bytes` includes a partial copy, but not an unfinished local save.
     const uncommittedBytes = this.#source === undefined ? this.#bytes : 0;
-    if (bytes > Math.min(disk.bytesFree, disk.capacityBytes - disk.bytes - uncommittedBytes)) {
+    const unusedCapacity = disk.capacityBytes - disk.bytes - uncommittedBytes;
+    // A test can limit both the total bytes written (`bytesFree`) and the size of the disk.
+    if (bytes > Math.min(disk.bytesFree, unusedCapacity)) {
       disk.on.faultHit('full', this.#operation);
       throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }
@@ -247,7 +249,7 @@ class MemoryWriter implements SnapshotWriter {
   #checkCommit(snapshot: MemorySnapshot): void {
     const disk = this.#disk;
     if (disk.failure !== undefined && this.#isAlive()) {
-      if (disk.keepsFailedCommit && this.#source !== undefined) disk.partialCopy = undefined;
+      if (disk.commitsDespiteFailure && this.#source !== undefined) disk.partialCopy = undefined;
       disk.failCommit(snapshot);
     }
     this.#consumeSpace(trailerBytes);

@@ -24,11 +24,9 @@ import { concatBytes } from './concat-bytes.ts';
 import type { SimulatedLinks } from './simulated-links.ts';
 
 /**
- * Decides how a frame is delivered. Returns one delay in milliseconds per delivery: an empty array
- * drops the frame, and several delays duplicate it.
- *
- * With unlimited bandwidth, the delays start at once, and the frame stays in the sender's queue for
- * the first delay. With limited bandwidth, they start once the frame has been transmitted.
+ * Decides how a frame is delivered. Returns one delay in milliseconds per delivery: `[]` drops the
+ * frame, `[5]` delivers it after 5 ms, and `[5, 20]` delivers it twice. If bandwidth is limited,
+ * the delays start once the frame has been transmitted.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -86,7 +84,7 @@ export class MemoryNetwork {
   /** Disconnects unreachable peers and connects reachable ones. */
   updateConnections(): void {
     for (const a of this.endpoints()) {
-      for (const peer of a.links.values()) {
+      for (const peer of a.connectedPeers.values()) {
         if (!this.isReachable(a.local.id, peer.local.id)) a.unlink(peer);
       }
     }
@@ -114,7 +112,7 @@ export class MemoryNetwork {
   /** Resets the connection between two replicas. `updateConnections` reconnects them. */
   disconnect(a: ReplicaId, b: ReplicaId): void {
     for (const endpoint of this.endpoints()) {
-      const peer = endpoint.local.id === a ? endpoint.links.get(b) : undefined;
+      const peer = endpoint.local.id === a ? endpoint.connectedPeers.get(b) : undefined;
       if (peer !== undefined) endpoint.unlink(peer);
     }
   }
@@ -123,7 +121,7 @@ export class MemoryNetwork {
   findReceiver(from: ReplicaId, to: ReplicaId): MemoryEndpoint | undefined {
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {
-        if (endpoint.local.id === to && endpoint.links.has(from)) return endpoint;
+        if (endpoint.local.id === to && endpoint.connectedPeers.has(from)) return endpoint;
       }
     }
     return undefined;
@@ -139,7 +137,7 @@ export class MemoryNetwork {
     if (b === undefined || b === a || b.local.id !== id || a.local.id === id) return;
     // A handler for an earlier connection event may have closed this endpoint.
     if (a.isClosed) return;
-    if (a.links.has(id) || b.links.has(a.local.id)) return;
+    if (a.connectedPeers.has(id) || b.connectedPeers.has(a.local.id)) return;
     if (this.isReachable(a.local.id, id)) a.link(b);
   }
 }
@@ -194,8 +192,7 @@ export class MemoryTransport implements Transport {
 
 export class MemoryEndpoint implements Endpoint {
   readonly local: LocalIdentity;
-  /** The connected peers. Not to be confused with `network.links`, which simulates bandwidth. */
-  readonly links = new Map<ReplicaId, MemoryEndpoint>();
+  readonly connectedPeers = new Map<ReplicaId, MemoryEndpoint>();
   /** Counts connections per peer, to recognize frames that were sent on an earlier connection. */
   readonly #connectionCounts = new Map<ReplicaId, number>();
   knownPeers: readonly PeerAddress[] = [];
@@ -215,7 +212,7 @@ export class MemoryEndpoint implements Endpoint {
 
   setPeers(peers: readonly PeerAddress[]): void {
     this.knownPeers = peers;
-    for (const peer of this.links.values()) {
+    for (const peer of this.connectedPeers.values()) {
       const wasGuest = this.#guestTimers.has(peer.local.id);
       this.#updateGuest(peer);
       if (!wasGuest || this.#guestTimers.has(peer.local.id)) continue;
@@ -228,7 +225,7 @@ export class MemoryEndpoint implements Endpoint {
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     const { network, limits, clock } = this.#transport;
-    const peer = this.links.get(to);
+    const peer = this.connectedPeers.get(to);
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const queue = this.#queuedBytesByLane(to);
@@ -263,7 +260,8 @@ export class MemoryEndpoint implements Endpoint {
     const [from, to, bytes] = [this.local.id, peer.local.id, frame.length];
     const connectionCountAtSend = this.#connectionCounts.get(to);
     const isSameLink = (): boolean =>
-      this.links.get(to) === peer && this.#connectionCounts.get(to) === connectionCountAtSend;
+      this.connectedPeers.get(to) === peer &&
+      this.#connectionCounts.get(to) === connectionCountAtSend;
     const delays = network.deliveryDelays(from, to, lane, frame);
     const deliver = (): void => {
       if (!isSameLink() && !network.deliverAfterReconnect) return;
@@ -272,12 +270,14 @@ export class MemoryEndpoint implements Endpoint {
         receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
     };
     const onDequeued = (): void => this.#dequeue(to, lane, bytes);
+    const { links } = network;
+    const isThrottled = links !== undefined && links.onSend(from, to, frame);
     // Check the link again, because the `deliveryDelays` callback may have broken the connection.
-    if (network.links?.onSend(from, to, frame) === true && isSameLink()) {
+    if (isThrottled && isSameLink()) {
       const onTransmitted = (): void => {
         for (const delayMs of delays) network.schedule(delayMs, clock, deliver);
       };
-      return network.links.transmit(from, to, lane, { bytes, onDequeued, onTransmitted });
+      return links.transmit(from, to, lane, { bytes, onDequeued, onTransmitted });
     }
     // The frame occupies the queue until its first copy is delivered, or until it is dropped.
     network.schedule(delays[0] ?? 0, clock, () => {
@@ -298,7 +298,7 @@ export class MemoryEndpoint implements Endpoint {
     this.#isClosed = true;
     // Deregister first, because a handler of the disconnect event may try to reconnect.
     this.#transport.endpoints.delete(this.local.group);
-    for (const peer of this.links.values()) this.unlink(peer);
+    for (const peer of this.connectedPeers.values()) this.unlink(peer);
   }
 
   get isClosed(): boolean {
@@ -309,19 +309,19 @@ export class MemoryEndpoint implements Endpoint {
     const { id } = peer.local;
     this.#connectionCounts.set(id, (this.#connectionCounts.get(id) ?? 0) + 1);
     peer.#connectionCounts.set(this.local.id, (peer.#connectionCounts.get(this.local.id) ?? 0) + 1);
-    this.links.set(id, peer);
-    peer.links.set(this.local.id, this);
+    this.connectedPeers.set(id, peer);
+    peer.connectedPeers.set(this.local.id, this);
     this.#updateGuest(peer);
     peer.#updateGuest(this);
     this.#emitPeer(peer, true);
     // Check the link again, because the event handler that just ran may have broken it.
-    if (this.links.get(id) === peer) peer.#emitPeer(this, true);
+    if (this.connectedPeers.get(id) === peer) peer.#emitPeer(this, true);
   }
 
   unlink(peer: MemoryEndpoint): void {
-    if (this.links.get(peer.local.id) !== peer) return;
-    this.links.delete(peer.local.id);
-    peer.links.delete(this.local.id);
+    if (this.connectedPeers.get(peer.local.id) !== peer) return;
+    this.connectedPeers.delete(peer.local.id);
+    peer.connectedPeers.delete(this.local.id);
     const { links } = this.#transport.network;
     links?.discard(this.local.id, peer.local.id);
     links?.discard(peer.local.id, this.local.id);
@@ -332,14 +332,15 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   receive(from: ReplicaId, frame: Uint8Array): void {
-    const sender = this.links.get(from);
+    const sender = this.connectedPeers.get(from);
     if (sender !== undefined) this.#receive(sender, new Uint8Array(frame));
   }
 
   /** Starts or cancels a peer's guest timeout after the connection or `knownPeers` has changed. */
   #updateGuest(peer: MemoryEndpoint): void {
     const { id } = peer.local;
-    const isGuest = this.links.has(id) && !this.knownPeers.some((known) => known.id === id);
+    const isGuest =
+      this.connectedPeers.has(id) && !this.knownPeers.some((known) => known.id === id);
     if (!isGuest) {
       this.#guestTimers.get(id)?.();
       this.#guestTimers.delete(id);
@@ -391,7 +392,7 @@ export class MemoryEndpoint implements Endpoint {
   #dequeue(to: ReplicaId, lane: Lane, bytes: number): void {
     const queue = this.#queuedBytesByLane(to);
     queue[lane] = Math.max(0, queue[lane] - bytes);
-    if (!this.#isClosed && this.links.has(to) && this.#awaitingDrain.delete(to))
+    if (!this.#isClosed && this.connectedPeers.has(to) && this.#awaitingDrain.delete(to))
       this.#events.drain(to);
   }
 }

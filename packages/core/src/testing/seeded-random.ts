@@ -13,7 +13,9 @@ export class SeededRandom implements Random {
   nextInt(limit: number): number {
     if (limit <= 1) return 0;
     if (limit <= 2 ** 32) return Math.floor((this.#next() / 2 ** 32) * limit);
-    return (this.#next() * 2 ** 21 + (this.#next() >>> 11)) % limit;
+    const high32Bits = this.#next();
+    const low21Bits = this.#next() >>> 11;
+    return (high32Bits * 2 ** 21 + low21Bits) % limit; // A safe integer has 53 bits.
   }
 
   /** Returns true with a probability of `percent` / 100. */

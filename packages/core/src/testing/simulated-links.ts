@@ -55,9 +55,13 @@ interface Sender {
   updatedAtMs: number;
   /** Identifies the latest timer. Earlier timers do nothing. */
   timerNumber: number;
-  /** Bytes sent, keyed by `(receiver ID << 16) + (channel << 8) + kind`; see `onSend`. */
+  /** The bytes sent, by receiver and type of message. The keys come from `trafficKeyOf`. */
   readonly sentBytes: Map<number, number>;
 }
+
+const trafficKeyOf = (receiver: ReplicaId, channel: number, kind: number): number =>
+  receiver * 65_536 + channel * 256 + kind;
+const receiverOf = (trafficKey: number): ReplicaId => trafficKey >>> 16;
 
 /** Absorbs floating-point rounding, which could otherwise leave a frame unfinished forever. */
 const roundingBytes = 1e-3;
@@ -104,8 +108,9 @@ export class SimulatedLinks {
     for (const [id, { sentBytes }] of this.#senders) {
       if (from !== undefined && id !== from) continue;
       for (const [key, bytes] of sentBytes) {
-        if (to !== undefined && key >>> 16 !== to) continue;
-        if (code === undefined || (key & 0xffff) === code[0] * 256 + code[1]) total += bytes;
+        const receiver = receiverOf(key);
+        if (to !== undefined && receiver !== to) continue;
+        if (code === undefined || key === trafficKeyOf(receiver, code[0], code[1])) total += bytes;
       }
     }
     return total;
@@ -125,8 +130,8 @@ export class SimulatedLinks {
    */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
-    // Byte 2 of a frame is its channel (message family), and byte 3 is its message kind.
-    const key = to * 65_536 + (frame[2] ?? 0) * 256 + (frame[3] ?? 0);
+    // Bytes 2 and 3 of a frame hold its `WireCode`.
+    const key = trafficKeyOf(to, frame[2] ?? 0, frame[3] ?? 0);
     sentBytes.set(key, (sentBytes.get(key) ?? 0) + frame.length);
     const rate = Math.min(bytesPerSecond, bytesPerSecondByPeer.get(to) ?? Infinity);
     return rate < Infinity || flows.length > 0;
@@ -137,8 +142,8 @@ export class SimulatedLinks {
     this.#update(from, ({ flows }) => {
       const flow = flows.find((other) => other.to === to && other.lane === lane);
       if (flow !== undefined) return void flow.frames.push(frame);
-      const buffer = { bufferedFrames: 0, bufferedBytes: 0, bytesPerMs: 0 };
-      flows.push({ to, lane, frames: [frame], firstFrameBytesLeft: frame.bytes, ...buffer });
+      const initial = { bufferedFrames: 0, bufferedBytes: 0, bytesPerMs: 0 };
+      flows.push({ to, lane, frames: [frame], firstFrameBytesLeft: frame.bytes, ...initial });
     });
   }
 

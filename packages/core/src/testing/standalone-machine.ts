@@ -13,6 +13,10 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { encodeControl } from '../sessions/control.ts';
 import type { SessionKey } from '../sessions/session-key.ts';
 
+const selfId = 1;
+/** The made-up replica that proposes every command. */
+const otherReplicaId = 9;
+
 /** A log of decided values. To simulate a restart, pass the log to a new `StandaloneMachine`. */
 export class StandaloneLog {
   readonly #values = new Map<Slot, Value>();
@@ -72,8 +76,8 @@ export class StandaloneMachine {
   constructor(machine: StateMachine, log = new StandaloneLog()) {
     this.log = log;
     this.#machine = machine;
-    const proposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
-    this.#runner = new StateMachineRunner(machine, 1, proposals);
+    const proposals = new ProposalQueue({ self: selfId, runId: 1, limits: defaultLimits });
+    this.#runner = new StateMachineRunner(machine, selfId, proposals);
     this.state = new LocalReplicatedState(this.#runner, machine);
   }
 
@@ -95,11 +99,10 @@ export class StandaloneMachine {
     return this.executeValue(this.#encodeCommands(commands, session));
   }
 
-  /** Opens a session in the next slot. It expires after `ttlMs`, not counting leaderless time. */
+  /** Opens a session in the next slot, with a time to live of `ttlMs`. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
-    // Pretend that the command came from another replica (`origin`). The numbers are arbitrary.
-    const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
+    const header = { origin: otherReplicaId, runId: 1, firstSequence: 1, isControl: true };
     const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };
   }
@@ -112,7 +115,8 @@ export class StandaloneMachine {
 
   /** Executes a slot that is already in the log. */
   replay(slot: Slot, value: Value): void {
-    this.#runner.execute(slot, value, true);
+    const isNew = true; // As opposed to a slot that is replayed during recovery.
+    this.#runner.execute(slot, value, isNew);
     this.#snapshots?.onExecuted(slot, value);
   }
 
@@ -127,7 +131,7 @@ export class StandaloneMachine {
     commands: readonly (Uint8Array | string)[],
     session: SegmentSession | undefined,
   ): Value {
-    const header = { origin: 9, runId: 1, firstSequence: 1, session };
+    const header = { origin: otherReplicaId, runId: 1, firstSequence: 1, session };
     const bytes = commands.map((c) => (typeof c === 'string' ? Buffer.from(c) : c));
     return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
   }

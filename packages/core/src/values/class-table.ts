@@ -127,8 +127,8 @@ function hasPrivateMembers(source: string): boolean {
 }
 
 /** Returns why a class's instances cannot be restored from their fields, or undefined. */
-export function whyNotRestorable(listed: object): string | undefined {
-  let prototype: object | null = listed;
+export function whyNotRestorable(classPrototype: object): string | undefined {
+  let prototype: object | null = classPrototype;
   for (; prototype !== null; prototype = Object.getPrototypeOf(prototype) as object | null) {
     const { name } = prototype.constructor ?? Object;
     if ((builtInTypes.has(prototype) || isNative(prototype)) && name !== 'Object')

@@ -7,7 +7,7 @@ import type { Key } from './key-order.ts';
 import type { MapView, ValueObserver } from './map-view.ts';
 import type { MemoryRange } from './overlap-detector.ts';
 import { freezeForSave, isSnapshotMap, type SnapshotMap } from './snapshot-map.ts';
-import { tags, type Integrity } from './tokens.ts';
+import { integrityLevels, tags, type Integrity } from './tokens.ts';
 
 /** Stands for a missing element of a sparse array. */
 export const hole = Symbol('hole');
@@ -19,11 +19,11 @@ export class Contents {
   name = '';
   /** Elements, or alternating keys and values. A date or binary value has one item, its data. */
   items: unknown[] = [];
-  /** 0 for an ordinary object; 1 if it is not extensible, 2 if sealed, 3 if frozen. */
-  integrity: Integrity = 0;
+  integrity: Integrity = integrityLevels.none;
   /**
    * Why the object cannot be encoded. The text is appended to the object's path to form an error
-   * message. That message can become a command's result, so it must not depend on the Node version.
+   * message. Replicas compare the errors of commands, so the text must not depend on the Node
+   * version.
    */
   problem: string | undefined;
   /** A view of a `SnapshotMap` that is being saved. The encoder reads it into `items` gradually. */
@@ -41,10 +41,9 @@ const keyPath = (key: string | symbol): string =>
 /**
  * Returns a shallow copy of `object`. Never throws: failures are reported in `problem`.
  *
- * Pass `saveObserver` if the object is part of a state that is being saved. The copy then records
- * whether the object is frozen or sealed, and holds a point-in-time view of a `SnapshotMap` instead
- * of its entries. Omit `saveObserver` for arguments and results, which are always decoded as
- * mutable objects.
+ * Omit `saveObserver` for arguments and results. Pass it when saving the state, so that the copy:
+ * - records whether the object is frozen or sealed;
+ * - holds a point-in-time view of a `SnapshotMap` instead of its entries.
  */
 export function readContents(
   object: object,
@@ -67,26 +66,26 @@ function read(
   classes: ClassTable,
   saveObserver: ValueObserver | undefined,
 ): string | undefined {
-  const isState = saveObserver !== undefined;
-  if (isState && types.isProxy(object)) return ' is a Proxy; store plain data';
+  const isSaving = saveObserver !== undefined;
+  if (isSaving && types.isProxy(object)) return ' is a Proxy; store plain data';
   const prototype = Object.getPrototypeOf(object) as object | null;
   const type = classes.typeOf(prototype);
   if (type === undefined) return unsupportedTypeProblem(prototype as object);
   const { name, tag } = type;
   contents.tag = tag;
   contents.name = name;
-  if (isState && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
+  if (isSaving && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
   // Tags from `tags.object` upward denote plain objects and instances of user-defined classes.
-  if (tag >= tags.object) return readProperties(object, contents, isState);
+  if (tag >= tags.object) return readProperties(object, contents, isSaving);
   if (!isGenuine(object, contents))
     return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
-  if (tag === tags.array) return readElements(object as unknown[], contents, isState);
-  if (tag === tags.binary) return readBinary(object, contents, isState);
+  if (tag === tags.array) return readElements(object as unknown[], contents, isSaving);
+  if (tag === tags.binary) return readBinary(object, contents, isSaving);
   if (Reflect.ownKeys(object).length > 0) return extraPropertyProblem(object, name);
   const { items } = contents;
   if (tag === tags.date) items.push((object as Date).getTime());
   else if (tag === tags.set) for (const element of object as Set<unknown>) items.push(element);
-  else if (tag === tags.snapshotMap && isState)
+  else if (tag === tags.snapshotMap && isSaving)
     contents.view = freezeForSave(object as SnapshotMap<Key, unknown>, saveObserver);
   else for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
   return undefined;
@@ -117,12 +116,12 @@ function isGenuine(object: object, { name, tag }: Contents): boolean {
   return actualName === (name === 'Buffer' ? 'Uint8Array' : name);
 }
 
-/** For a non-extensible object, returns 3 if it is frozen, 2 if it is sealed, and 1 otherwise. */
+/** Returns the integrity level of an object that is known to be non-extensible. */
 function integrityOf(object: object, tag: number): Integrity {
-  if (tag === tags.binary || !Object.isSealed(object)) return 1;
+  if (tag === tags.binary || !Object.isSealed(object)) return integrityLevels.nonExtensible;
   // V8 reports an empty array as frozen even if its length can still change.
   const canGrow = tag === tags.array && descriptorOf(object, 'length').writable === true;
-  return !canGrow && Object.isFrozen(object) ? 3 : 2;
+  return !canGrow && Object.isFrozen(object) ? integrityLevels.frozen : integrityLevels.sealed;
 }
 
 const descriptorOf = (object: object, key: string | number): PropertyDescriptor =>
@@ -131,16 +130,18 @@ const descriptorOf = (object: object, key: string | number): PropertyDescriptor 
 function propertyProblem(
   { configurable, enumerable, writable }: PropertyDescriptor,
   integrity: Integrity,
-  isState: boolean,
+  isSaving: boolean,
 ): string | undefined {
   if (writable === undefined) return ' is a getter or setter; move it to a class';
-  const isLocked = (!writable && integrity < 3) || (configurable !== true && integrity < 2);
-  return enumerable !== true || (isState && isLocked) ? hiddenOrReadOnly : undefined;
+  const isLocked =
+    (!writable && integrity < integrityLevels.frozen) ||
+    (configurable !== true && integrity < integrityLevels.sealed);
+  return enumerable !== true || (isSaving && isLocked) ? attributesProblem : undefined;
 }
 
-const hiddenOrReadOnly = ' is hidden or read-only; use an ordinary property';
+const attributesProblem = ' is non-enumerable or read-only; use an ordinary property';
 
-function readProperties(object: object, contents: Contents, isState: boolean): string | undefined {
+function readProperties(object: object, contents: Contents, isSaving: boolean): string | undefined {
   const { integrity } = contents;
   const keys = Object.getOwnPropertyNames(object);
   // Allocate the exact size. On the first `push`, V8 would reserve room for 17 items.
@@ -148,7 +149,7 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
   for (let i = 0; i < keys.length; i += 1) {
     const key = keys[i] as string;
     const descriptor = descriptorOf(object, key);
-    const problem = propertyProblem(descriptor, integrity, isState);
+    const problem = propertyProblem(descriptor, integrity, isSaving);
     if (problem !== undefined) return propertyPath(key) + problem;
     items[2 * i] = key;
     items[2 * i + 1] = descriptor.value;
@@ -162,13 +163,13 @@ function readProperties(object: object, contents: Contents, isState: boolean): s
 /**
  * Arrays up to this length have their properties inspected one by one, which is slow. A longer
  * array is only compared with its `slice()`. That detects extra properties, but not getters or
- * hidden or read-only properties.
+ * non-enumerable or read-only properties.
  */
 const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
 const holesMax = 1_048_576;
 
-function readElements(array: unknown[], contents: Contents, isState: boolean): string | undefined {
+function readElements(array: unknown[], contents: Contents, isSaving: boolean): string | undefined {
   const { integrity, items } = contents;
   const { length } = array;
   const isInspected = length <= inspectedElementsMax;
@@ -180,14 +181,15 @@ function readElements(array: unknown[], contents: Contents, isState: boolean): s
       items.push(hole);
       continue;
     }
-    if (isInspected && isState) {
-      const problem = propertyProblem(descriptorOf(array, i), integrity, isState);
+    if (isInspected && isSaving) {
+      const problem = propertyProblem(descriptorOf(array, i), integrity, isSaving);
       if (problem !== undefined) return `[${i}]${problem}`;
     }
     items.push(array[i]);
   }
-  if (isState && integrity < 3 && descriptorOf(array, 'length').writable !== true)
-    return `.length${hiddenOrReadOnly}`;
+  const isFrozen = integrity === integrityLevels.frozen;
+  if (isSaving && !isFrozen && descriptorOf(array, 'length').writable !== true)
+    return `.length${attributesProblem}`;
   const hasOnlyElements = isInspected
     ? Reflect.ownKeys(array).length === length - holes + 1 // The extra key is `length`.
     : isDeepStrictEqual(array, array.slice());
@@ -195,12 +197,12 @@ function readElements(array: unknown[], contents: Contents, isState: boolean): s
 }
 
 /** Copies a binary value. For a typed array or DataView, copies only the bytes in its range. */
-function readBinary(binary: object, contents: Contents, isState: boolean): string | undefined {
+function readBinary(binary: object, contents: Contents, isSaving: boolean): string | undefined {
   const view = ArrayBuffer.isView(binary) ? binary : undefined;
   const buffer = (view?.buffer ?? binary) as ArrayBuffer & Record<string, unknown>;
   if (buffer['resizable'] === true || buffer['growable'] === true)
     return ' has a resizable buffer; use a copy';
-  if (isState && types.isSharedArrayBuffer(buffer)) return ' is in shared memory; use a copy';
+  if (isSaving && types.isSharedArrayBuffer(buffer)) return ' is in shared memory; use a copy';
   const bufferBytes = buffer.byteLength;
   if (bufferBytes === 0 && isDetached(buffer)) return ' has a detached buffer';
   const hasNoExtraProperties = types.isTypedArray(binary)
@@ -220,7 +222,8 @@ function readBinary(binary: object, contents: Contents, isState: boolean): strin
  */
 function isDetached(buffer: ArrayBuffer): boolean {
   try {
-    return new Uint8Array(buffer).length < 0; // Always false, unless it throws.
+    void new Uint8Array(buffer);
+    return false;
   } catch {
     return true;
   }

@@ -7,11 +7,11 @@ export type Key = string | number;
 
 export const hashBits = 30;
 
-const float = new DataView(new ArrayBuffer(8));
+const scratch = new DataView(new ArrayBuffer(8));
 
 /**
- * Hashes a string with FNV-1a, or takes the bits of a number, and applies the finalizer of
- * MurmurHash3. Keys that a `Map` treats as equal, such as 0 and -0, have the same hash.
+ * Hashes a key. Keys that a `Map` treats as equal, such as 0 and -0, have the same hash. Strings
+ * are hashed with FNV-1a, followed by `mix`.
  */
 export function hashOf(key: Key): number {
   let hash = 0x811c9dc5;
@@ -20,12 +20,13 @@ export function hashOf(key: Key): number {
   } else if (typeof key !== 'number' || Number.isNaN(key)) return 0;
   else if ((key | 0) === key) hash ^= key;
   else {
-    float.setFloat64(0, key);
-    hash = mix(hash ^ float.getInt32(0)) ^ float.getInt32(4);
+    scratch.setFloat64(0, key);
+    hash = mix(hash ^ scratch.getInt32(0)) ^ scratch.getInt32(4);
   }
   return mix(hash) >>> (32 - hashBits);
 }
 
+/** The finalizer of MurmurHash3. */
 function mix(bits: number): number {
   let out = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
   out = Math.imul(out ^ (out >>> 13), 0xc2b2ae35);

@@ -3,9 +3,11 @@
  * Commands execute whenever the save yields, so a map frozen after the first yield may hold the
  * effects of later slots. A replica that loaded that snapshot would apply those slots twice.
  *
- * Saves are numbered per thread. Whenever a map changes, it records the latest save's number (its
- * change stamp), which shows whether it changed after a given save began. Only synchronous code can
- * be attributed to a save, so a late freeze in an async generator or a stream may go undetected.
+ * Saves are numbered, and a map that changes is stamped with the latest save's number. For example,
+ * save 7 may freeze a map with stamp 6, but a map with stamp 7 has changed since that save began.
+ *
+ * The check covers only synchronous code, so it may miss a late freeze in an async generator or a
+ * stream.
  */
 
 let latestSaveNumber = 0;

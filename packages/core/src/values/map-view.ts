@@ -24,7 +24,7 @@ export interface ViewHooks {
   /** Present if the view is used to save a state machine created by `defineMachine`. */
   readonly observer: ValueObserver | undefined;
   /** Called before the view's iterator yields `value`, so that the map can notify its observers. */
-  readonly onRead: (value: unknown) => void;
+  readonly beforeYield: (value: unknown) => void;
   readonly onClosed: () => void;
 }
 
@@ -41,7 +41,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
   #hasBeenIterated = false;
   #isClosed = false;
 
-  /** `shards` must be in hash order. Duplicates are ignored. */
+  /** `shards` must be in hash order. */
   constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, hooks: ViewHooks) {
     this.size = size;
     for (const shard of shards) this.#shards.set(shard, undefined);
@@ -68,7 +68,7 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
     try {
       for (let items = this.takeItems(); items !== undefined; items = this.takeItems()) {
         for (let i = 0; i < items.length; i += 2) {
-          this.#hooks.onRead(items[i + 1]);
+          this.#hooks.beforeYield(items[i + 1]);
           yield [items[i] as K, items[i + 1] as V];
         }
       }
@@ -102,7 +102,9 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
       keys[count] = key;
       values[count++] = value;
     };
-    shard.forEach((value, key) => oldValues?.has(key) === true || add(value, key));
+    shard.forEach((value, key) => {
+      if (!oldValues?.has(key)) add(value, key);
+    });
     oldValues?.forEach(add);
     keys.length = count;
     this.#takenCount += count;

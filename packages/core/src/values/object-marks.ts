@@ -16,12 +16,17 @@ const ReturnsArgument = function (object: object) {
   object: object,
 ) => object;
 
+/** Returns a class with a new private field, which it can add to any object. */
 function createField() {
   return class Field extends ReturnsArgument {
-    /** Added to each stored mark. Lower values are stale, left by a released `ObjectMarks`. */
+    /**
+     * Added to each stored mark, so that `release` can forget marks without visiting the objects.
+     * After marks 0 to 9 are released, `base` is 10, and stored values below 10 mean "no mark".
+     */
     static base = 0;
     #value = 0;
 
+    /** Returns -1 if the object does not have the field. */
     static get(object: object): number {
       return #value in object ? object.#value : -1;
     }

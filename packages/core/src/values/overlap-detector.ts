@@ -13,9 +13,7 @@ export interface MemoryRange {
 }
 
 export class OverlapDetector {
-  /**
-   * The first range added. It is usually the only one, so it is indexed only if another follows.
-   */
+  /** The first range added. It is usually the only one, and then `#indexes` is never created. */
   #first: MemoryRange | undefined;
   /** For each buffer, its index in `#used`. */
   #indexes: ObjectMarks | undefined;
@@ -35,7 +33,8 @@ export class OverlapDetector {
     const { buffer, start, length } = memory;
     const index = this.#indexes.get(buffer);
     if (index === undefined) {
-      this.#indexes.set(buffer, this.#used.push(memory) - 1);
+      this.#indexes.set(buffer, this.#used.length);
+      this.#used.push(memory);
       return true;
     }
     // Compare the byte ranges, because Node allocates unrelated small Buffers from one ArrayBuffer.
@@ -53,6 +52,7 @@ export class OverlapDetector {
     return flags;
   }
 
+  /** Call this when the detector is no longer needed. */
   release(): void {
     this.#indexes?.release();
   }

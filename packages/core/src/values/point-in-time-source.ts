@@ -1,11 +1,12 @@
 /**
- * Presents a state as it was when a save began, while commands keep changing it in place.
+ * Presents a state as it was when a save began. `ValueWriter` writes the state in steps, and
+ * between those steps commands change the state in place.
  *
- * To *capture* an object is to take a shallow copy of it and of every object reachable from it.
- * Capturing stops at a `SnapshotMap`, which provides a point-in-time view instead. Objects are
+ * To *capture* an object is to take a shallow copy of it and of every object reachable from it. A
+ * `SnapshotMap` is not copied: it opens a point-in-time view of its entries instead. Objects are
  * captured at two moments:
- * - Before `ValueWriter` pauses, the remaining items of all partly written containers are captured,
- *   starting with the root.
+ * - Before the writer pauses, the unwritten items are captured. For a pause after `a` in
+ *   `[[a, b], c]`, these are `b` and `c`.
  * - Before a `SnapshotMap` with an open view returns a value to a command handler, that value is
  *   captured.
  *
@@ -23,12 +24,13 @@ import { ObjectMarks } from './object-marks.ts';
 import { tags } from './tokens.ts';
 import type { ObjectSource } from './value-writer.ts';
 
-/** Each known object has an integer *mark*. This mark means "stored after the save began". */
-const newMark = 0;
 /**
- * An odd mark encodes an index into `#captured`. An even mark encodes a written object's serial
- * number, which the writer uses for later references to that object.
+ * An integer *mark* records the status of an object:
+ * - 0: stored after the save began.
+ * - 1, 3, 5, …: captured, at index 0, 1, 2, … of `#captured`.
+ * - 2, 4, 6, …: written, with serial number 0, 1, 2, …, by which the writer refers to it later.
  */
+const newMark = 0;
 const capturedMark = (index: number): number => 2 * index + 1;
 const writtenMark = (number: number): number => 2 * number + 2;
 
@@ -78,8 +80,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // The object was not captured, so read it now. Either it has no mark, or `onStored` marked it
-    // as new because a handler stored a shared constant that was already elsewhere in the state.
+    // The object was not captured, so read it now.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;

@@ -61,9 +61,9 @@ export let isSnapshotMap: (object: object) => boolean;
  */
 export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /**
-   * The shards, indexed by the first `#depth` bits of a key's hash. Each shard splits independently
-   * when it is full (extendible hashing: R. Fagin et al., TODS 1979). Shards therefore stay small
-   * even if the keys arrive in hash order, as they do from a snapshot.
+   * The shards, indexed by the first `#depth` bits of a key's hash (extendible hashing: R. Fagin et
+   * al., TODS 1979). A shard can appear more than once: if `#depth` is 2, the shard for hashes that
+   * start with bit 0 is at indexes 0b00 and 0b01.
    */
   #directory: Shard<K, V>[] = [createShard(0)];
   #depth = 0;
@@ -72,8 +72,8 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   #lastChangeStamp = 0;
   #views: readonly MapView<K, V>[] = [];
   /**
-   * The end of the list of keys added during iteration. Only iterators refer to earlier nodes, so
-   * an abandoned iterator leaks nothing.
+   * The last node in the list of keys added during iteration. Each iterator keeps its own place in
+   * the list.
    */
   #lastAddition: Addition<K> | undefined;
   #iteratorCount = 0;
@@ -147,7 +147,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     this.#lastChangeStamp = currentChangeStamp();
   }
 
-  /** Iterates over the keys. Sorts up to 4,096 keys before it yields the first one. */
+  /** Iterates over the keys in hash order. Even the first step may sort about 4,096 keys. */
   *keys(): IterableIterator<K> {
     // Visit keys added during the iteration last. Otherwise their order would depend on the shard
     // boundaries, which can differ on a replica that restored a snapshot.
@@ -156,6 +156,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     const collectAddedKeys = (): void => {
       checkFreeze(this.#lastChangeStamp);
       for (; lastCollected.next !== undefined; lastCollected = lastCollected.next) {
+        // Delete first, so that a key that is added again moves to the end of the set.
         added.delete(lastCollected.next.key as K);
         added.add(lastCollected.next.key as K);
       }
@@ -166,7 +167,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
       for (let hash = 0; hash < 2 ** hashBits; ) {
         const { depth, entries } = this.#shardAt(hash);
         const [start, span] = [hash, 2 ** (hashBits - depth)];
-        hash += span - (start % span);
+        hash += span - (start % span); // The first hash of the next shard.
         let keys = [...entries.keys()];
         // If the shard has merged with one that was already visited, skip the visited keys.
         if (start % span > 0) keys = keys.filter((key) => hashOf(key) >= start);
@@ -212,7 +213,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
    * Returns a view of the current entries. The view can be iterated once, in hash order, while the
    * map continues to change. Close the view if you do not iterate it to the end.
    *
-   * Freezing costs about one pointer per 2,048 entries. If a key is set or deleted before the view
+   * Freezing is cheap, because it copies no entries. If a key is set or deleted before the view
    * reaches it, the view retains the old value. Values are not copied, so a change made inside a
    * value is visible in the view.
    *
@@ -227,7 +228,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     const shards = this.#directory.map(({ entries }) => entries);
     const view: MapView<K, V> = new MapView(this.#size, shards, {
       observer,
-      onRead: (value) => this.#onRead(value),
+      beforeYield: (value) => this.#onRead(value),
       onClosed: () => void (this.#views = this.#views.filter((other) => other !== view)),
     });
     this.#views = [...this.#views, view];

@@ -14,17 +14,17 @@ import { ValueReader } from './value-reader.ts';
 import { ValueWriter } from './value-writer.ts';
 
 const format = 1;
+const headerTokenCount = 2;
 const lengthBytes = 4;
 /**
  * A part ends when it reaches this *weight*, which is `ValueWriter`'s estimate of the bytes
- * written. Writing a part takes a few milliseconds. Both this limit and the way weight is computed
- * are part of the format.
+ * written. Both this limit and the way weight is computed are part of the format.
  */
 const partWeight = 64 * 1024;
 /**
- * The weight to write between pauses, chosen to allocate less than 64 KiB. While the garbage
- * collector marks a large heap, each 64 KiB of allocation costs about 5 ms, so writing a whole part
- * at once can take 200 ms.
+ * The weight to write between pauses. Writing a whole part without a pause can take 200 ms while
+ * the garbage collector marks a large heap, because each 64 KiB of allocation then costs about 5
+ * ms. A step of this weight allocates less than 64 KiB.
  */
 export const gradualStepWeight = 2 * 1024;
 const noBytes = new Uint8Array(0);
@@ -51,8 +51,8 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Commands may change the unwritten items during the `yield`, so have `source` copy them now.
-      // The values in a `SnapshotMap` are copied later, and only if a command reads them.
+      // Commands may change the unwritten items during the `yield`. Report each item as read, which
+      // makes `source` copy it now.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;
@@ -114,7 +114,7 @@ export class StateLoader {
     const [savedFormat, version] = tokens;
     if (savedFormat !== format || !Number.isSafeInteger(version)) throw foreignSnapshotError();
     this.#version = version as number;
-    this.#reader.read(tokens, 2);
+    this.#reader.read(tokens, headerTokenCount);
   }
 
   end(): VersionedState {

@@ -3,11 +3,13 @@
  * packs as one MessagePack array. msgpackr thus sees only scalars that it preserves exactly.
  * Neither encoding nor decoding recurses, so a long linked list cannot overflow the stack.
  *
- * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value
- * starts with `null` and a tag, followed by the tokens listed below. Objects are numbered in order
- * of appearance, and a repeated object is written as its number. In a snapshot, repeated property
- * and class names are also written as numbers. Replicas compare these bytes, so the encoding of a
- * value must never change.
+ * Booleans, ordinary numbers and strings, and 64-bit bigints are one token each. Any other value is
+ * written as `null`, a tag, and the value's contents. For example, the two-element array
+ * `['a', true]` becomes `null, tags.array, 2, 'a', true`.
+ *
+ * Objects are numbered in order of appearance, and a repeated object is written as its number. In a
+ * snapshot, repeated property and class names are also written as numbers. Replicas compare these
+ * bytes, so the encoding of a value must never change.
  */
 import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
@@ -35,8 +37,9 @@ export const tags = {
   instance: 17, // The name of the class comes first.
 } as const;
 
-/** 0 for an ordinary object; 1 if it is not extensible, 2 if it is sealed, 3 if it is frozen. */
-export type Integrity = 0 | 1 | 2 | 3;
+/** Which of `Object.preventExtensions`, `seal` and `freeze` has been applied to an object. */
+export const integrityLevels = { none: 0, nonExtensible: 1, sealed: 2, frozen: 3 } as const;
+export type Integrity = (typeof integrityLevels)[keyof typeof integrityLevels];
 
 const byteOrderMark = 0xfeff;
 
@@ -62,11 +65,11 @@ const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 
 /**
- * After a large output, msgpackr is given a new buffer of this size. Otherwise it would keep a
- * buffer several times as large as that output.
+ * After a larger output than this, msgpackr is given a new buffer. Otherwise it would keep a buffer
+ * several times as large as that output.
  */
-const packBufferBytes = 64 * 1024;
 const retainedOutputBytesMax = 1024 * 1024;
+const packBufferBytes = 64 * 1024;
 
 /** msgpackr's buffer. Its latest output is the range [start, end). */
 type PackBuffer = Buffer & { readonly start: number; readonly end: number };
@@ -147,12 +150,13 @@ const numberSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8];
 function endOfScalar(bytes: Uint8Array, position: number): number {
   const type = bytes[position] as number;
   const next = position + 1;
-  // The cases, in order: fixint, nil or boolean; fixstr; other numbers; bin or str with a length.
-  if (type < 0x80 || type >= 0xe0 || type === 0xc0 || type === 0xc2 || type === 0xc3) return next;
-  if (type >= 0xa0 && type < 0xc0) return next + type - 0xa0;
+  if (type < 0x80 || type >= 0xe0) return next; // fixint
+  if (type === 0xc0 || type === 0xc2 || type === 0xc3) return next; // nil, false, true
+  if (type >= 0xa0 && type < 0xc0) return next + type - 0xa0; // fixstr
   if (type >= 0xca && type <= 0xd3) return next + (numberSizes[type - 0xca] as number);
   const isBinary = type >= 0xc4 && type <= 0xc6;
-  if (!isBinary && (type < 0xd9 || type > 0xdb))
+  const isString = type >= 0xd9 && type <= 0xdb;
+  if (!isBinary && !isString)
     throw new Error(`the MessagePack type 0x${type.toString(16)} is not allowed here`);
   const lengthBytes = 1 << (type - (isBinary ? 0xc4 : 0xd9));
   return next + lengthBytes + uintAt(bytes, next, lengthBytes);

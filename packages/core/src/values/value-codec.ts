@@ -33,7 +33,7 @@ class LiveSource implements ObjectSource {
   take(object: object, number: number): Contents {
     if (number < linearSearchObjectsMax) this.#firstObjects.push(object);
     else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
-    return readContents(object, this.#classes, undefined);
+    return readContents(object, this.#classes, /* saveObserver */ undefined);
   }
 
   release(): void {
@@ -57,7 +57,7 @@ export function writeValue(
   const writer = new ValueWriter(tokens, source, name, depthMax);
   try {
     writer.write(value);
-    writer.resume();
+    writer.resume(); // Writes the nested values.
   } finally {
     writer.close();
     source.release();
@@ -85,7 +85,7 @@ export function readValue(
   depthMax?: number,
 ): unknown {
   const first = tokens[position];
-  // Fast path: a single scalar token is its own value. A bare NaN is not a valid token.
+  // Fast path: a single scalar token is its own value. NaN is left for `ValueReader` to reject.
   if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
     return first;
   const flatObject = readFlatObject(tokens, position);

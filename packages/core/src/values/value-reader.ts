@@ -8,13 +8,13 @@
 import { binaryTypes, type ClassTable } from './class-table.ts';
 import { hole } from './contents.ts';
 import { SnapshotMap } from './snapshot-map.ts';
-import { tags } from './tokens.ts';
+import { integrityLevels, tags } from './tokens.ts';
 
 /** An object whose items are still being read. A key counts as an item. */
 interface OpenContainer {
   readonly target: object;
   readonly tag: number;
-  /** 0 for an ordinary object, 1 if it is non-extensible, 2 if sealed, and 3 if frozen. */
+  /** One of `integrityLevels`. */
   readonly integrity: number;
   remaining: number;
   /** The key whose value comes next. */
@@ -81,7 +81,7 @@ export class ValueReader {
   #nameOf(item: unknown): string {
     if (typeof item === 'string') this.#names.push(item);
     const name = typeof item === 'number' ? this.#names[item] : item;
-    if (typeof name !== 'string') throw malformed('something else in place of a name');
+    if (typeof name !== 'string') throw malformed('a token that should be a name');
     return name;
   }
 
@@ -90,8 +90,8 @@ export class ValueReader {
     // A `null` token means that a type tag follows.
     if (token === null) return this.#readTagged(this.#nextInteger());
     if (typeof token === 'object') throw malformed('binary data without a type');
-    // Reject a raw NaN. Its bit pattern is visible once it is stored in a typed array, and
-    // JavaScript engines differ in whether they preserve that pattern.
+    // NaN must use `tags.nan`. A raw NaN has many possible bit patterns, and only some JavaScript
+    // engines preserve them, so it could make replicas differ.
     if (Number.isNaN(token)) throw malformed('a NaN without a tag');
     return token;
   }
@@ -106,7 +106,7 @@ export class ValueReader {
         return -0;
       case tags.nan:
         return Number.NaN;
-      case tags.hole:
+      case tags.hole: // A missing element of a sparse array.
         return hole;
       case tags.bigint: {
         const text = this.#nextString();
@@ -129,13 +129,14 @@ export class ValueReader {
         const integrity = this.#nextInteger();
         if (this.#next() !== null) throw malformed('a frozen primitive');
         const objectTag = this.#nextInteger();
-        // 1 is non-extensible, 2 sealed and 3 frozen. Allow only 1 for binary values, because
-        // versions of V8 differ in whether a typed array can be sealed.
-        if (integrity > (objectTag === tags.binary ? 1 : 3)) throw malformed('a bad integrity');
+        // Refuse sealed or frozen binary values: only some versions of V8 can seal a typed array.
+        const integrityMax =
+          objectTag === tags.binary ? integrityLevels.nonExtensible : integrityLevels.frozen;
+        if (integrity > integrityMax) throw malformed('an invalid integrity level');
         return this.#readObject(objectTag, integrity);
       }
       default:
-        return this.#readObject(tag, 0);
+        return this.#readObject(tag, integrityLevels.none);
     }
   }
 
@@ -193,19 +194,19 @@ export class ValueReader {
   #nextInteger(): number {
     const token = this.#next();
     if (typeof token === 'number' && Number.isSafeInteger(token) && token >= 0) return token;
-    throw malformed('something else in place of an integer');
+    throw malformed('a token that should be an integer');
   }
 
   #nextString(): string {
     const token = this.#next();
     if (typeof token === 'string') return token;
-    throw malformed('something else in place of a string');
+    throw malformed('a token that should be a string');
   }
 
   #nextBytes(): Uint8Array {
     const token = this.#next();
     if (typeof token === 'object' && token !== null) return token as Uint8Array;
-    throw malformed('something else in place of binary data');
+    throw malformed('a token that should be binary data');
   }
 }
 
@@ -234,8 +235,8 @@ function addProperty(container: OpenContainer, value: unknown): void {
 }
 
 function applyIntegrity(object: object, integrity: number): void {
-  if (integrity === 0) return;
-  if (integrity === 1) Object.preventExtensions(object);
-  else if (integrity === 2) Object.seal(object);
+  if (integrity === integrityLevels.none) return;
+  if (integrity === integrityLevels.nonExtensible) Object.preventExtensions(object);
+  else if (integrity === integrityLevels.sealed) Object.seal(object);
   else Object.freeze(object);
 }

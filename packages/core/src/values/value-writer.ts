@@ -36,6 +36,8 @@ const itemWeight = 8;
 /** The weight of an object, excluding its items. An object takes longer to write than an item. */
 const objectWeight = 32;
 
+const hasPropertyNames = (tag: number): boolean => tag >= tags.object;
+
 export class ValueWriter {
   /** The output so far. The caller may replace the array between calls. */
   tokens: unknown[];
@@ -89,9 +91,8 @@ export class ValueWriter {
       if (frame.next < contents.items.length) {
         if (this.weight >= weightMax) return false;
         const item = contents.items[frame.next];
-        // The tags from `tags.object` up are for plain objects and class instances, whose items
-        // alternate between property names and values.
-        const isName = contents.tag >= tags.object && frame.next % 2 === 0;
+        // The items of a plain object or class instance alternate between names and values.
+        const isName = hasPropertyNames(contents.tag) && frame.next % 2 === 0;
         frame.next += 1;
         if (isName) this.#writeName(item as string);
         else this.write(item);
@@ -200,7 +201,7 @@ function pathStepOf({ contents: { items, tag }, next }: Frame): string {
   if (tag === tags.set) return `.values()[${position}]`;
   if (position % 2 === 0) return `.keys()[${position / 2}]`;
   const key = items[position - 1];
-  if (tag >= tags.object) return propertyPath(key as string);
+  if (hasPropertyNames(tag)) return propertyPath(key as string);
   if (typeof key === 'object' && key !== null) return `.values()[${(position - 1) / 2}]`;
   if (typeof key === 'string') return `.get(${JSON.stringify(key.slice(0, 100))})`;
   return `.get(${String(key).slice(0, 100)}${typeof key === 'bigint' ? 'n' : ''})`;

@@ -1,4 +1,7 @@
-/** Stands in for the application (the state machine and its callers) on the protocol's thread. */
+/**
+ * Stands in for the application (the state machine and its callers) on the protocol's thread.
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
+ */
 import { requires } from '@rsl/contracts';
 import { ByteReader } from '../codec/bytes.ts';
 import { ChecksumHistory } from '../codec/checksum-history.ts';
@@ -35,16 +38,13 @@ export interface ApplicationProxyOptions {
   readonly runId: number;
   /** The ring buffer that carries commands, reads and execution progress from the application. */
   readonly inputRing: RingReader;
-  /** A counter of the bytes removed from `commands`. The application reads it for flow control. */
+  /** Counts the bytes of commands that have left the proxy's queue, for flow control. */
   readonly releasedBytes: SharedArrayBuffer;
   /** Returns the object that sends decided slots to the state machine. */
   readonly slotFeed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /**
-   * True if there are layers (plug-ins). A layer can load a snapshot that includes slots not yet
-   * sent to the state machine.
-   */
+  /** True if the replica has layers (plug-ins), such as snapshots. */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -71,9 +71,9 @@ export class ApplicationProxy implements Application {
    */
   readonly isIdle = false;
   readonly awaitsDecisions = true;
-  /** The application's reads that `takeRead` has not yet passed to the protocol. */
+  /** The application's reads that `takeReadRequest` has not yet passed to the protocol. */
   #queuedReads: ReadId[] = [];
-  /** Maps each combined read (see `takeRead`) to the application's reads that it covers. */
+  /** Maps each combined read (see `takeReadRequest`) to the application's reads that it covers. */
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
 
@@ -123,7 +123,7 @@ export class ApplicationProxy implements Application {
   }
 
   /** Combines all queued reads into one read for the protocol, and returns that read's ID. */
-  takeRead(): ReadId | undefined {
+  takeReadRequest(): ReadId | undefined {
     if (this.#queuedReads.length === 0) return undefined;
     this.#lastReadId += 1;
     this.#inFlightReads.set(this.#lastReadId, this.#queuedReads);
@@ -137,10 +137,7 @@ export class ApplicationProxy implements Application {
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /**
-   * Removes and returns the combined reads that no caller awaits anymore. Timeouts are not checked
-   * here, but on the application's thread.
-   */
+  /** Removes and returns each combined read whose reads have all been canceled. */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {
@@ -195,7 +192,7 @@ export class ApplicationProxy implements Application {
     requires(
       () => progress.executedThrough <= sentThrough,
       'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
-      () => !hasLayers,
+      () => !hasLayers, // The condition under which this check applies.
     );
     // A loaded snapshot can put the application ahead of the sent slots. Report no more than
     // `sentThrough`, which `onSnapshotInstalled` will advance.

@@ -65,7 +65,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     feed,
     staged,
     setLeader: (round: number) =>
-      statusWriter.writeLeaderInfo({ ballot: ballot(round), refusesCommands: false }),
+      statusWriter.writeLeaderInfo({ ballot: ballot(round), isBlockedByFullLog: false }),
     propose: (bytes: number) => application.propose([new Uint8Array(bytes)], ignoreResults, 1e9),
     /** Drains the ring as the engine would, and describes each record. */
     drain: (): string[] => {

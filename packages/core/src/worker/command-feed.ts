@@ -34,10 +34,7 @@ export class CommandFeed {
   readonly #options: CommandFeedOptions;
   readonly #commandsMax: number;
   readonly #bytesMax: number;
-  /**
-   * The last executed slot reported to the engine. Starts as undefined if any slots were already
-   * executed, so that the first `pump` sends a report.
-   */
+  /** The last executed slot reported to the engine. Undefined forces `pump` to send a report. */
   #reportedThrough: Slot | undefined;
   #checksumsSentThrough: Slot = 0;
   #areChecksumsDue = false;
@@ -99,7 +96,7 @@ export class CommandFeed {
 
   #sendReads(): boolean {
     const { application, ring } = this.#options;
-    this.#unsentRead ??= application.takeRead();
+    this.#unsentRead ??= application.takeReadRequest();
     if (this.#unsentRead !== undefined) {
       if (!ring.tryWrite(readRecordKind, encodeNumber(this.#unsentRead))) return false;
       this.#unsentRead = undefined;
@@ -113,7 +110,7 @@ export class CommandFeed {
   #sendCommands(): void {
     const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
-    commands.requeueFromOlderBallots(progress.highestBatchBallot);
+    commands.abandonOlderBallots(progress.highestBatchBallot);
     while (this.#flushSegments() && commands.queuedCount > 0 && credit.availableBytes > 0) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;

@@ -15,7 +15,7 @@ import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './s
 import { encodeSlotRecord } from './ring-records.ts';
 import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing, RingWriter } from './ring.ts';
-import { type WorkerRequest, type WorkerResponse, slotRecordKind } from './messages.ts';
+import { type MessageToEngine, type MessageFromEngine, slotRecordKind } from './messages.ts';
 
 class Machine extends DigestMachine {
   onExecute: () => void = () => undefined;
@@ -34,7 +34,7 @@ function createFixture() {
   const clock = new ProcessClock(world, new MachineClock(world));
   const machine = new Machine();
   const events: string[] = [];
-  const requests: WorkerRequest['kind'][] = [];
+  const requests: MessageToEngine['kind'][] = [];
   const failures: RslError[] = [];
   const options = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const { counters, metrics } = createInstrumentation(options, clock, silentLogger);
@@ -76,7 +76,7 @@ function createFixture() {
   const decide = (slot: number, value = noOp): boolean =>
     slots.tryWrite(slotRecordKind, encodeSlotRecord({ slot, live: true, value }));
   const deliverEvents = (
-    engineEvents: Extract<WorkerResponse, { kind: 'events' }>['events'],
+    engineEvents: Extract<MessageFromEngine, { kind: 'events' }>['events'],
   ): void => engine.onMessage({ kind: 'events', events: engineEvents });
   const statusWords = new Int32Array(shared.status);
   const components = { application, shared, statusWords, clock, engine, machine, world };
@@ -94,7 +94,7 @@ test('stops the replica and closes the engine when the state machine throws', as
   decide(1, batch);
   await world.run(world.nowMs + 20);
   expect(failures).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
-  expect(engine.hasEnded).toBe(true);
+  expect(engine.isStopped).toBe(true);
   expect(requests).toEqual(['begin', 'close']);
   expect(events).toEqual(['stopped']);
 });
@@ -149,7 +149,7 @@ test('forwards leadership events, and no events after the replica has stopped', 
   deliverEvents([{ kind: 'leading', ballot }]);
   deliverEvents([{ kind: 'recovered', ballot }]);
   deliverEvents([{ kind: 'leadership-ended' }, { kind: 'following', payload: { leader: 2 } }]);
-  engine.end(undefined);
+  engine.stopWith(undefined);
   deliverEvents([{ kind: 'peer', payload: { id: 2, up: true } }]);
   expect(events).toEqual(['leading', 'recovered', 'following', 'stopped']);
   expect(requests.filter((kind) => kind === 'events-ack')).toHaveLength(4);

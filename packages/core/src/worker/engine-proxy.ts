@@ -32,8 +32,8 @@ import { StagingCredit } from './staged-segments.ts';
 import {
   wakeMessage,
   type EngineEvent,
-  type WorkerRequest,
-  type WorkerResponse,
+  type MessageToEngine,
+  type MessageFromEngine,
   type SharedBuffers,
 } from './messages.ts';
 
@@ -46,7 +46,7 @@ export interface EngineProxyOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly counters: Counters;
-  readonly send: (request: WorkerRequest) => void;
+  readonly send: (request: MessageToEngine) => void;
   /** Called after a failure in the application has stopped the replica. */
   readonly onFailure: (error: RslError) => void;
 }
@@ -78,21 +78,22 @@ export class EngineProxy implements Engine {
   #isWakeScheduled = false;
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
-  /** Asks the engine to send the decided slots that follow `executedThrough`. */
   constructor(options: EngineProxyOptions, executedThrough: Slot) {
     this.#options = options;
     const { application, clock, limits, send, shared, timings } = options;
     this.#slotRing = new RingReader(shared.slots);
     this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
+    // Limits the bytes of commands that are queued on the worker thread.
     const credit = new StagingCredit(shared.releasedBytes, limits.stagedBytesMax);
     const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
     this.#commandFeed = new CommandFeed(feedOptions, executedThrough);
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
+    // Ask the engine for the decided slots after `executedThrough`.
     send({ kind: 'begin', executedThrough });
   }
 
-  get hasEnded(): boolean {
+  get isStopped(): boolean {
     return this.#stopped !== undefined;
   }
 
@@ -107,8 +108,8 @@ export class EngineProxy implements Engine {
     });
   }
 
-  get refusesCommands(): boolean {
-    return this.#sharedStatus.readLeaderInfo().refusesCommands;
+  get isBlockedByFullLog(): boolean {
+    return this.#sharedStatus.readLeaderInfo().isBlockedByFullLog;
   }
 
   call<Name extends keyof EngineCalls>(
@@ -126,7 +127,7 @@ export class EngineProxy implements Engine {
 
   status(): EngineStatus {
     const update = this.#readStatus();
-    this.#endIfFailed(update);
+    this.#stopIfFailed(update);
     const status = { ...update.status, counters: this.counters() };
     if (this.#stopped === undefined) return status;
     const { failure } = this.#stopped;
@@ -170,56 +171,56 @@ export class EngineProxy implements Engine {
   }
 
   stop(): void {
-    this.#endIfFailed(this.#sharedStatus.readStatus());
-    this.end(undefined);
+    this.#stopIfFailed(this.#sharedStatus.readStatus());
+    this.stopWith(undefined);
   }
 
   /**
    * Stops the application if the shared status shows a failure. The status may show it before the
    * `stopped` message arrives, and calls must fail as soon as the failure is visible.
    */
-  #endIfFailed(update: StatusUpdate | undefined): void {
+  #stopIfFailed(update: StatusUpdate | undefined): void {
     if (this.#stopped !== undefined || update?.failure === undefined) return;
-    this.end(asRslError(deserializeError(update.failure)));
+    this.stopWith(asRslError(deserializeError(update.failure)));
   }
 
   // ---- messages from the engine thread
 
-  onMessage(response: WorkerResponse): void {
-    switch (response.kind) {
+  onMessage(message: MessageFromEngine): void {
+    switch (message.kind) {
       case 'wake':
         return this.#executeSlotsAndSendCommands();
       case 'reads-ready':
-        for (const read of response.reads) this.#options.application.onReadReady(read);
+        for (const read of message.reads) this.#options.application.onReadReady(read);
         return;
       case 'layer-request':
-        return this.#onLayerRequest(response.channel, response.request);
+        return this.#onLayerRequest(message.channel, message.request);
       case 'installed':
-        this.#options.application.onSnapshotInstalled(response.slot);
+        this.#options.application.onSnapshotInstalled(message.slot);
         return this.wake();
       case 'events':
-        for (const event of response.events) this.#onEvent(event);
+        for (const event of message.events) this.#onEvent(event);
         return this.#options.send({ kind: 'events-ack' });
       case 'call-resolved':
-        return this.#takeCall(response.callId)?.resolve(response.result);
+        return this.#takeCall(message.callId)?.resolve(message.result);
       case 'call-rejected':
-        return this.#takeCall(response.callId)?.reject(deserializeError(response.error));
+        return this.#takeCall(message.callId)?.reject(deserializeError(message.error));
       case 'stopped':
-        return this.end(response.error && asRslError(deserializeError(response.error)));
+        return this.stopWith(message.error && asRslError(deserializeError(message.error)));
       case 'running':
-        return this.#sharedStatus.setInitialStatus(response.update);
-      // `WorkerHandle` handles the next three messages.
+        return this.#sharedStatus.setInitialStatus(message.update);
+      // `WorkerHandle` handles these kinds.
       case 'find-snapshot-slot':
       case 'opened':
       case 'closed':
         return;
       default:
-        return unreachable(response);
+        return unreachable(message);
     }
   }
 
   /** Stops the application immediately, and asks the engine to step down and close. */
-  end(failure: RslError | undefined): void {
+  stopWith(failure: RslError | undefined): void {
     if (this.#stopped !== undefined) return;
     this.#stopped = { failure };
     this.#stopTicks();
@@ -253,7 +254,7 @@ export class EngineProxy implements Engine {
     if (this.#stopped !== undefined) return;
     const failure = asRslError(error);
     logStop(this.#options.logger, failure);
-    this.end(failure);
+    this.stopWith(failure);
     this.#options.onFailure(failure);
   }
 

@@ -8,7 +8,7 @@ import { factoryFromSpec } from '../ports/factory-spec.ts';
 import type { Transport } from '../ports/transport.ts';
 import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';
-import type { EngineThreadData, WorkerRequest } from './messages.ts';
+import type { EngineThreadData, MessageToEngine } from './messages.ts';
 
 const { port: messagePort, log, transport, layers, ...data } = workerData as EngineThreadData;
 
@@ -30,7 +30,7 @@ const worker = new EngineWorker({
     if (response.kind === 'closed') messagePort.close();
   },
 });
-messagePort.on('message', (request: WorkerRequest) => worker.onMessage(request));
+messagePort.on('message', (request: MessageToEngine) => worker.onMessage(request));
 // If the state machine's thread exits, no command can execute, so this replica must stop leading.
 messagePort.on('close', () => void worker.close());
 void worker.open();

@@ -32,7 +32,7 @@ import { createForwardingLogger } from './forwarding-logger.ts';
 import { ApplicationProxy } from './application-proxy.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
-import { wakeMessage, type WorkerRequest, type WorkerResponse } from './messages.ts';
+import { wakeMessage, type MessageToEngine, type MessageFromEngine } from './messages.ts';
 import type { EngineStartupData } from './start-worker-engine.ts';
 
 export interface EngineWorkerOptions {
@@ -40,7 +40,7 @@ export interface EngineWorkerOptions {
   readonly factories: EngineFactories;
   readonly clock: Clock;
   readonly random: Random;
-  readonly send: (response: WorkerResponse) => void;
+  readonly send: (response: MessageFromEngine) => void;
 }
 
 const statusIntervalMs = 20;
@@ -60,7 +60,7 @@ export class EngineWorker {
   /** Sends decided slots to the state machine through a ring buffer in shared memory. */
   #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
-  /** Receives the slot of the newest snapshot from the main thread, if the log asked for it. */
+  /** Resolves the pending `findSnapshotSlot` call with the main thread's answer. */
   #onSnapshotSlot: ((slot: Slot) => void) | undefined;
   #isReplayStarted = false;
   /** The replay ends when the state machine has executed through this slot. */
@@ -114,8 +114,7 @@ export class EngineWorker {
       this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
-      // `difference` is an unresolved mismatch with another replica, if the log records one.
-      const { restored, info, membership, difference } = resources.recovered;
+      const { restored, info, membership, recordedDivergence } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
       const deps = { ...this.#instrumentation, application: this.#application };
       this.#engine = createEngine(data, this.#context, resources, deps);
@@ -123,7 +122,14 @@ export class EngineWorker {
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
       const { slots, addedSlots } = resources.skipPlan;
-      const state = { group, initialState, membership, firstSlot, decidedThrough, difference };
+      const state = {
+        group,
+        initialState,
+        membership,
+        firstSlot,
+        decidedThrough,
+        recordedDivergence,
+      };
       send({ kind: 'opened', store: info.store, ...state, skips: { slots, addedSlots } });
     } catch (error) {
       this.#fail(error);
@@ -131,7 +137,7 @@ export class EngineWorker {
     }
   }
 
-  onMessage(request: WorkerRequest): void {
+  onMessage(request: MessageToEngine): void {
     try {
       this.#handle(request);
     } catch (error) {
@@ -145,7 +151,7 @@ export class EngineWorker {
     return this.#closing;
   }
 
-  #handle(request: WorkerRequest): void {
+  #handle(request: MessageToEngine): void {
     switch (request.kind) {
       case 'wake':
         return this.#pollMainThread();
@@ -171,8 +177,7 @@ export class EngineWorker {
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
-        // Passing `true` resets the metrics. The result is not needed.
-        this.#instrumentation.metrics.snapshot({}, true);
+        this.#instrumentation.metrics.snapshot(/* counters */ {}, /* reset */ true);
         return;
       case 'close':
         void this.close();
@@ -230,7 +235,7 @@ export class EngineWorker {
     });
   }
 
-  #call({ callId, name, args }: Extract<WorkerRequest, { kind: 'call' }>): void {
+  #call({ callId, name, args }: Extract<MessageToEngine, { kind: 'call' }>): void {
     const { send } = this.#options;
     const outcome: Promise<unknown> | undefined = this.#engine?.call(name, ...args);
     outcome?.then(
@@ -271,7 +276,7 @@ export class EngineWorker {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs - this.#lastMetricsMs >= metricsIntervalMs) {
       this.#lastMetricsMs = nowMs;
-      this.#metrics = engineMetricsOf(metrics.snapshot({}, false));
+      this.#metrics = engineMetricsOf(metrics.snapshot(/* counters */ {}, /* reset */ false));
       this.#histograms = engineMetricsOf(metrics.totals());
     }
     const status = engine.status();
@@ -298,7 +303,7 @@ export class EngineWorker {
     const view = engine.protocol?.view;
     // The role 'phase2' means that this replica is the leader.
     const ballot = view?.role === 'phase2' ? view.ballot : view?.leader?.ballot;
-    this.#sharedStatus.writeLeaderInfo({ ballot, refusesCommands: engine.refusesCommands });
+    this.#sharedStatus.writeLeaderInfo({ ballot, isBlockedByFullLog: engine.isBlockedByFullLog });
   }
 
   #fail(error: unknown): void {

@@ -12,7 +12,7 @@ import type { SkipPlan } from '../engine/skipped-slots.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
-import type { RecordedDifference } from '../paxos/log-record.ts';
+import type { RecordedDivergence } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
@@ -36,7 +36,7 @@ export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
-  /** A flow control counter: the command bytes that the engine has consumed, modulo 2^32. */
+  /** A flow control counter: the command bytes that the engine no longer buffers, modulo 2^32. */
   readonly releasedBytes: SharedArrayBuffer;
 }
 
@@ -81,7 +81,7 @@ export type EngineEvent =
     };
 
 /** Messages from the engine to the application. Decided slots use the ring buffer instead. */
-export type WorkerResponse =
+export type MessageFromEngine =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
   /**
@@ -102,7 +102,7 @@ export type WorkerResponse =
       readonly decidedThrough: Slot;
       readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;
       /** An unresolved mismatch with another member, which means that the state may be wrong. */
-      readonly difference: RecordedDifference | undefined;
+      readonly recordedDivergence: RecordedDivergence | undefined;
     }
   /** Replay has finished and the engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
@@ -119,16 +119,13 @@ export type WorkerResponse =
   | { readonly kind: 'closed' };
 
 /** Messages from the application to the engine. Commands use the ring buffer instead. */
-export type WorkerRequest =
+export type MessageToEngine =
   | { readonly kind: 'wake' }
   /** Answers `find-snapshot-slot`. */
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The application is ready, so the engine may send the slots after `executedThrough`. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
-  /**
-   * Sent before `begin` with the last slot that the restored state includes. That slot can be above
-   * `executedThrough` if the state machine persists its own state.
-   */
+  /** Sent before `begin` with the last slot that the restored state includes. */
   | { readonly kind: 'state-restored'; readonly through: Slot }
   /** Sent before `begin` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }

@@ -8,6 +8,8 @@ import type { Value } from '../paxos/value.ts';
 import { copyBytes } from '../codec/bytes.ts';
 import type { ExecutionProgress } from '../boundary.ts';
 
+const bytesPerNumber = 8;
+
 export interface SlotRecord {
   readonly slot: Slot;
   /** False if the slot is being replayed from the log at startup. */
@@ -22,8 +24,8 @@ export function encodeSlotRecord({ slot, live, value }: SlotRecord): readonly Ui
 
 export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
   const [slot = 0, checksum = 0, live] = decodeNumbers(bytes, 3);
-  // The three numbers take up the first 24 bytes.
-  return { slot, live: live === 1, value: { bytes: copyBytes(bytes, 24), checksum } };
+  const value = { bytes: copyBytes(bytes, 3 * bytesPerNumber), checksum };
+  return { slot, live: live === 1, value };
 }
 
 const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => [
@@ -32,7 +34,7 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
   proposer,
 ];
 
-/** Encodes a command segment (a run of commands) with the ballot of the leader it is meant for. */
+/** Encodes `segment`, a sequence of commands, with the ballot of the leader it is meant for. */
 export const encodeSegmentRecord = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
   encodeNumbers(ballotNumbers(ballot)),
   segment,
@@ -40,7 +42,8 @@ export const encodeSegmentRecord = (ballot: Ballot, segment: Uint8Array): readon
 
 export function decodeSegmentRecord(bytes: Uint8Array): { ballot: Ballot; segment: Uint8Array } {
   const [configuration = 0, round = 0, proposer = 0] = decodeNumbers(bytes, 3);
-  return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
+  const segment = copyBytes(bytes, 3 * bytesPerNumber);
+  return { ballot: { configuration, round, proposer }, segment };
 }
 
 /** Stands for an undefined `wakeAtMs` or `nextExpiryInMs`. */
@@ -85,4 +88,4 @@ const encodeNumbers = (numbers: readonly number[]): Uint8Array =>
   new Uint8Array(Float64Array.from(numbers).buffer);
 
 const decodeNumbers = (bytes: Uint8Array, count: number): Float64Array =>
-  new Float64Array(copyBytes(bytes, 0, 8 * count).buffer);
+  new Float64Array(copyBytes(bytes, 0, count * bytesPerNumber).buffer);

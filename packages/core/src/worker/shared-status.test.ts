@@ -18,23 +18,23 @@ function createFixture() {
 
 test('reads the latest leader info, including the largest possible ballot', () => {
   const { reader, writer } = createFixture();
-  expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, refusesCommands: false });
+  expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, isBlockedByFullLog: false });
   const ballot = { configuration: 2 ** 32 - 1, round: 2 ** 32 - 1, proposer: 65_535 };
   writer.writeLeaderInfo({
     ballot: { configuration: 1, round: 1, proposer: 1 },
-    refusesCommands: false,
+    isBlockedByFullLog: false,
   });
-  writer.writeLeaderInfo({ ballot, refusesCommands: true });
-  expect(reader.readLeaderInfo()).toEqual({ ballot, refusesCommands: true });
-  writer.writeLeaderInfo({ ballot: undefined, refusesCommands: false });
-  expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, refusesCommands: false });
+  writer.writeLeaderInfo({ ballot, isBlockedByFullLog: true });
+  expect(reader.readLeaderInfo()).toEqual({ ballot, isBlockedByFullLog: true });
+  writer.writeLeaderInfo({ ballot: undefined, isBlockedByFullLog: false });
+  expect(reader.readLeaderInfo()).toEqual({ ballot: undefined, isBlockedByFullLog: false });
 });
 
 test('ignores leader info that is only partly written', () => {
   const { memory, reader, writer } = createFixture();
   writer.writeLeaderInfo({
     ballot: { configuration: 1, round: 1, proposer: 1 },
-    refusesCommands: false,
+    isBlockedByFullLog: false,
   });
   const seen = reader.readLeaderInfo();
   const words = new Int32Array(memory);

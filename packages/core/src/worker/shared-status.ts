@@ -13,7 +13,7 @@ export interface LeaderInfo {
   /** The ballot of the current leader, local or remote, if there is one. */
   readonly ballot: Ballot | undefined;
   /** True if this replica is the leader and is too low on log space to accept commands. */
-  readonly refusesCommands: boolean;
+  readonly isBlockedByFullLog: boolean;
 }
 
 export interface StatusUpdate {
@@ -45,26 +45,28 @@ export function engineMetricsOf<T>(all: Record<keyof EngineMetrics, T>): typeof 
 /** The index of each 32-bit control word. The serialized status follows these words. */
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };
 const controlBytes = 32;
-const flag = { hasLeader: 1, refusesCommands: 2 } as const;
+const flag = { hasLeader: 1, isBlockedByFullLog: 2 } as const;
 const KiB = 1_024;
 /**
- * The space for one member's status, sized for its address map: 16 entries, each with a key and a
- * value of up to 1,024 two-byte characters.
+ * The space for one member's status. The largest part is the member's addresses: up to 16, each
+ * with a name and a value of up to 1,024 two-byte characters.
  */
 const memberBytesMax = 64 * KiB;
+/** The space for the rest of the status. */
+const fixedBytes = 64 * KiB;
 const membersAllocatedMax = 256;
 const readAttemptsMax = 1_000;
 
 /** Allocates space for the status of `membersMax` members, capped at `membersAllocatedMax`. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
-  const bytes = 64 * KiB + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
+  const bytes = fixedBytes + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);
 }
 
-const noLeader: LeaderInfo = { ballot: undefined, refusesCommands: false };
+const noLeader: LeaderInfo = { ballot: undefined, isBlockedByFullLog: false };
 
 const sameLeaderInfo = (a: LeaderInfo, b: LeaderInfo): boolean =>
-  a.refusesCommands === b.refusesCommands &&
+  a.isBlockedByFullLog === b.isBlockedByFullLog &&
   (a.ballot === undefined || b.ballot === undefined
     ? a.ballot === b.ballot
     : sameBallot(a.ballot, b.ballot));
@@ -102,10 +104,10 @@ export class SharedStatusWriter extends SharedStatus {
   writeLeaderInfo(info: LeaderInfo): void {
     if (sameLeaderInfo(info, this.#lastWritten)) return;
     this.#lastWritten = info;
-    const { ballot, refusesCommands } = info;
+    const { ballot, isBlockedByFullLog } = info;
     this.store('version', this.load('version') + 1);
     const hasLeader = ballot === undefined ? 0 : flag.hasLeader;
-    this.store('flags', hasLeader | (refusesCommands ? flag.refusesCommands : 0));
+    this.store('flags', hasLeader | (isBlockedByFullLog ? flag.isBlockedByFullLog : 0));
     this.store('configuration', ballot?.configuration ?? 0);
     this.store('round', ballot?.round ?? 0);
     this.store('proposer', ballot?.proposer ?? 0);
@@ -141,7 +143,7 @@ export class SharedStatusReader extends SharedStatus {
       this.#version = version;
       this.#leaderInfo = {
         ballot: (flags & flag.hasLeader) === 0 ? undefined : ballot,
-        refusesCommands: (flags & flag.refusesCommands) !== 0,
+        isBlockedByFullLog: (flags & flag.isBlockedByFullLog) !== 0,
       };
     }
     return this.#leaderInfo;
@@ -154,9 +156,8 @@ export class SharedStatusReader extends SharedStatus {
 
   /** Returns the latest status, or the previously read one while a write is in progress. */
   readStatus(): StatusUpdate | undefined {
-    // Spin until the lock is acquired, and give up after the last attempt.
-    for (let attempt = 0; attempt < readAttemptsMax && !this.tryLock(); attempt += 1) {
-      if (attempt === readAttemptsMax - 1) return this.#lastUpdate;
+    for (let attempt = 1; !this.tryLock(); attempt += 1) {
+      if (attempt === readAttemptsMax) return this.#lastUpdate;
     }
     const length = this.load('length');
     const bytes = Buffer.from(this.bytes.subarray(0, length));

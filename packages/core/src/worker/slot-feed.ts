@@ -3,6 +3,8 @@
  * slow or stalled. The protocol *dispatches* (hands over) each decided slot to this feed. If the
  * ring is full, the feed does not queue the slot. It only records how far it has sent, and reads
  * the unsent slots from the log once the ring has space.
+ *
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import { missingSlotError } from '../errors/missing-slot.ts';

@@ -29,11 +29,11 @@ test('never hands commands staged for one leader to another', () => {
   expect(staged.droppedCount).toBe(2);
 });
 
-test('requeueFromOlderBallots drops the segments of lower ballots', () => {
+test('abandonOlderBallots drops the segments of lower ballots', () => {
   const { staged } = createFixture();
   staged.add(ballot(1), segment(1));
   staged.add(ballot(2), segment(2));
-  staged.requeueFromOlderBallots(ballot(2));
+  staged.abandonOlderBallots(ballot(2));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
 });
 
@@ -64,9 +64,9 @@ test('returns credit for segments that are taken or dropped', () => {
 test('filters every segment when ballots are mixed, even if the first matches', () => {
   const { staged } = createFixture();
   for (const round of [2, 3, 2]) staged.add(ballot(round), segment(round));
-  staged.requeueFromOlderBallots(ballot(1));
+  staged.abandonOlderBallots(ballot(1));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2), segment(2)]);
   for (const round of [1, 2, 3]) staged.add(ballot(round), segment(round));
-  staged.requeueFromOlderBallots(ballot(2));
+  staged.abandonOlderBallots(ballot(2));
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
 });

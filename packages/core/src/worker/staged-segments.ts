@@ -11,6 +11,9 @@ import type { CommandSource } from '../boundary.ts';
 import { u32At } from '../codec/bytes.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 
+/** The offset of the command count in a segment's header. */
+const commandCountOffset = 4;
+
 interface StagedSegment {
   readonly ballot: Ballot;
   readonly bytes: Uint8Array;
@@ -51,7 +54,7 @@ export class StagedSegments implements CommandSource {
     let commands = 0;
     for (const segment of this.#segments) {
       bytes += segment.bytes.length;
-      commands += u32At(segment.bytes, 4); // The command count in the segment header.
+      commands += u32At(segment.bytes, commandCountOffset);
       if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
       count += 1;
     }
@@ -64,11 +67,8 @@ export class StagedSegments implements CommandSource {
     return taken.map((segment) => segment.bytes);
   }
 
-  /**
-   * Drops the segments of lower ballots. The requeuing happens on the application thread, which
-   * still has their commands.
-   */
-  requeueFromOlderBallots(ballot: Ballot): void {
+  /** Drops the segments of lower ballots. The application thread resends their commands. */
+  abandonOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
   }
 

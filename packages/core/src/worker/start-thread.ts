@@ -7,21 +7,21 @@ import type { ResolvedOptions } from '../options.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
-import type { ReplicaSides } from '../running-replica.ts';
+import type { ReplicaParts } from '../running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
-import { workerEntryOf, workerModuleOf } from '../ports/worker-entry.ts';
+import { workerEntryOf, resolveWorkerModule } from '../ports/worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
-import type { EngineThreadData, WorkerResponse } from './messages.ts';
+import type { EngineThreadData, MessageFromEngine } from './messages.ts';
 
-const threadFile = workerModuleOf('./engine-thread.js', import.meta.url);
+const threadFile = resolveWorkerModule('./engine-thread.js', import.meta.url);
 
 export async function startThread<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
   events: ReplicaEventQueue,
-): Promise<ReplicaSides> {
+): Promise<ReplicaParts> {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
   // A layer is a protocol extension, such as snapshots. Its `engine` part runs on the worker.
@@ -57,12 +57,12 @@ function launchWorker(
     },
     logger,
   );
-  port.on('message', (response: WorkerResponse) => handle.onMessage(response));
+  port.on('message', (response: MessageFromEngine) => handle.onMessage(response));
   // Handles queued messages. If this thread was busy, the worker's exit event can arrive before its
   // last messages.
   const drainPort = (): void => {
     for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
-      handle.onMessage(next.message as WorkerResponse);
+      handle.onMessage(next.message as MessageFromEngine);
   };
   worker.on('error', (error) => {
     drainPort();

@@ -10,15 +10,15 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { checkAddedSkips, openStateMachine } from '../application/restore.ts';
+import { checkSkipsNotExecuted, openStateMachine } from '../application/restore.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { OpenContext } from '../ports/factory.ts';
-import type { ReplicaSides } from '../running-replica.ts';
+import type { ReplicaParts } from '../running-replica.ts';
 import { allocateSharedStatus } from './shared-status.ts';
 import type { WorkerHandle } from './worker-handle.ts';
 import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing } from './ring.ts';
-import type { EngineThreadData, WorkerRequest } from './messages.ts';
+import type { EngineThreadData, MessageToEngine } from './messages.ts';
 
 /** An engine thread's startup data, without its MessagePort and its component factories. */
 export type EngineStartupData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
@@ -29,7 +29,7 @@ export async function startWorkerEngine<C, R>(
   context: OpenContext,
   events: ReplicaEventQueue,
   launchThread: (data: EngineStartupData) => WorkerHandle,
-): Promise<ReplicaSides> {
+): Promise<ReplicaParts> {
   const { clock, logger } = context;
   const data = createEngineData(options, resolved, context);
   const handle = launchThread(data);
@@ -41,14 +41,14 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { difference, initialState, group, membership, store, skips, ...logBounds } =
+    const { recordedDivergence, initialState, group, membership, store, skips, ...logBounds } =
       await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       ...context,
       runId: data.runId,
       skip: new Set(skips.slots),
-      difference, // An unresolved mismatch with another member's state, from an earlier run.
+      recordedDivergence,
       truncatesLog: resolved.support.truncatesLog,
       stateMachine: options.stateMachine,
       metrics,
@@ -56,7 +56,7 @@ export async function startWorkerEngine<C, R>(
       engine: () => engine,
     });
     const onFailure = (error: RslError): void => handle.failStartup(error);
-    const send = (request: WorkerRequest): void => handle.send(request);
+    const send = (request: MessageToEngine): void => handle.send(request);
     applicationLayers = await ApplicationLayers.open(options.layers ?? [], context, {
       ...application.layerServices,
       group,
@@ -71,7 +71,7 @@ export async function startWorkerEngine<C, R>(
     const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine(logBounds, options.stateMachine, progress, snapshotSource);
-    checkAddedSkips(skips.addedSlots, progress);
+    checkSkipsNotExecuted(skips.addedSlots, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));
@@ -95,8 +95,9 @@ function createEngineData<C, R>(
     // Twice the limit on queued commands, to leave room for reads and reports of executed slots.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
-    releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
+    // Counts the command bytes that the engine no longer buffers, for flow control.
+    releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
   };
-  const runId = random.nextInt(2 ** 47);
+  const runId = random.nextInt(2 ** 47); // Identifies this start of the replica.
   return { ...resolved, shared, group, self, peers, lease, runId };
 }

@@ -4,10 +4,10 @@ import { silentLogger } from '../ports/logger.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { serializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';
-import type { WorkerRequest } from './messages.ts';
+import type { MessageToEngine } from './messages.ts';
 
 function createFixture() {
-  const requests: WorkerRequest['kind'][] = [];
+  const requests: MessageToEngine['kind'][] = [];
   const lines: string[] = [];
   const stopErrors: unknown[] = [];
   const logger = { ...silentLogger, error: (_: object, line: string) => void lines.push(line) };
@@ -16,8 +16,8 @@ function createFixture() {
     logger,
   );
   const engine = {
-    hasEnded: false,
-    end: (error: unknown) => stopErrors.push(error),
+    isStopped: false,
+    stopWith: (error: unknown) => stopErrors.push(error),
   } as unknown as EngineProxy;
   return { stopErrors, engine, lines, handle, requests };
 }

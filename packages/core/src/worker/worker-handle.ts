@@ -8,12 +8,12 @@ import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
-import type { WorkerRequest, WorkerResponse } from './messages.ts';
+import type { MessageToEngine, MessageFromEngine } from './messages.ts';
 
-export type OpenedResponse = Extract<WorkerResponse, { kind: 'opened' }>;
+export type OpenedResponse = Extract<MessageFromEngine, { kind: 'opened' }>;
 
 export interface WorkerConnection {
-  post(request: WorkerRequest): void;
+  post(request: MessageToEngine): void;
   /** Called after the engine has closed its log and transport. */
   terminate(): void;
 }
@@ -53,10 +53,10 @@ export class WorkerHandle {
   /** Forwards all further messages to `engine`. */
   attachEngine(engine: EngineProxy): void {
     this.#engine = engine;
-    if (this.#failure !== undefined) engine.end(this.#failure);
+    if (this.#failure !== undefined) engine.stopWith(this.#failure);
   }
 
-  send(request: WorkerRequest): void {
+  send(request: MessageToEngine): void {
     if (!this.#hasExited) this.#connection.post(request);
   }
 
@@ -69,7 +69,7 @@ export class WorkerHandle {
 
   // ---- events from the thread
 
-  onMessage(response: WorkerResponse): void {
+  onMessage(response: MessageFromEngine): void {
     if (response.kind === 'opened') return this.#onOpened(response);
     if (response.kind === 'find-snapshot-slot') return void this.#sendSnapshotSlot(response.group);
     if (response.kind === 'running') {
@@ -104,9 +104,9 @@ export class WorkerHandle {
     if (this.#isClosing || this.#failure !== undefined) return;
     this.#failure = new EngineFailedError(cause);
     this.#onFailed(this.#failure);
-    if (this.#engine === undefined || this.#engine.hasEnded) return;
+    if (this.#engine === undefined || this.#engine.isStopped) return;
     logStop(this.#logger, this.#failure);
-    this.#engine.end(this.#failure);
+    this.#engine.stopWith(this.#failure);
   }
 
   onExit(): void {

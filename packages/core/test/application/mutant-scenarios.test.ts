@@ -52,7 +52,7 @@ test('a resolved command is not resent with the commands around it (P9)', () => 
   proposals.add([command, command, command], listener, Infinity);
   proposals.takeSegment(ballot(1, 2), 3, 100);
   proposals.resolve(2, command);
-  proposals.requeueFromOlderBallots(ballot(2, 3));
+  proposals.abandonOlderBallots(ballot(2, 3));
   expect(proposals.queuedCount).toBe(2);
   const sent = [1, 2].map(() => proposals.takeSegment(ballot(2, 3), 3, 100));
   const sequences = sent.map((bytes) => bytes && checkSegment(bytes).firstSequence);

@@ -100,7 +100,7 @@ testViolation('executed-5 a snapshot never lowers leader time or the ballot (P10
   runner.install(6, snapshotState(9, 1));
 });
 
-testViolation('image-1 an image is the state after exactly one slot (P9)', () => {
+testViolation('image-1 all parts of an image reflect the same slot (P9)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.begin(0, 7);
   new LocalReplicatedState(runner, new DigestMachine()).save();
@@ -151,13 +151,13 @@ testViolation('leadership-2 each leadership has a higher ballot and fencing toke
   tracker.begin(ballot(2, 1));
 });
 
-testViolation('leadership-3 only the current leadership recovers (Q1)', () => {
+testViolation('leadership-3 recovery is for the current ballot (Q1)', () => {
   const tracker = new LeadershipTracker(() => undefined);
   tracker.begin(ballot(2, 1));
   tracker.markRecovered(ballot(1, 1));
 });
 
-testViolation('disk-1 commands are refused first (S5)', () => {
+testViolation('disk-1 isExhausted implies isLow (S5)', () => {
   // A negative reserve inverts the order of the two thresholds.
   new DiskSpaceMonitor(-100).update(-60);
 });
@@ -174,7 +174,7 @@ testViolation(
         self: member(1),
         clock: { ...systemClock, nowMs: () => 1_000 * idleChecks },
         protocol: () => ({ view, isIdle: true }) as unknown as Protocol,
-        connectedReaders: () => [],
+        connectedAuthorizedPeers: () => [],
         send: () => undefined,
         isIdle: () => (idleChecks += 1) < 4,
         flushStoreVersions: () => undefined,

@@ -41,7 +41,7 @@ function replicaWithUndispatchedSlot(): MultiPaxos {
 function replicaPastStop(): MultiPaxos {
   const paxos = createReplica();
   paxos.executor.dispatch(1, stop, new Outbox());
-  paxos.executor.onInstalled(2);
+  paxos.executor.onSnapshotInstalled(2);
   return paxos;
 }
 
@@ -76,7 +76,7 @@ const brokenStates = {
     withComponents(createReplica(), { acceptor: replicaAtSlot7().acceptor }),
   'I3 votes are retained only for undispatched slots': () =>
     withComponents(replicaWithVote(), { executor: replicaAtSlot7().executor }),
-  'I4 a known decided value waits only for an earlier slot': replicaWithUndispatchedSlot,
+  'I4 the next slot is dispatched once its decided value is known': replicaWithUndispatchedSlot,
   'I5 votes belong to this configuration': () =>
     withComponents(replicaWithVote(), { membership: { ...group(3), number: 2 } }),
   'I6 a leader or candidate has promised at least its own ballot': () =>

@@ -58,7 +58,7 @@ testViolation('sessions-1 leader time never decreases (P10)', () => {
   new SessionTable().advanceTime(-1);
 });
 
-testViolation('sessions-2 a key is used once (P9)', () => {
+testViolation('sessions-2 a session is opened once (P9)', () => {
   const sessions = new SessionTable();
   openSession(sessions, 1, 1_000);
   openSession(sessions, 1, 1_000);
@@ -87,7 +87,7 @@ testViolation('sessions-5 a tracked session has results', () => {
   sessions.trackResults(openSession(sessions, 1, 1_000));
 });
 
-testViolation('sessions-6 packed results count like single ones', () => {
+testViolation('sessions-6 bytes stays correct after finishAll', () => {
   const untracked = createSession();
   untracked.begin(1);
   new SessionTable().finishAll(untracked, 1, { bytes, ends: Uint32Array.of(8) });

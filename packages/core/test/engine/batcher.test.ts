@@ -27,7 +27,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const group: GroupView = {
     timestampMs: () => wallMs,
     estimateTimeMs: () => wallMs,
-    hasUnknownMembers: false,
+    hasUnknownLimits: false,
     isTimeDisputed: false,
     hasStatusOf: () => true,
     targetSettings: (current) => current,

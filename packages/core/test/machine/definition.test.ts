@@ -52,11 +52,11 @@ const shared = { users: new Map<string, number>(), tags: ['a'] };
 let calls = 0;
 
 test.each<[string, () => unknown]>([
-  ['the same object as state on', () => shared],
-  ['the same object as state.users on', () => ({ ...shared })],
-  ['the same object as state.a[0] on', () => ({ a: [shared.tags] })],
-  ['the same object as state.a on', ((a) => () => ({ a }))(Object.freeze(new Set()))],
-  ['the same object as state.a.b on', ((a) => () => ({ a }))(Object.freeze({ b: [] }))],
+  ['the same object for state on', () => shared],
+  ['the same object for state.users on', () => ({ ...shared })],
+  ['the same object for state.a[0] on', () => ({ a: [shared.tags] })],
+  ['the same object for state.a on', ((a) => () => ({ a }))(Object.freeze(new Set()))],
+  ['the same object for state.a.b on', ((a) => () => ({ a }))(Object.freeze({ b: [] }))],
   ['but state.id varies', () => ({ id: (calls += 1) })],
   ['must return an object', () => 0],
 ])('refuses to create a replica whose state() is wrong: %s', (text, state) => {

@@ -197,7 +197,7 @@ describe('a change of settings', () => {
     expect(runner.settings).toMatchObject({ applicationVersion: 2, payloadBytesMax: 7 });
   });
 
-  test('to a higher protocol version stops the replica', () => {
+  test('stops the replica if the new protocol version is too high', () => {
     const [, execute] = createRunner();
     expect(() => execute({ protocolVersion: 2 })).toThrow(/runs protocol version 2, .* version 1/);
   });

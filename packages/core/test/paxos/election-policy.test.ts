@@ -85,7 +85,7 @@ test('an unstable member with the highest priority soon stops getting the leader
   expect(leadersOf(harness)).toEqual([3]);
 });
 
-test('a replica that is catching up campaigns last, but does campaign', () => {
+test('a replica that is catching up waits longer before it campaigns', () => {
   const harness = setUp();
   harness.replica(2).autoExecute = false;
   setPolicy(harness, 2, { priority: 1 });

@@ -17,15 +17,15 @@ import type {
 } from '../../src/paxos/messages.ts';
 import type { PaxosSettings } from '../../src/paxos/settings.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
-import { batchByte, valueKindOf, stopByte, type Value } from '../../src/paxos/value.ts';
+import { batchKindByte, valueKindOf, stopKindByte, type Value } from '../../src/paxos/value.ts';
 import { SeededRandom } from '../../src/testing/seeded-random.ts';
 
 const toValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
 export const batch = (text: string): Value =>
-  toValue(Uint8Array.of(batchByte, ...new TextEncoder().encode(text)));
+  toValue(Uint8Array.of(batchKindByte, ...new TextEncoder().encode(text)));
 
-export const stop: Value = toValue(Uint8Array.of(stopByte));
+export const stop: Value = toValue(Uint8Array.of(stopKindByte));
 
 /** Returns a batch's text, or `(stop)` or `(no-op)` for those kinds of value. */
 export function textOf(value: Value): string {

@@ -134,7 +134,7 @@ export class HarnessReplica {
         break;
       case 'configured':
       case 'set-extra-peers':
-      case 'leave-free':
+      case 'leave-space-for-snapshots':
       case 'reconfiguration-complete':
       case 'installed':
         this.events.push(effect);

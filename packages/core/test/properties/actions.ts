@@ -1,7 +1,7 @@
 /** Generates random actions for a `ModelCluster` and applies them. */
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
-import { stopByte } from '../../src/paxos/value.ts';
+import { stopKindByte } from '../../src/paxos/value.ts';
 import { batch } from '../paxos/fixture.ts';
 import type { ModelCluster } from './model-cluster.ts';
 
@@ -121,7 +121,9 @@ export class ActionRunner {
     this.#proposalCount += 1;
     const text = `c${this.#proposalCount}`;
     this.#cluster.trace.push(`${id} is asked to propose ${isStop ? 'a stop' : text}`);
-    const value = isStop ? sealValue(Uint8Array.of(stopByte, this.#proposalCount)) : batch(text);
+    const value = isStop
+      ? sealValue(Uint8Array.of(stopKindByte, this.#proposalCount))
+      : batch(text);
     this.#cluster.step(id, { kind: 'propose', value });
     return text;
   }

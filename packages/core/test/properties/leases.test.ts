@@ -124,7 +124,12 @@ class LeaseFixture {
     const nowMs = this.#localTimeOf(id);
     this.#grantors.set(
       id,
-      new LeaseGrantor({ self: id, timings: { electionTimeoutMsMin: 300 }, leaseMs, nowMs }),
+      new LeaseGrantor({
+        self: id,
+        timings: { electionTimeoutMsMin: 300 },
+        restoredLeaseMs: leaseMs,
+        nowMs,
+      }),
     );
   }
 

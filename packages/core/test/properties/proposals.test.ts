@@ -94,7 +94,7 @@ class QueueTester {
       this.#settle(command, abortOutcomeOf(command));
     }
     if (action.kind === 'requeue') {
-      this.#proposals.requeueFromOlderBallots(ballot(action.round, 1));
+      this.#proposals.abandonOlderBallots(ballot(action.round, 1));
       for (const c of this.#commands) {
         if (c.state === 'sent' && c.round < action.round) c.state = 'queued';
       }

@@ -60,7 +60,7 @@ export class SessionsModel {
     const { acknowledged, executed } = this.sessionOf(id);
     if (sequence <= acknowledged) return 'gone';
     if (executed.has(sequence)) return executed.get(sequence) === undefined ? 'gone' : 'executed';
-    return sequence > acknowledged + this.#limits.sessionWindowMax ? 'refused' : 'new';
+    return sequence > acknowledged + this.#limits.sessionWindowMax ? 'window-full' : 'new';
   }
 
   finish(id: string, sequence: number, result: Uint8Array | undefined): void {

@@ -79,7 +79,15 @@ const actions = (...extra: { weight: number; arbitrary: fc.Arbitrary<Action> }[]
   fc.array(fc.oneof(...commonActions, ...extra), { maxLength: 70, size: 'max' });
 
 /** How often each case occurred, to prove that the generated runs reach every limit. */
-const coverage = { tooMany: 0, executed: 0, gone: 0, refused: 0, new: 0, expired: 0, evicted: 0 };
+const coverage = {
+  tooMany: 0,
+  executed: 0,
+  gone: 0,
+  'window-full': 0,
+  new: 0,
+  expired: 0,
+  evicted: 0,
+};
 
 /** Applies each action to the table and to the model, and compares them. */
 class TableTester {

@@ -134,7 +134,7 @@ class SlotExecution {
     if (!isAcknowledged && this.#begun.has(key)) return { executed, key, sequence };
     const status = this.#sessions.statusOf(id, sequence);
     if (status === 'gone') return 'RSL_RESULT_GONE';
-    if (status === 'refused') return 'RSL_OVERLOADED';
+    if (status === 'window-full') return 'RSL_OVERLOADED';
     if (status === 'executed') return { executed, key, sequence };
     const result = this.#resultOf(command);
     this.#begun.set(key, { id, sequence, result });

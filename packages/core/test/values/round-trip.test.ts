@@ -61,7 +61,7 @@ const unsupported: [string, Make][] = [
   [' has a resizable buffer', resizable],
   [' has a resizable buffer', () => new Uint8Array(resizable())],
   ['.a is a getter', () => define({}, 'a', getter)],
-  ['.a is hidden', () => define({}, 'a', { value: 1 })],
+  ['.a is non-enumerable', () => define({}, 'a', { value: 1 })],
   ['[Symbol(s)] has a symbol', () => ({ [Symbol('s')]: 1 })],
   ['.index is an extra', () => Object.assign([1], { index: 1 })],
   ['.slice is an extra', () => Object.assign([1], { slice: 1 })],
@@ -78,9 +78,9 @@ const unsupported: [string, Make][] = [
 const unsupportedInStates: [string, Make][] = [
   [' is a Proxy', () => new Proxy({ a: 1 }, {})],
   [' is in shared memory', () => new Uint8Array(new SharedArrayBuffer(2))],
-  ['.a is hidden or read-only', () => define({}, 'a', readOnly)],
-  ['[0] is hidden or read-only', () => define([0], 0, readOnly)],
-  ['.length is hidden or read-only', () => define([0], 'length', { writable: false })],
+  ['.a is non-enumerable or read-only', () => define({}, 'a', readOnly)],
+  ['[0] is non-enumerable or read-only', () => define([0], 0, readOnly)],
+  ['.length is non-enumerable or read-only', () => define([0], 'length', { writable: false })],
 ];
 
 const rejection = (text: string) =>

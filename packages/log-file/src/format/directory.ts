@@ -30,7 +30,7 @@ export const tempFile = (directory: string, n: number): string =>
   path.join(directory, `draft-${n}`);
 export const identityFile = (directory: string): string => path.join(directory, 'identity');
 
-/** The range of numbers for the temporary file that tests whether a directory is writable. */
+/** The test file of `prepareDirectory` gets a number far above those of other temporary files. */
 const probeNumberMin = 5_000_000_000;
 const probeNumberEnd = 10_000_000_000;
 
@@ -74,10 +74,7 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   }
 }
 
-/**
- * Creates `directory` and any missing parents. Node's recursive mkdir is not used, because it hangs
- * under a directory such as /proc.
- */
+/** Creates `directory` and any missing parents, and syncs each new entry to disk. */
 function makeDirectory(directory: string, files: FileSystem): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);
@@ -150,7 +147,7 @@ export function readIdentity(
   return identity;
 }
 
-/** `store` is the log's random ID, and `formerly` lists its earlier IDs. */
+/** `store` is the log's random ID. If that ID has ever changed, `formerly` lists the old IDs. */
 export const createIdentity = (
   { group, self }: OpenContext,
   store: StoreId,

@@ -6,10 +6,14 @@
  *
  * The layout, by byte offset:
  *
- *    0 u32 magic "RSLe"                 24 u64 position
- *    4 u32 checksum of bytes 8 … 127    32 zeros
- *    8 8 bytes store ID                 56 u64 device, 64 u64 inode, 72 u64 birth time
- *   16 zeros                           128 a write group (see record.ts) with the records
+ *     0  magic "RSLe" (u32)
+ *     4  checksum of bytes 8 … 127 (u32)
+ *     8  store ID (8 bytes)
+ *    16  zeros
+ *    24  position (u64)
+ *    32  zeros
+ *    56  the file's device, inode and birth time (u64 each)
+ *   128  a write group (see record.ts) with the records
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -60,17 +64,18 @@ export const endMarkerFiles = (directory: string): readonly string[] =>
  */
 export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
   ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),
+  // Upper bounds on the slots and ballots of the votes that a lost tail could have held.
   ...lostTailRecords(votes.bounds),
 ];
 
-export function buildOwnersWriteGroup(byOwner: RecordsByOwner) {
+export function mergeIntoWriteGroup(byOwner: RecordsByOwner) {
   const owners = [...byOwner].flatMap(([id, records]) => records.map(() => id));
   return buildWriteGroup([...byOwner.values()].flat(), owners);
 }
 
 /** Encodes the marker, padded to a whole number of blocks. */
 export function encodeEndMarker(marker: EndMarker, fileId: FileId): Uint8Array {
-  const group = buildOwnersWriteGroup(marker.records);
+  const group = mergeIntoWriteGroup(marker.records);
   const memory = byteViewOf(new Uint8Array(roundUp(headerBytes + group.bytes, blockBytes)));
   const { bytes, view } = memory;
   view.setUint32(0, magic, true);

@@ -58,10 +58,7 @@ export function createFileSystem(durability: Durability): FileSystem {
   };
 }
 
-/**
- * Writes all of `bytes`, continuing after a short write. If an error caused the short write, the
- * next write throws that error.
- */
+/** Writes all of `bytes`, continuing after a short write. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let offset = 0; offset < bytes.length; ) {
     const written = fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
@@ -95,7 +92,7 @@ interface PreallocateTask {
   readonly isDirect?: boolean;
 }
 
-/** A file operation other than an append. A *spare* is a file preallocated for a future segment. */
+/** A file operation other than an append. */
 export type FileTask = FileOperation & {
   /**
    * True if an earlier attempt ran out of file descriptors. That attempt may have renamed the file
@@ -106,7 +103,7 @@ export type FileTask = FileOperation & {
 
 type FileOperation =
   | PreallocateTask
-  /** Writes the segment header into `spare`, and only then renames it to `file`. */
+  /** Writes the segment header into `spare`, a preallocated file, and then renames it to `file`. */
   | {
       readonly kind: 'activate';
       readonly spare: string;

@@ -121,10 +121,7 @@ export function buildWriteGroup(
   return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-/**
- * Returns a record's value. The cast is safe: `owner` is the only internal kind with a value, and
- * `valueBytesOf` returns no bytes for a kind that it does not know.
- */
+/** Returns the bytes of a record's value, which are empty if its kind has no value. */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
@@ -234,12 +231,12 @@ function setBallot(view: DataView, at: number, ballot: Ballot): void {
 
 /**
  * Parses the header at buffer offset `at`. Returns undefined if it is invalid or was not written
- * for file offset `offset`.
+ * for `fileOffset`.
  */
 export function readWriteGroupHeader(
   { bytes, view }: ByteView,
   at: number,
-  offset: number,
+  fileOffset: number,
   seed: number,
 ): WriteGroupHeader | undefined {
   if (view.getUint32(at, true) !== writeGroupMagic) return undefined;
@@ -258,7 +255,7 @@ export function readWriteGroupHeader(
     offset: view.getUint32(at + 52, true),
   };
   const fits = groupHeaderBytes + header.count * recordHeaderBytes <= header.length;
-  const isValid = header.offset === offset && header.length % groupAlignment === 0 && fits;
+  const isValid = header.offset === fileOffset && header.length % groupAlignment === 0 && fits;
   return isValid && header.number > 0 && header.firstSlot > 0 ? header : undefined;
 }
 

@@ -2,13 +2,19 @@
  * The little-endian header in the first block of a segment (one file of the log). The rest of the
  * file holds write groups, each of which contains the records of one atomic append.
  *
- *    0 u32 magic "RSLs"               28 u32 writeBytesMax
- *    4 u32 checksum of bytes 8 … 4095 32 u64 size of the file
- *    8 u32 format version, 1          40 u64 number of the first write group
- *   12 u32 sequence: 1, 2, 3 …        48 u64 previousEnd; 0 in the first segment
- *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
- *   24 u32 random salt                80 u32 flags (1: followsLostTail)
- *                                    88 u64 discardedThrough, or 0; then zeros
+ *    0  u32      magic "RSLs"
+ *    4  u32      checksum of bytes 8 … 4095
+ *    8  u32      format version, 1
+ *   12  u32      sequence: 1, 2, 3 …
+ *   16  8 bytes  store ID
+ *   24  u32      random salt
+ *   28  u32      writeBytesMax
+ *   32  u64      size of the file
+ *   40  u64      number of the first write group
+ *   48  u64      previousEnd; 0 in the first segment
+ *   56  3 × u64  device, inode and birth time; 0 if unknown
+ *   80  u32      flags (1: followsLostTail)
+ *   88  u64      discardedThrough, or 0; then zeros
  *
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
@@ -30,16 +36,16 @@ export interface SegmentHeader {
    */
   readonly salt: number;
   /**
-   * The size limit for a disk write that contains several write groups. Recovery uses it to decide
-   * how far to erase after the last valid group.
+   * The size limit for a disk write that contains several write groups. To erase a torn write,
+   * recovery zeroes this many bytes after the last valid write group.
    */
   readonly writeBytesMax: number;
   readonly size: number; // The size of the file in bytes.
-  readonly firstGroupNumber: number; // Write groups are numbered consecutively across segments.
+  readonly firstWriteGroupNumber: number; // The numbering continues across segments.
   readonly previousEnd: number;
   /**
-   * True if write groups were lost just before this segment. This segment's first write group then
-   * restores the lost metadata, and there may be a gap in the write group numbers.
+   * True if write groups were lost just before this segment, so their numbers may be missing. This
+   * segment's first write group then restores the log's metadata, such as the promised ballot.
    */
   readonly followsLostTail?: boolean;
   /** If the log before this segment was discarded as corrupt, the last discarded slot. */
@@ -58,7 +64,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   view.setUint32(24, header.salt, true);
   view.setUint32(28, header.writeBytesMax, true);
   setUint53(view, 32, header.size);
-  setUint53(view, 40, header.firstGroupNumber);
+  setUint53(view, 40, header.firstWriteGroupNumber);
   setUint53(view, 48, header.previousEnd);
   writeFileId(memory, header.fileId);
   view.setUint32(80, header.followsLostTail ? 1 : 0, true);
@@ -84,7 +90,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     salt: view.getUint32(24, true),
     writeBytesMax: view.getUint32(28, true),
     size: getUint53(view, 32),
-    firstGroupNumber: getUint53(view, 40),
+    firstWriteGroupNumber: getUint53(view, 40),
     previousEnd: getUint53(view, 48),
     fileId: readFileId(memory),
     followsLostTail: view.getUint32(80, true) === 1,

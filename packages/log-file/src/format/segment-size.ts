@@ -5,7 +5,7 @@ const MiB = 1024 * KiB;
 
 /**
  * The target number of segments in a full log. Segments must be small relative to the capacity,
- * because only whole segments can be freed and some are held in reserve.
+ * because only whole segments can be freed.
  */
 const segmentsPerCapacity = 16;
 

@@ -26,8 +26,7 @@ export async function openDecidedLog(
 
 /**
  * Like `openDecidedLog`, but also treats the votes after the decided prefix as decided. It stops at
- * a gap, at an unfinished membership change, or at a vote whose configuration ended before its
- * slot.
+ * a gap, at an unfinished membership change, or at a vote left over from an earlier configuration.
  *
  * This is for disaster recovery, and is safe only if the group will never have a majority again.
  * Any decision that is missing from this log is lost. Rejects with `RSL_WRONG_STORE` if an earlier

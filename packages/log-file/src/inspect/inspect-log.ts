@@ -31,9 +31,8 @@ const listAttemptsMax = 5;
 const optionNames: OptionNames<InspectLogOptions> = { visit: true, onProgress: true };
 
 /**
- * Reports which replica and group a log belongs to, its segment files, each replica's stored state,
- * and any damage. The scan keeps little in memory: the records of one append at a time, and a list
- * of the corrupt slots.
+ * Reports a log's owner, its segment files, the state stored in it, and any damage. The log does
+ * not have to fit in memory.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
  * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
@@ -120,7 +119,7 @@ function listLog(directory: string): DirectoryListing {
   }
   const { hasIdentity, segments } = listing;
   if (hasIdentity || segments.length > 0) return listing;
-  const advice = "pass the log's directory (for rsl-server, DATA/log), or check --log";
+  const advice = "pass the log's directory (rsl-server: DATA/log, or --log for persistent memory)";
   throw new InvalidOptionError('directory', `no log in ${directory}; ${advice}`);
 }
 

@@ -5,7 +5,7 @@
 import type { LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, DamageList } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
-import { ballotOf } from '../read/log-state.ts';
+import { ballotOf, soleOwnerId } from '../read/log-state.ts';
 import {
   ballotAt,
   decodeRecord,
@@ -37,9 +37,6 @@ export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
 
-/** The owner ID of every record in a log that is not shared. */
-const soleOwnerId = 0;
-
 export class RecordCollector {
   readonly #damage: DamageList;
   readonly #lostSlots: LostSlotsByOwner;
@@ -68,7 +65,7 @@ export class RecordCollector {
     return isSharedIdentity(this.#identity);
   }
 
-  /** In an unshared log, records the segment's store ID (the log's random ID) in the summary. */
+  /** Copies the store ID from the segment's header to the summary, unless the log is shared. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.applyStoreId(store);
@@ -77,8 +74,8 @@ export class RecordCollector {
   }
 
   /**
-   * Call last. Applies the identity file's store ID, because a changed ID does not appear in a
-   * segment until the next append.
+   * Copies the store ID from the identity file to the summary. Call after the last segment: if the
+   * ID changed since the last append, only the identity file has the new one.
    */
   finish(): void {
     if (this.#identity !== undefined)
@@ -112,7 +109,7 @@ export class RecordCollector {
       if (record === undefined || summary === undefined) {
         this.#damage.add(file, offset, 'malformed record');
       } else records.push({ record, group: summary.group, offset, copied: stored.relocated });
-      return true;
+      return true; // Continue with the next record.
     });
     this.#applyHeader(header);
     return { file, offset: header.offset, number: header.number, records };
@@ -133,16 +130,12 @@ export class RecordCollector {
     return new StoreSummary(entry, this.#lostSlots.get(owner) ?? noLostSlots);
   }
 
-  /**
-   * Updates the summary of an unshared log from a write group's header. A carry-over, which starts
-   * a segment by repeating metadata, does not count as adding records.
-   */
-  #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
+  /** Updates the summary of an unshared log from a write group's header. */
+  #applyHeader(header: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);
     if (summary === undefined) return;
-    summary.applyTruncation(firstSlot);
-    if (isCarryOver) summary.position = Math.max(summary.position, number - 1);
-    else if (count > 0) summary.position = number;
+    summary.applyTruncation(header.firstSlot);
+    summary.position = positionAfter(summary.position, header);
   }
 
   /**
@@ -236,11 +229,11 @@ function applySharedRecord(
       return { kind: 'first-slot', slot };
     case lostVoteKind: {
       const ballot = ballotAt(memory.view, at);
-      summary.applyLostValue(slot, ballot);
+      summary.applyLostValuePlaceholder(slot, ballot);
       return { kind: 'lost-vote', slot, ballot };
     }
     case lostDecidedKind:
-      summary.applyLostValue(slot, undefined);
+      summary.applyLostValuePlaceholder(slot, undefined);
       return { kind: 'lost-decided', slot };
     default:
       return undefined;

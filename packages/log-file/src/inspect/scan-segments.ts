@@ -57,7 +57,7 @@ interface SegmentFile {
   readonly sequence: number;
   readonly file: string;
   readonly bytes: number;
-  /** Whether the file was copied: its header identifies the physical file first written. */
+  /** Whether the file is a copy, judged by comparing its file ID with the ID in its header. */
   readonly copied: CopyStatus;
   /** Undefined if the header is unreadable or belongs to another segment. */
   readonly segment: Segment | undefined;
@@ -102,14 +102,11 @@ class ScanPass {
     }
   }
 
-  /**
-   * Reports damage if a segment before the oldest file is still needed. Each append records which
-   * segment is the oldest that the log needs.
-   */
+  /** Reports damage if the oldest segment that the log still needs is missing. */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
     const newest = files.at(-1);
-    if (oldest === undefined || newest === undefined || wasReclaimed(newest)) return;
+    if (oldest === undefined || newest === undefined || isFileGone(newest)) return;
     if (oldest.sequence <= Math.max(this.#collector.oldestNeededSegment, 1)) return;
     const file = segmentFile(this.#options.directory, oldest.sequence - 1);
     this.#damage.add(file, 0, 'the segment is missing');
@@ -148,9 +145,8 @@ class ScanPass {
       : 'no';
     // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
-    // Any mismatch other than the file size means that the contents cannot be inspected.
-    const segment =
-      mismatch?.isOnlySizeWrong === false ? undefined : new Segment(file, { ...header, size });
+    const canInspect = mismatch === undefined || mismatch.isOnlySizeWrong;
+    const segment = canInspect ? new Segment(file, { ...header, size }) : undefined;
     // Inspection does not need the segment's index of slots.
     if (segment !== undefined) segment.table = undefined;
     return [{ sequence, file, bytes, copied, segment }];
@@ -188,7 +184,7 @@ class ScanPass {
     };
     this.#collector.beginSegment(segment);
     const { end, torn } = await walkSegment(segment, nextHeader, visit, this.#damage);
-    const wasRemoved = wasReclaimed(segment);
+    const wasRemoved = isFileGone(segment);
     // Problems in a file that was removed during the scan are not damage to the log.
     if (wasRemoved) this.#damage.rollBackTo(damageCountBefore);
     if (nextFile === undefined) this.#tail = { file, offset: end, torn };
@@ -200,12 +196,12 @@ class ScanPass {
     return (memory, at, header, lost) => {
       // A segment's first write group must be a carry-over, which repeats the log's metadata.
       // No other write group may be a carry-over.
-      if (header.isCarryOver !== (header.offset === blockBytes)) {
+      const isFirstGroup = header.offset === blockBytes;
+      if (header.isCarryOver !== isFirstGroup) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
       const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
-      // Skip a carry-over whose records the visitor has already seen. The records may be new in the
-      // oldest segment, or if the end of the previous segment was lost (`followsLostTail`).
+      // Skip a carry-over if it only repeats records that `visit` saw in the previous segment.
       if (header.isCarryOver && !isOldest && !segment.header.followsLostTail) return undefined;
       return visit?.(writeGroup);
     };
@@ -219,4 +215,4 @@ const hasCurrentStoreId = ({ store }: SegmentHeader, current: StoreId | undefine
   current === undefined || store === current;
 
 /** True if a running replica has removed the segment. Segment file names are never reused. */
-const wasReclaimed = ({ file }: { readonly file: string }): boolean => !fs.existsSync(file);
+const isFileGone = ({ file }: { readonly file: string }): boolean => !fs.existsSync(file);

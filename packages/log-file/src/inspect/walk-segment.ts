@@ -40,6 +40,8 @@ export async function walkSegment(
   }
 }
 
+const codesUnrelatedToDamage = /^(RSL_|ERR_|EACCES|EPERM|EMFILE|ENFILE|EPIPE)/;
+
 /** Records an error as damage if it indicates a bad disk. Rethrows any other error. */
 export function recordReadError(
   error: unknown,
@@ -50,7 +52,7 @@ export function recordReadError(
   const { code, message } = error as NodeJS.ErrnoException;
   if (error instanceof CorruptionError) {
     damage.add(file, error.offset, 'the data changed between two reads');
-  } else if (code === undefined || /^(RSL_|ERR_|EACCES|EPERM|EMFILE|ENFILE|EPIPE)/.test(code)) {
+  } else if (code === undefined || codesUnrelatedToDamage.test(code)) {
     throw error;
   } else damage.add(file, offset, message);
 }
@@ -74,7 +76,7 @@ class SegmentWalker {
     this.#nextHeader = nextHeader;
     this.#visit = visit;
     this.#damage = damage;
-    this.#groupNumber = segment.header.firstGroupNumber;
+    this.#groupNumber = segment.header.firstWriteGroupNumber;
   }
 
   async run(): Promise<WalkResult> {
@@ -103,7 +105,7 @@ class SegmentWalker {
       // `lost` holds the records with corrupt values. If there are any, read the group again.
       if (lost.size === 0 || this.#damage.isFull) return this.#visit(memory, at, header, lost);
       const reread = this.#readAgain(header);
-      return this.#visit(reread.memory, reread.at, reread.header, reread.lost);
+      return this.#visit(reread.memory, reread.at, reread.header, reread.corruptRecords);
     };
     const scan = await reader.scan(
       this.offset,
@@ -130,15 +132,17 @@ class SegmentWalker {
     if (nextHeader === undefined) {
       const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
       if (synced.end <= scan.end) return undefined;
-      const proof = `the group at byte ${synced.proofOffset} shows that it was synced`;
+      const proof = `the write group at byte ${synced.proofOffset} shows that it was synced`;
       return `${scan.problem}, but ${proof}`;
     }
-    const { previousEnd, firstGroupNumber } = nextHeader;
+    const { previousEnd, firstWriteGroupNumber } = nextHeader;
     if (scan.end < previousEnd) return scan.problem;
     // A gap in the numbers is allowed if the next header records that write groups were lost.
-    const isNumberValid = scan.nextGroupNumber === firstGroupNumber || nextHeader.followsLostTail;
+    const isNumberValid =
+      scan.nextGroupNumber === firstWriteGroupNumber || nextHeader.followsLostTail;
     if (scan.end === previousEnd && isNumberValid) return undefined;
-    return `the next segment expects group ${firstGroupNumber - 1} to end at byte ${previousEnd}`;
+    const lastNumber = firstWriteGroupNumber - 1;
+    return `the next segment expects group ${lastNumber} to end at byte ${previousEnd}`;
   }
 
   /** Moves to the next valid write group after the damage. Returns false if there is none. */

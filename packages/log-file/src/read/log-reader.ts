@@ -58,7 +58,7 @@ export class LogReader {
         throw new CorruptionError(file, 0, `the value of slot ${slot} was lost to corruption`);
       }
       const match = this.#findCached(segments, slot) ?? (await this.#loadAndFind(segments, slot));
-      if (match === 'nothing') break;
+      if (match === 'no-value') break;
       bytes += match.location.length;
       if (located.length > 0 && bytes > bytesMax) break;
       located.push(match);
@@ -68,37 +68,37 @@ export class LogReader {
 
   /**
    * Locates the slot's value, preferring a decided value (which has no ballot) to a vote. Returns
-   * 'nothing' if there is no value, or undefined if a segment's slot table (its index) must be
-   * loaded first.
+   * undefined if a segment's slot table (its index) must be loaded first.
    */
-  #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
+  #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'no-value' | undefined {
     let vote: LocatedValue | undefined;
     for (let i = segments.length - 1; i >= 0; i--) {
       const segment = segments[i] as Segment;
       if (!segment.coversSlot(slot)) continue;
       if (segment.table === undefined) return undefined;
       const location = segment.table.find(slot);
-      if (location === undefined || !this.#state.isValueValid(segment, slot, location.ballot))
+      // Ignore the undecided votes that were discarded when the log was given a new ID.
+      if (location === undefined || !this.#state.isValueInEffect(segment, slot, location.ballot))
         continue;
       if (location.ballot === undefined) return { segment, location };
       vote ??= { segment, location };
     }
-    return vote ?? 'nothing';
+    return vote ?? 'no-value';
   }
 
-  async #loadAndFind(segments: readonly Segment[], slot: Slot): Promise<LocatedValue | 'nothing'> {
+  async #loadAndFind(segments: readonly Segment[], slot: Slot): Promise<LocatedValue | 'no-value'> {
     let vote: LocatedValue | undefined;
     for (let i = segments.length - 1; i >= 0; i--) {
       const segment = segments[i] as Segment;
       if (!segment.coversSlot(slot)) continue;
       const table = await this.#getSlotTable(segment);
       const location = table.find(slot);
-      if (location === undefined || !this.#state.isValueValid(segment, slot, location.ballot))
+      if (location === undefined || !this.#state.isValueInEffect(segment, slot, location.ballot))
         continue;
       if (location.ballot === undefined) return { segment, location };
       vote ??= { segment, location };
     }
-    return vote ?? 'nothing';
+    return vote ?? 'no-value';
   }
 
   async #getSlotTable(segment: Segment): Promise<SlotTable> {
@@ -124,11 +124,11 @@ async function loadSlotTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);
   try {
-    const { firstGroupNumber } = segment.header;
+    const { firstWriteGroupNumber } = segment.header;
     const visit: WriteGroupVisitor = (memory, offset, header, corruptOffsets) =>
       forEachValue(memory, offset, header, corruptOffsets, (value) => table.add(value));
     // Start after the segment's header, which fills the first block.
-    const scan = await reader.scan(blockBytes, firstGroupNumber, visit, segment.end);
+    const scan = await reader.scan(blockBytes, firstWriteGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {
     await reader.close();

@@ -25,6 +25,9 @@ import {
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
+/** The `ownerId` of every record, unless several replicas share the log. */
+export const soleOwnerId = 0;
+
 /** How many segments keep their slot table (an index of 24 bytes per slot) in memory. */
 export const cachedTablesMax = 4;
 
@@ -78,7 +81,7 @@ export class LogState extends SegmentCatalog {
   }
 
   /** Returns false for an old vote that was not known to be decided when the store ID changed. */
-  isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
+  isValueInEffect(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return (
       ballot === undefined || slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)
     );
@@ -111,23 +114,23 @@ export class LogState extends SegmentCatalog {
 
   buildEndMarker(): EndMarker {
     const { store, position, firstSlot } = this;
-    // Records are keyed by owner ID, which is always 0 in the log of a single replica.
-    const records = new Map([[0, endMarkerRecords(this.#metadata, this.votes)]]);
+    const records = new Map([[soleOwnerId, endMarkerRecords(this.#metadata, this.votes)]]);
     return { store, position, firstSlot, oldestNeededSegment: this.oldestNeededSegment(), records };
   }
 
   /**
-   * Returns the metadata records to write again after the end of the log was lost. They come mainly
-   * from the end marker, a copy of the metadata that is stored outside the segments.
+   * Returns the metadata records to write again after the end of the log was lost. `marker` holds a
+   * copy of the metadata, stored outside the segments. Only `decided-through` is taken from the
+   * surviving log.
    */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     // If the store ID has changed since the marker was written, drop the marker's promise and its
     // record of lost votes. They belong to the previous acceptor.
-    const restored = (marker.records.get(0) ?? []).filter(
+    const restored = (marker.records.get(soleOwnerId) ?? []).filter(
       ({ kind }) => marker.store === this.store || (kind !== 'promise' && kind !== 'lost-tail'),
     );
     const surviving = this.#metadata.records().filter(({ kind }) => kind === 'decided-through');
-    return new Map([[0, [...restored, ...surviving]]]);
+    return new Map([[soleOwnerId, [...restored, ...surviving]]]);
   }
 
   /** A truncation needs no records of its own, as every write group header holds `firstSlot`. */
@@ -147,7 +150,7 @@ export class LogState extends SegmentCatalog {
     corruptOffsets?: ReadonlySet<number>,
   ): boolean {
     const isValid = forEachRecord(memory, groupAt, header, (record) => {
-      if (record.ownerId !== 0) return false;
+      if (record.ownerId !== soleOwnerId) return false;
       if (isSlotRecord(record)) {
         const isLost = corruptOffsets?.has(record.at) ?? false;
         this.#applyValue(segment, valueLocationOf(record, memory, groupAt, header), isLost);

@@ -29,6 +29,9 @@ import { Segment } from './segment.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
+/** The byte offsets of fields in a segment header, for error reports. */
+const headerOffsets = { sequence: 12, store: 16, size: 32, firstWriteGroupNumber: 40 } as const;
+
 export interface SegmentRecoveryResult {
   /** True unless the log already ends in a sync marker (an empty write group after an fsync). */
   readonly isSyncMarkerNeeded: boolean;
@@ -48,7 +51,7 @@ interface LastWriteGroup {
   syncedOffset: number;
   oldestNeededSegment: number;
   needsSyncMarker: boolean;
-  /** True if a lost tail after this write group contained a truncation of the log. */
+  /** True if the log was truncated after this write group, but the record of that is lost. */
   isTruncationLost: boolean;
 }
 
@@ -73,7 +76,7 @@ export async function recoverSegments(
     needsSyncMarker: false,
     isTruncationLost: false,
   };
-  catalog.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
+  catalog.nextGroupNumber = (segments[0] as Segment).header.firstWriteGroupNumber;
   for (const [i, segment] of segments.entries()) {
     catalog.add(segment);
     await readSegment(catalog, segment, segments[i + 1]?.header, last, files, marker);
@@ -93,9 +96,9 @@ export async function findIntactCopies(state: LogState): Promise<void> {
     try {
       const markIntact: WriteGroupVisitor = (memory, at, header, lost) =>
         forEachValue(memory, at, header, lost, ({ slot, ballot }) => {
-          if (state.isValueValid(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
+          if (state.isValueInEffect(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
         });
-      await reader.scan(blockBytes, segment.header.firstGroupNumber, markIntact, segment.end);
+      await reader.scan(blockBytes, segment.header.firstWriteGroupNumber, markIntact, segment.end);
     } finally {
       await reader.close();
     }
@@ -116,8 +119,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const copyStatus = compareFileIds(header.fileId, fileId);
-  // A log that was copied must get a new store ID. If the segment has an older ID, the log has
-  // already received a new one, so do not report the segment.
+  // The caller gives a copied log a new store ID. Skip segments from before the last ID change, so
+  // that the same copy is not reported at every start.
   if (copyStatus !== 'no' && header.store === identity.store)
     copiedSegments.set(segment, copyStatus);
   return segment;
@@ -144,22 +147,22 @@ export function findSegmentMismatch(
   const { store, formerly } = identity ?? { store: header.store, formerly: [] };
   if (header.store !== store && !formerly.includes(header.store)) {
     const problem = `the segment belongs to store ${header.store}, not ${store}`;
-    return { offset: 16, problem, isOnlySizeWrong: false };
+    return { offset: headerOffsets.store, problem, isOnlySizeWrong: false };
   }
   if (header.sequence !== sequence) {
     const problem = `the file name does not match its sequence number, ${header.sequence}`;
-    return { offset: 12, problem, isOnlySizeWrong: false };
+    return { offset: headerOffsets.sequence, problem, isOnlySizeWrong: false };
   }
   if (header.size !== size || size % blockBytes !== 0) {
     const problem = `expected a file of ${header.size} bytes, got ${size}`;
-    return { offset: 32, problem, isOnlySizeWrong: true };
+    return { offset: headerOffsets.size, problem, isOnlySizeWrong: true };
   }
   return undefined;
 }
 
 /**
- * Marks the files as originals rather than copies, for the `moved` option. Stores each file's
- * current ID (device, inode and birth time) in its header.
+ * Stores each file's current ID (device, inode and birth time) in its header, so that the file no
+ * longer looks like a copy. Used when the operator declares that the log was `moved`.
  */
 export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
@@ -199,11 +202,11 @@ async function readSegment(
   marker: EndMarker,
 ): Promise<void> {
   const { file, header } = segment;
-  const { firstGroupNumber } = header;
-  if (header.followsLostTail) catalog.nextGroupNumber = firstGroupNumber;
-  if (firstGroupNumber !== catalog.nextGroupNumber) {
-    const problem = `expected first group ${catalog.nextGroupNumber}, got ${firstGroupNumber}`;
-    throw new CorruptionError(file, 40, problem);
+  const { firstWriteGroupNumber } = header;
+  if (header.followsLostTail) catalog.nextGroupNumber = firstWriteGroupNumber;
+  if (firstWriteGroupNumber !== catalog.nextGroupNumber) {
+    const problem = `expected write group ${catalog.nextGroupNumber}, got ${firstWriteGroupNumber}`;
+    throw new CorruptionError(file, headerOffsets.firstWriteGroupNumber, problem);
   }
   const reader = await SegmentReader.open(segment);
   try {
@@ -221,13 +224,13 @@ async function readSegment(
       const needsSyncMarker = count > 0 || writeGroup.isCarryOver;
       Object.assign(last, { offset, syncedOffset, oldestNeededSegment, needsSyncMarker });
     };
-    const scan = await reader.scan(blockBytes, firstGroupNumber, apply, next?.previousEnd);
+    const scan = await reader.scan(blockBytes, firstWriteGroupNumber, apply, next?.previousEnd);
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // Check that no segment is missing from the start of the log. The last write group records
-      // the oldest segment that must exist. That segment may be absent for only two reasons: it was
-      // discarded as corrupt, or the end marker shows that a truncation in a lost tail deleted it.
+      // Check that no segment is missing from the start of the log, unless it was discarded as
+      // corrupt. Suppose that the files start at segment 5, but the last write group needs segment
+      // 3. That is an error, unless the end marker shows that the log was later truncated to 5.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
@@ -247,7 +250,7 @@ async function readSegment(
  */
 function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
-  const isConsecutive = scan.nextGroupNumber === next.firstGroupNumber;
+  const isConsecutive = scan.nextGroupNumber === next.firstWriteGroupNumber;
   if (scan.end > next.previousEnd || !(isConsecutive || next.followsLostTail)) {
     const problem = "the segment does not end where the next segment's header says";
     throw new CorruptionError(file, next.previousEnd, problem);
@@ -262,7 +265,7 @@ async function checkTailIsTorn(
 ): Promise<void> {
   const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
   if (synced.end > scan.end) {
-    const proof = `the group at byte ${synced.proofOffset} shows that it was synced`;
+    const proof = `the write group at byte ${synced.proofOffset} shows that it was synced`;
     throw new CorruptionError(segment.file, scan.offset, `${scan.problem}, but ${proof}`);
   }
 }

@@ -27,14 +27,14 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       if (i > 0 && header.isCarryOver && !segment.header.followsLostTail) return;
       forEachRecord(memory, offset, header, (stored) => {
         replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);
-        return true;
+        return true; // Continue with the next record.
       });
     };
     const reader = await SegmentReader.open(segment);
     try {
-      const { firstGroupNumber } = segment.header;
+      const { firstWriteGroupNumber } = segment.header;
       // Start after the segment's header, which fills the first block.
-      const scan = await reader.scan(blockBytes, firstGroupNumber, visitor, end);
+      const scan = await reader.scan(blockBytes, firstWriteGroupNumber, visitor, end);
       if (scan.end < end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
     } finally {
       await reader.close();
@@ -42,8 +42,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
   }
   // If the replay marked more values as lost, look for intact copies elsewhere in the log.
   if (state.lost.size > lostCountBefore) await findIntactCopies(state);
-  // Replay the highest promise if no replayed record had its ballot. The vote that implied the
-  // promise may have been truncated or corrupted.
+  // A vote implies a promise, but the vote may have been truncated or corrupted. If the replay has
+  // not reached the promised ballot, end it with an explicit promise record.
   tracker.finish(state.promise);
 }
 
@@ -57,12 +57,13 @@ function replayRecord(
 ): void {
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
-    if (stored.slot < state.firstSlot || !state.isValueValid(segment, stored.slot, ballot)) return;
+    if (stored.slot < state.firstSlot || !state.isValueInEffect(segment, stored.slot, ballot))
+      return;
     // Mark a corrupt value as lost. The damage may have occurred since the log was opened.
     if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);
-  // A promise is not binding if it was made before the log got its current identity (store ID).
+  // A log that gets a new store ID becomes a new acceptor, which is not bound by earlier promises.
   const isObsoletePromise = record?.kind === 'promise' && state.hasOldStoreId(segment);
   if (record !== undefined && !isObsoletePromise) visit(record);
 }

@@ -50,8 +50,8 @@ export abstract class SegmentCatalog {
 
   /**
    * Updates `position`. Peers use the position to detect a log that was restored from an old
-   * backup, so merely opening a log must not advance it. Two kinds of write group therefore do not
-   * count: empty ones, and carry-overs, which repeat metadata at the start of a segment.
+   * backup, so merely opening a log must not advance it. Empty write groups therefore do not count,
+   * and neither does the *carry-over*: the write group that repeats metadata in a new segment.
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);
@@ -72,7 +72,7 @@ export abstract class SegmentCatalog {
   /** Builds a new segment's first write group, which repeats the metadata of older segments. */
   abstract buildCarryOver(): WriteGroup;
 
-  /** Builds a write group of at most one disk block that records the pending truncations. */
+  /** Builds a write group that records pending truncations. It must fit in one disk block. */
   abstract buildTruncationGroup(): WriteGroup | undefined;
 
   /**
@@ -97,6 +97,7 @@ export abstract class SegmentCatalog {
 /** Returns the log's position after the write group with this header. */
 export function positionAfter(position: number, header: WriteGroupHeader): number {
   const { number, count, isCarryOver } = header;
+  // A carry-over numbered 10 shows that the log reached 9, even if older segments were deleted.
   if (isCarryOver) return Math.max(position, number - 1);
   return count > 0 ? number : position;
 }

@@ -27,9 +27,10 @@ export type WriteGroupVisitor = (
 
 export const noCorruptRecords: ReadonlySet<number> = new Set();
 
-/** The segment is synced up to offset `end`, according to the write group at `proofOffset`. */
+/** How far a segment is known to have been synced: up to offset `end`. */
 export interface SyncedExtent {
   readonly end: number;
+  /** The offset of the write group whose header recorded `end`, if any. */
   readonly proofOffset: number | undefined;
 }
 
@@ -66,10 +67,11 @@ export class SegmentReader {
   }
 
   /**
-   * Visits the write groups from offset `start` up to the first invalid one. A write group in which
-   * only slot values are corrupt is still visited if it was synced, because it cannot then be a
-   * torn write. `knownSyncedEnd` is the offset up to which the segment was synced, and defaults to
-   * the result of `findSyncedExtent`.
+   * Visits the write groups from offset `start` up to the first invalid one.
+   *
+   * A corrupt slot value ends the scan only if it may be a torn write, that is, if its write group
+   * is not known to be synced. `knownSyncedEnd` is the offset up to which the segment was synced,
+   * and defaults to the result of `findSyncedExtent`.
    */
   async scan(
     start: number,
@@ -94,8 +96,9 @@ export class SegmentReader {
       const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
         const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
-        if (damage.corruptRecords === undefined || syncedEnd <= end)
-          return stop(damage.problem, end + damage.offset);
+        const isMetadataCorrupt = damage.corruptRecords === undefined;
+        const mayBeTorn = syncedEnd <= end;
+        if (isMetadataCorrupt || mayBeTorn) return stop(damage.problem, end + damage.offset);
         // Load the write group again if `findSyncedExtent` has reused the buffer.
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }

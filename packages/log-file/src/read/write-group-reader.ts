@@ -18,8 +18,8 @@ export interface LoadedWriteGroup {
   readonly memory: ByteView;
   readonly at: number;
   readonly header: WriteGroupHeader;
-  /** The offsets in `memory` of the records whose values are corrupt (fail their checksum). */
-  readonly lost: ReadonlySet<number>;
+  /** The offsets in `memory` of the records whose values fail their checksum. */
+  readonly corruptRecords: ReadonlySet<number>;
 }
 
 export class WriteGroupReader {
@@ -46,10 +46,16 @@ export class WriteGroupReader {
     this.#load(offset, header.length);
     const at = offset - this.#from;
     const damage = findDamage(this.#memory, at, header);
-    if (damage === undefined) return { memory: this.#memory, at, header, lost: noCorruptRecords };
+    if (damage === undefined)
+      return { memory: this.#memory, at, header, corruptRecords: noCorruptRecords };
     if (!damage.corruptRecords)
       throw new CorruptionError(file, offset + damage.offset, damage.problem);
-    return { memory: this.#memory, at, header, lost: shiftOffsets(damage.corruptRecords, at) };
+    return {
+      memory: this.#memory,
+      at,
+      header,
+      corruptRecords: shiftOffsets(damage.corruptRecords, at),
+    };
   }
 
   close(): void {

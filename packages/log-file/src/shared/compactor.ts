@@ -35,7 +35,7 @@ export const copyBytesMax = 1024 * 1024;
 
 export interface CompactorContext {
   readonly state: SharedLogState;
-  readonly appender: Pick<Appender, 'append' | 'onTruncate'>;
+  readonly appender: Pick<Appender, 'append' | 'scheduleTruncationWrite'>;
   readonly descriptorWaiter: Pick<DescriptorWaiter, 'run'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
@@ -72,10 +72,10 @@ export class Compactor {
   #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
   /**
-   * Set on each use of the log. Compaction starts only if this is set, so that it does not copy an
-   * idle log's live records over and over.
+   * Set on each use of the log, and when a compaction frees enough space to justify another.
+   * Without this flag, an idle log's live records could be copied over and over.
    */
-  #hasActivity = false;
+  #mayStart = false;
   #isStopped = false;
 
   constructor(context: CompactorContext) {
@@ -83,17 +83,17 @@ export class Compactor {
   }
 
   noteActivity(): void {
-    this.#hasActivity = true;
+    this.#mayStart = true;
   }
 
   startIfDue(): void {
     const { state } = this.#context;
     const [oldest] = state.segments;
-    if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
+    if (this.#isStopped || this.#running !== undefined || !this.#mayStart) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
     // If this segment is mostly dead, compacting it frees space, so continue with the next segment
     // afterwards. Otherwise, wait for new activity.
-    this.#hasActivity = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
+    this.#mayStart = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
       this.startIfDue();
@@ -110,7 +110,7 @@ export class Compactor {
     const { state, segmentBytes, isLowOnSpace } = this.#context;
     const { liveBytes, segments, current, carryOverBytes } = state;
     if (liveBytes.bytesIn(oldest.sequence) === 0)
-      return state.segmentsWithLostValues.has(oldest.sequence);
+      return state.segmentsWithCorruptValues.has(oldest.sequence);
     // All segments but `current` are closed. Each starts with a header block and repeated metadata
     // (the carry-over), which do not count as dead bytes.
     const overheadBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
@@ -128,10 +128,9 @@ export class Compactor {
     try {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
-      if (!this.#hasSkippedRecord) state.segmentsWithLostValues.delete(segment.sequence);
-      // As after a truncation, schedule a write that marks the segment as unneeded. Only then can
-      // the segment be reclaimed.
-      appender.onTruncate();
+      if (!this.#hasSkippedRecord) state.segmentsWithCorruptValues.delete(segment.sequence);
+      // The segment can be reclaimed only after a write has recorded that it is no longer needed.
+      appender.scheduleTruncationWrite();
     } catch (error) {
       const { code } = error as RslError;
       if (code === 'RSL_STORAGE_FULL') return;
@@ -150,10 +149,10 @@ export class Compactor {
     const reader = await this.#context.descriptorWaiter.run(() => SegmentReader.open(segment));
     const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
-      const { firstGroupNumber } = segment.header;
+      const { firstWriteGroupNumber } = segment.header;
       const { end, offset, problem } = await reader.scan(
         blockBytes,
-        firstGroupNumber,
+        firstWriteGroupNumber,
         (memory, writeGroupAt, header, corrupt) => {
           forEachRecord(memory, writeGroupAt, header, (record) => {
             this.#collectIfLive(
@@ -199,7 +198,7 @@ export class Compactor {
           : { kind: 'vote', slot, vote: { ballot, value } };
       this.#addCopy({ owner, record, from }, recordBytesOf(stored));
     } else if (isSlotRecord(stored) && isLiveAt(owner, slot, from)) {
-      // The value became corrupt after the log was opened. The next startup will report it.
+      // The value became corrupt after the log was opened.
       throw new CorruptionError(file, offset, `the value of slot ${slot} has become unreadable`);
     } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;

@@ -94,9 +94,9 @@ export class GroupLog implements LogStore {
   }
 
   /**
-   * Builds one append from `records` and any pending truncation. The two must be stored atomically:
-   * otherwise a `decided-through` record could mark slots as decided that have no value and are not
-   * truncated.
+   * Builds one atomic append from `records` and any pending truncation. Suppose that a snapshot
+   * replaces slots 1-100, which this log never held, and `records` marks them as decided. If a
+   * crash lost only the truncation, the log would have decided slots without values.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;
@@ -160,8 +160,9 @@ export class GroupLog implements LogStore {
   }
 
   /** Asks the shared log to leave `bytes` of `volume` free for this replica's snapshots. */
-  leaveFree(volume: string, bytes: number): void {
-    if (this.#closing === undefined) this.#storage.leaveFree(this.#owner, volume, bytes);
+  leaveSpaceForSnapshots(volume: string, bytes: number): void {
+    if (this.#closing === undefined)
+      this.#storage.leaveSpaceForSnapshots(this.#owner, volume, bytes);
   }
 
   info(): LogInfo {
@@ -178,7 +179,6 @@ export class GroupLog implements LogStore {
       damaged: lost.damagedSlots(requestedFirstSlot),
       lostTail: this.#owner.votes.lostTail,
       position,
-      // 'files': the files were copied. 'device': only the disk's device number has changed.
       copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modeDescriptions[options.sync],
     };

@@ -1,7 +1,9 @@
 /**
  * The in-memory state of one replica in a log that several replicas share. (An unshared log uses
- * `LogState`.) The replica is the *owner* of its records. Its *store ID* identifies it as an
- * acceptor: with a new store ID, the replica has no promise and no undecided votes.
+ * `LogState`.) The replica is the *owner* of its records.
+ *
+ * Peers recognize an acceptor by its *store ID*. A replica that changes its store ID becomes a new
+ * acceptor, and discards its promise and its undecided votes.
  */
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
@@ -26,20 +28,20 @@ export class RecordOwner {
   /** True if the log's files were copied or restored since the replica got its store ID. */
   copied: boolean;
   /**
-   * The log-wide sequence number of the replica's last append. Used to detect that the log was
-   * replaced by an older copy.
+   * The sequence number of the write that holds the replica's last append. If it ever decreases,
+   * the log was replaced by an older copy.
    */
   position: number;
   /** The durable truncation point, which lags behind `requestedFirstSlot`. */
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly metadata = new MetadataRecords();
-  /** The slots whose values are *lost*, meaning that they fail their checksums. */
+  /** Tracks *lost* (corrupt) values. Their slots are *damaged* unless a replacement is intact. */
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**
-   * True if recovery restored `metadata` after the end of the log was lost. The metadata may then
-   * be newer than the surviving appends, so it must be replayed last.
+   * True if the end of the log was lost, and recovery restored `metadata` from a separate copy.
+   * That copy may be newer than the surviving appends, so it must be replayed last.
    */
   hasRestoredMetadata = false;
   readonly index = new SlotIndex();
@@ -134,7 +136,7 @@ export class RecordOwner {
     const previous = this.index.find(slot);
     requires(
       () => !relocated || mayRelocateOver(previous?.ballot, ballot) || previous === undefined,
-      'file-10 only the live value of a slot is copied forward',
+      'file-10 compaction copies only the current value of a slot',
     );
     // A vote never replaces a decided value, which has no ballot.
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;

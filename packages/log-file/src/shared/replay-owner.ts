@@ -19,7 +19,7 @@ export async function replayOwnerRecords(
   owner: RecordOwner,
   target: LogRecordVisitor,
 ): Promise<void> {
-  const { visit, finish } = trackBallots(target);
+  const { visit, finish: replayPromiseIfMissing } = trackBallots(target);
   const segments = [...state.segments];
   const oldestSequence = (segments[0] as Segment).sequence;
   owner.appendLocations.dropBefore(oldestSequence);
@@ -34,11 +34,11 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
-    // Metadata that was restored after the log lost its newest records may be newer than the
-    // surviving appends, so replay it last.
+    // If the end of the log was lost, recovery has restored the latest metadata. Replay it last, so
+    // that the older records above do not override it.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
-  finish(owner.metadata.promise);
+  replayPromiseIfMissing(owner.metadata.promise);
 }
 
 /** Replays the values that compaction moved out of older segments. */
@@ -87,7 +87,7 @@ function replayAppend(
   { sequence, file }: Segment,
   owner: RecordOwner,
   offset: number,
-  { memory, at, header, lost }: LoadedWriteGroup,
+  { memory, at, header, corruptRecords }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
   // An owner that gets a new store ID becomes a new acceptor. Its earlier promises and undecided
@@ -100,10 +100,10 @@ function replayAppend(
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
       if (slot < owner.requestedFirstSlot) return true;
-      if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesValidThrough)
-        return true;
-      if (lost.has(stored.at)) {
-        // Mark the value as lost. The damage may have occurred since the log was opened.
+      const isOldVote = isFromOldStoreId && ballot !== undefined;
+      if (isOldVote && slot > owner.oldVotesValidThrough) return true;
+      if (corruptRecords.has(stored.at)) {
+        // The value is corrupt, so record the loss instead of replaying the value.
         const valueAt = header.offset + stored.valueAt - at;
         owner.markLost(slot, ballot, { segment: sequence, offset: valueAt });
         return true;

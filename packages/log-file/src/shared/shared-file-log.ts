@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { coreUrl, type LogStore, type Factory, type OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
-import { checkReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
+import { checkElectionReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
@@ -16,8 +16,9 @@ const segmentsMin = 4;
 /** A log directory shared by the replica groups of one process. */
 export interface SharedFileLog {
   /**
-   * Returns a factory for one replica's `log` option. The directory stays open while any such
-   * log is open. Opening rejects with `RSL_STORAGE_LOCKED` if the group's log is already open.
+   * Returns a factory for a replica's `log` option. The replica supplies the group's name when it
+   * opens the log. The directory stays open while any group's log is open. Opening rejects with
+   * `RSL_STORAGE_LOCKED` if the group's log is already open.
    */
   group(): Factory<LogStore>;
 }
@@ -39,7 +40,7 @@ export function sharedFileLog(directory: string, options: FileLogOptions = {}): 
   const resolved = resolveSharedOptions(directory, options);
   const shared = createSharedFileLog(directory, resolved);
   const open = async (context: OpenContext): Promise<LogStore> => {
-    checkReserveFits(context.limits, resolved);
+    checkElectionReserveFits(context.limits, resolved);
     return shared.group().open(context);
   };
   return { group: () => ({ coreUrl, open, location: resolve(directory) }) };
@@ -99,8 +100,7 @@ export function createSharedFileLog(
     const handle = acquire(context);
     try {
       const storage = await handle.opening;
-      // Marks this group's log as open, and creates it on first use.
-      const acquired = await storage.acquireOwner(context);
+      const acquired = await storage.acquireGroup(context);
       return new GroupLog({ storage, context, release: () => release(handle), ...acquired });
     } catch (error) {
       await release(handle);

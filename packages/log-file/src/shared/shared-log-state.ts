@@ -42,7 +42,7 @@ export class SharedLogState extends SegmentCatalog {
   readonly owners = new Map<number, RecordOwner>();
   readonly liveBytes = new LiveBytes();
   /** Segments with corrupt values. Each is kept until compaction has recorded what was lost. */
-  readonly segmentsWithLostValues = new Set<number>();
+  readonly segmentsWithCorruptValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
   /** The owners whose latest truncation is not yet durable. */
@@ -73,7 +73,7 @@ export class SharedLogState extends SegmentCatalog {
 
   oldestNeededSegment(): number {
     for (const { sequence } of this.segments) {
-      if (this.liveBytes.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
+      if (this.liveBytes.bytesIn(sequence) > 0 || this.segmentsWithCorruptValues.has(sequence))
         return sequence;
     }
     return this.current.sequence;
@@ -97,9 +97,9 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // `oldestNeededSegment: 0` declares all segments as needed, so that recovery fails if one is
-    // missing after a lost tail. Compaction may have moved that segment's values into the lost
-    // tail.
+    // Declare all segments as needed (0), so that recovery fails if one is missing after a lost
+    // tail. For example, compaction copies values from segment 3 to the tail, and segment 3 is
+    // deleted. If the tail is then lost, so are those values.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
@@ -119,6 +119,7 @@ export class SharedLogState extends SegmentCatalog {
         first.owner.store === owner.store;
       records.set(id, [
         ...restored.filter(({ kind }) => !isIntact || kind !== 'lost-tail'),
+        // An intact owner may still have lost votes in an earlier lost tail.
         ...lostTailRecords(isIntact ? owner.votes.lostTail : undefined),
         ...(surviving ?? []),
       ]);
@@ -200,7 +201,8 @@ export class SharedLogState extends SegmentCatalog {
     } else if (kind === lostTailKind) {
       owner.votes.addLostTail(voteBoundsOf(memory, record));
     } else if (kind === lostVoteKind) {
-      this.#applyLostValue(segment, owner, slot, ballotAt(memory.view, record.at), true);
+      const ballot = ballotAt(memory.view, record.at);
+      this.#applyLostValue(segment, owner, slot, ballot, /* relocated */ true);
     } else if (kind === lostDecidedKind)
       this.#applyLostValue(segment, owner, slot, undefined, /* relocated */ true);
     else return applyMetadataRecord(owner, decodeRecord(memory, record));
@@ -231,7 +233,7 @@ export class SharedLogState extends SegmentCatalog {
     relocated: boolean,
   ): void {
     owner.applyLostValue(slot, ballot, relocated);
-    this.segmentsWithLostValues.add(sequence);
+    this.segmentsWithCorruptValues.add(sequence);
   }
 }
 

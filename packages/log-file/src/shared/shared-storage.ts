@@ -35,9 +35,8 @@ export class SharedStorage {
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
     const { state, appender, context, pool } = components;
-    // Replicas refuse commands once free space falls to `logReserveBytes`, so `isLowOnSpace` starts
-    // compaction before that point. Ignore a reserve that exceeds `storeBytesMax`, because
-    // compaction could never free that much.
+    // Compaction must start before free space falls to `logReserveBytes`, at which point replicas
+    // refuse commands. Ignore that setting if it exceeds the maximum size of the whole log.
     const { logReserveBytes } = context.limits;
     const reserveBytes = logReserveBytes <= options.storeBytesMax ? logReserveBytes : 0;
     this.directory = components.directory;
@@ -51,7 +50,7 @@ export class SharedStorage {
       descriptorWaiter: components.descriptorWaiter,
       logger: context.logger,
       get segmentBytes() {
-        return pool.segmentBytes;
+        return pool.preferredSegmentBytes;
       },
       isLowOnSpace: () => pool.bytesFree < 2 * (this.#compactionBytes + reserveBytes),
     });
@@ -85,13 +84,13 @@ export class SharedStorage {
     });
   }
 
-  /** True if the log files were not copied, but the device number of their disk has changed. */
+  /** True if the only sign that the files were copied is a change in their disk's device number. */
   get isOnOtherDevice(): boolean {
-    return this.#components.copied === 'device';
+    return this.#components.copyStatus === 'device';
   }
 
   /** Marks the group's log as open and returns its owner, which is created durably on first use. */
-  async acquireOwner(context: OpenContext): Promise<{ owner: RecordOwner; created: boolean }> {
+  async acquireGroup(context: OpenContext): Promise<{ owner: RecordOwner; created: boolean }> {
     const { group, self } = context;
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
     this.#openGroups.add(group);
@@ -140,8 +139,8 @@ export class SharedStorage {
     // Fast path: the append fits in the current segment, and the spare (preallocated) segments
     // provide the space that compaction needs.
     if (pool.spareBytes >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    // Use the estimate, because `bytesFree` stays low after a failed allocation. An append must be
-    // allowed to try again, or the log would never notice that space has been freed.
+    // Do not use `pool.bytesFree`: after a failed allocation, it ignores the disk's free space.
+    // Appends would be rejected without another attempt to allocate, even once the disk had room.
     const freeBytes = pool.estimatedBytesFree;
     if (freeBytes - bytes >= compactionBytes) return undefined;
     this.#compactor.startIfDue();
@@ -151,7 +150,7 @@ export class SharedStorage {
   truncate(owner: RecordOwner, before: number): void {
     this.state.truncate(owner, before);
     this.#compactor.noteActivity();
-    this.#components.appender.onTruncate();
+    this.#components.appender.scheduleTruncationWrite();
   }
 
   /** The space available for appends, shared by all groups. */
@@ -167,12 +166,12 @@ export class SharedStorage {
    * Records the space that `group` needs for its next snapshot. The log leaves room only for the
    * largest request, so groups that save at the same time may have to retry.
    */
-  leaveFree({ group }: RecordOwner, volume: string, bytes: number): void {
+  leaveSpaceForSnapshots({ group }: RecordOwner, volume: string, bytes: number): void {
     const { appender, pool, volume: ownVolume } = this.#components;
     if (volume !== ownVolume) return;
     this.#headroomBytesByGroup.set(group, bytes);
     pool.setHeadroom(Math.max(...this.#headroomBytesByGroup.values()));
-    appender.onSpaceAvailable();
+    appender.retryBackgroundWork();
   }
 
   get descriptorWaiter(): DescriptorWaiter {
@@ -195,9 +194,9 @@ export class SharedStorage {
    * is larger.
    */
   get #compactionBytes(): number {
-    // An oversized segment counts as only `segmentBytes`.
+    // A large append can create a segment above the configured size. Do not reserve the excess.
     const oldestBytes = Math.min(this.state.segments[0]?.size ?? 0, this.options.segmentBytes);
-    return Math.max(oldestBytes, this.#components.pool.segmentBytes);
+    return Math.max(oldestBytes, this.#components.pool.preferredSegmentBytes);
   }
 
   async #createOwner({ group, self, random }: OpenContext): Promise<RecordOwner> {
@@ -224,15 +223,17 @@ export class SharedStorage {
   }
 
   /**
-   * If the files were copied, sets a durable `copied` flag on every owner. The flag stays set until
-   * that replica gets a new store ID (its identity as an acceptor). The shared log itself then gets
-   * a new store ID, so that the next open does not detect the same copy again. With the `moved`
-   * option, clears the flags instead.
+   * If the files were copied:
+   * 1. Sets a durable `copied` flag on every owner. The flag stays set until that replica gets a
+   *    new identity as an acceptor.
+   * 2. Changes the shared log's store ID, so that the next open does not detect the same copy.
+   *
+   * With the `moved` option, clears the flags instead.
    */
   async #recordCopyStatus(): Promise<void> {
-    const { copied, options, appender, directory, context, state } = this.#components;
-    if (copied !== 'files' && !options.moved) return;
-    const isCopied = copied === 'files';
+    const { copyStatus, options, appender, directory, context, state } = this.#components;
+    if (copyStatus !== 'files' && !options.moved) return;
+    const isCopied = copyStatus === 'files';
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
     await this.#appendOwners(
       owners.map(({ id, entry }) => ({ id, entry: { ...entry, copied: isCopied } })),

@@ -55,6 +55,8 @@ interface QueueEntry {
   readonly planIdChange?: (() => StoreIdChange) | undefined;
 }
 
+const buildSyncMarker = (): WriteGroup => buildWriteGroup([]);
+
 export class Appender {
   readonly #options: AppenderOptions;
   readonly #context: AppenderContext;
@@ -62,7 +64,7 @@ export class Appender {
   #filling: WriteBuffer;
   #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
-  #isSwitching = false; // True during a segment rotation or a change of store ID.
+  #isChangingSegmentOrStoreId = false;
   #isRejecting = false; // True while a microtask that rejects the whole queue is pending.
   #isAdvanceScheduled = false;
   readonly #queue: QueueEntry[] = [];
@@ -132,7 +134,7 @@ export class Appender {
   }
 
   /** Schedules a sync marker, which records the truncation on disk if no append does so first. */
-  onTruncate(): void {
+  scheduleTruncationWrite(): void {
     this.#markers.isNeeded = true;
     this.#scheduleMarker();
   }
@@ -146,11 +148,11 @@ export class Appender {
   }
 
   /** Retries background work: reclaiming old segments, preallocating files, and sync markers. */
-  onSpaceAvailable(): void {
+  retryBackgroundWork(): void {
     if (this.#failure !== undefined) return;
     // Segments are normally reclaimed after each write, but a full log has no writes.
     this.#reclaimer.reclaimNext();
-    this.#context.pool.adjust();
+    this.#context.pool.adjustSpares();
     this.#scheduleMarker();
   }
 
@@ -159,7 +161,7 @@ export class Appender {
     await this.#waitUntilIdle();
     // If the marker starts a new segment, that segment's carry-over needs another marker, so loop.
     while (this.#markers.isNeeded && this.#failure === undefined && this.#canWriteMarker()) {
-      this.#enqueue(buildWriteGroup([]), undefined);
+      this.#enqueue(buildSyncMarker(), undefined);
       await this.#waitUntilIdle();
     }
     this.#markers.cancel();
@@ -191,15 +193,16 @@ export class Appender {
     }
     this.#waitingBytes += bytes;
     const isMarker = done === undefined;
-    const isNext = this.#queue.length === 0 && !this.#isSwitching;
-    if (isNext && this.#space.fits(this.#filling, bytes, isMarker)) this.#fill(writeGroup, done);
+    const isNext = this.#queue.length === 0 && !this.#isChangingSegmentOrStoreId;
+    if (isNext && this.#space.fits(this.#filling, bytes, isMarker))
+      this.#addAppendToBuffer(writeGroup, done);
     else this.#queue.push({ writeGroup, done });
     this.#scheduleAdvance();
   }
 
   /**
-   * Calls `#advance` in a microtask. The delay lets appends made together share a write. It also
-   * lets a leader send its proposals before the writer thread starts competing for a CPU core.
+   * Calls `#advance` in a microtask, so that appends made together share a write, and so that a
+   * leader sends its proposals before the write starts.
    */
   #scheduleAdvance(): void {
     if (this.#isAdvanceScheduled) return;
@@ -212,10 +215,11 @@ export class Appender {
 
   /** Starts the next write, rotation or store ID change, unless one is already in progress. */
   #advance(): void {
-    if (this.#inFlight !== undefined || this.#isSwitching || this.#isRejecting) return;
+    if (this.#inFlight !== undefined || this.#isChangingSegmentOrStoreId || this.#isRejecting)
+      return;
     if (this.#failure !== undefined) return;
     this.#fillFromQueue();
-    if (this.#isSwitching) return;
+    if (this.#isChangingSegmentOrStoreId) return;
     if (this.#filling.usedBytes > 0) this.#write();
     else this.#onIdle();
   }
@@ -232,7 +236,7 @@ export class Appender {
       if (writeGroup !== undefined && !this.#ensureSpace(writeGroup.bytes, done === undefined))
         return;
       this.#queue.shift();
-      if (writeGroup !== undefined) this.#fill(writeGroup, done);
+      if (writeGroup !== undefined) this.#addAppendToBuffer(writeGroup, done);
       else if (this.#filling.usedBytes > 0 && done !== undefined)
         this.#filling.callbacks.push(done);
       else if (done !== undefined) queueMicrotask(() => done());
@@ -256,13 +260,13 @@ export class Appender {
     return true;
   }
 
-  #fill(group: WriteGroup, done: AppendCallback | undefined): void {
-    this.#addToBuffer(group, false);
+  #addAppendToBuffer(group: WriteGroup, done: AppendCallback | undefined): void {
+    this.#addToBuffer(group);
     this.#filling.waitingBytes += group.bytes;
     if (done !== undefined) this.#filling.callbacks.push(done);
   }
 
-  #addToBuffer(group: WriteGroup, isCarryOver: boolean): void {
+  #addToBuffer(group: WriteGroup, isCarryOver = false): void {
     const { firstSlot, nextGroupNumber } = this.#catalog;
     this.#filling.add(group, {
       number: nextGroupNumber,
@@ -275,10 +279,10 @@ export class Appender {
 
   #write(): void {
     const batch = this.#filling;
-    // Record any pending truncations in this write. They may use the space kept for sync markers.
+    // A log that several replicas share stores truncations as records. Add them if they fit.
     const truncations = this.#catalog.buildTruncationGroup();
-    if (truncations && this.#space.fits(batch, truncations.bytes, true))
-      this.#addToBuffer(truncations, false);
+    if (truncations && this.#space.fitsUsingReserve(batch, truncations.bytes))
+      this.#addToBuffer(truncations);
     const length = batch.seal();
     this.#markers.onWriteStarted();
     this.#filling = this.#standby;
@@ -322,14 +326,21 @@ export class Appender {
   }
 
   #writeMarker(): void {
-    if (this.#inFlight !== undefined || this.#isSwitching || this.#failure !== undefined) return;
+    if (
+      this.#inFlight !== undefined ||
+      this.#isChangingSegmentOrStoreId ||
+      this.#failure !== undefined
+    )
+      return;
     if (this.#markers.isNeeded && this.#canWriteMarker())
-      this.#enqueue(buildWriteGroup([]), undefined);
+      this.#enqueue(buildSyncMarker(), undefined);
   }
 
   /** False if a sync marker would need a new segment and no preallocated file is ready. */
   #canWriteMarker(): boolean {
-    return this.#context.pool.hasSpare || this.#space.fits(this.#filling, groupHeaderBytes, true);
+    return (
+      this.#context.pool.hasSpare || this.#space.fitsUsingReserve(this.#filling, groupHeaderBytes)
+    );
   }
 
   #rotate(bytes: number): void {
@@ -340,14 +351,14 @@ export class Appender {
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.isReclaimPending) return;
       const canFreeSegments = this.#space.hasNewlyObsoleteSegments();
-      if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
+      if (canFreeSegments && this.#space.fitsUsingReserve(this.#filling, groupHeaderBytes)) {
         // Obsolete segments can be freed only after a write has recorded them as obsolete. Write a
         // sync marker for that purpose.
-        this.#addToBuffer(buildWriteGroup([]), false);
+        this.#addToBuffer(buildSyncMarker());
         return;
       }
     }
-    this.#isSwitching = true;
+    this.#isChangingSegmentOrStoreId = true;
     this.#rotator.rotate(bytes, syncMarkerReserveBytes, {
       onRotated: (segment, carryOver) => this.#onRotated(segment, carryOver),
       onDiskFull: (error) => this.#rejectQueue(error),
@@ -358,10 +369,10 @@ export class Appender {
   #onRotated(segment: Segment, carryOver: WriteGroup): void {
     if (this.#failure !== undefined) return;
     this.#catalog.add(segment);
-    this.#isSwitching = false;
+    this.#isChangingSegmentOrStoreId = false;
     this.#filling.reset(segment, blockBytes);
     this.#addCarryOver(carryOver);
-    this.#context.pool.adjust();
+    this.#context.pool.adjustSpares();
     this.#context.onProgress(true);
     this.#advance();
   }
@@ -372,7 +383,8 @@ export class Appender {
       this.#filling.grow(carryOver.bytes + blockBytes);
       this.#context.writer.setBuffer(this.#filling.index, this.#filling.sharedBuffer);
     }
-    this.#addToBuffer(carryOver, true);
+    const isCarryOver = true;
+    this.#addToBuffer(carryOver, isCarryOver);
   }
 
   /**
@@ -380,7 +392,7 @@ export class Appender {
    * because they may depend on the earlier ones.
    */
   #rejectQueue(error: RslError): void {
-    this.#isSwitching = false;
+    this.#isChangingSegmentOrStoreId = false;
     this.#isRejecting = true;
     queueMicrotask(() => {
       this.#isRejecting = false;
@@ -392,7 +404,7 @@ export class Appender {
   }
 
   #changeStoreId(plan: StoreIdChange): void {
-    this.#isSwitching = true;
+    this.#isChangingSegmentOrStoreId = true;
     runStoreIdChange(plan, this.#context.writer, {
       onDiskFull: (error) => this.#rejectQueue(error),
       onFailed: (error) => this.fail(error),
@@ -400,7 +412,7 @@ export class Appender {
         if (this.#failure !== undefined) return;
         this.#catalog.changeStoreId(plan.store);
         const done = this.#queue.shift()?.done;
-        this.#isSwitching = false;
+        this.#isChangingSegmentOrStoreId = false;
         this.#advance();
         if (done !== undefined) runCallback(done);
       },

@@ -37,11 +37,16 @@ export async function createStore(
   files: FileSystem,
 ): Promise<StoreId> {
   const store = generateStoreId(context.random);
-  const spare = spareFile(directory, 1);
+  const preallocatedFile = spareFile(directory, 1);
   const { segmentBytes, writeBytesMax } = sizes;
   const temp = tempFile(directory, 1);
-  const preallocate: FileTask = { kind: 'preallocate', temp, file: spare, bytes: segmentBytes };
-  // Yield between steps. Blocking this thread could trigger elections in other groups that use it.
+  const preallocate: FileTask = {
+    kind: 'preallocate',
+    temp,
+    file: preallocatedFile,
+    bytes: segmentBytes,
+  };
+  // Yield between steps, so that other replicas on this thread can keep sending heartbeats.
   for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
   const header = encodeSegmentHeader({
     sequence: 1,
@@ -49,13 +54,14 @@ export async function createStore(
     salt: context.random.nextInt(2 ** 32),
     writeBytesMax,
     size: segmentBytes,
-    firstGroupNumber: 1,
+    firstWriteGroupNumber: 1,
     previousEnd: 0,
     fileId: unknownFileId,
   });
   createEndMarkers(directory, store, files);
   // Write the header into the preallocated file, and rename that file to become segment 1.
-  runTask(files, { kind: 'activate', spare, file: segmentFile(directory, 1), header });
+  const file = segmentFile(directory, 1);
+  runTask(files, { kind: 'activate', spare: preallocatedFile, file, header });
   replaceFile(files, identityFile(directory), encodeIdentity(createIdentity(context, store)));
   return store;
 }

@@ -1,9 +1,9 @@
 /**
  * Repairs a corrupt log by discarding its *head*: everything up to the end of the last damaged
  * part. This is safe if both of these conditions hold:
- * - Every slot either is included in a snapshot or has a record after the damage.
- * - The promise and the other metadata survive, either in a later segment (log file) or in the end
- *   marker (a separate record of how far the log was durable).
+ * - No slot is lost: each is in a snapshot or in the remaining log.
+ * - The promise and the other metadata survive, either in a later segment (log file) or in the *end
+ *   marker*, which is stored separately and also records how far the log was durable.
  *
  * Every segment starts with a *carry-over*, a copy of the log's metadata. If the repair discards
  * the start of a segment, it writes a new carry-over there. An interrupted repair runs again the
@@ -53,8 +53,8 @@ export async function discardDamagedHead(
   const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
   const [oldest] = runs;
   if (oldest === undefined) return false;
-  // Find the highest slot that may have a vote. The end marker stores it in a `lost-tail` record,
-  // even if the log's tail is intact.
+  // The end marker keeps a `lost-tail` record ready in case the log loses its tail. That record
+  // gives the highest slot that may have a vote.
   const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
   const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
   const slots = new Set(runs.flatMap((run) => run.slots));
@@ -64,7 +64,7 @@ export async function discardDamagedHead(
   // group may hold newer metadata.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
-  // The marker's metadata cannot serve as the carry-over of a segment with another store ID.
+  // A new carry-over is built from the marker, so the segment must have the marker's store ID.
   if (!first.isCarryOver && segment.header.store !== marker.store) return false;
   const fields = { directory, snapshotSlot, err: cause };
   logger.warn(fields, 'discarded a corrupt part of the log that a snapshot covers; check the disk');
@@ -80,29 +80,30 @@ export async function discardDamagedHead(
 async function findIntactRuns(
   { directory, identity }: RepairContext,
   snapshotSlot: Slot,
-  resumeOffsetMin: number,
+  carryOverEnd: number,
 ): Promise<Run[]> {
   const runs: Run[] = [];
   for (const sequence of listDirectory(directory).segments.toReversed()) {
     const next = runs[0]?.segment;
+    // Stop if a segment is missing, or if the next segment has lost its start.
     if (next !== undefined && (sequence !== next.sequence - 1 || !runs[0]?.first.isCarryOver))
       break;
     try {
       const file = segmentFile(directory, sequence);
       const { block, size } = readFirstBlock(file);
       const header = readSegmentHeader(block);
-      if (typeof header === 'string') break;
+      if (typeof header === 'string') break; // The header is invalid.
       const mismatch = findSegmentMismatch(header, sequence, size, identity);
       // A wrong file size is ordinary damage. Any other mismatch means that the file was misplaced
       // or renamed, so give up rather than delete it.
       if (mismatch !== undefined) return mismatch.isOnlySizeWrong ? runs : [];
       const end = next?.header.previousEnd;
-      const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
+      const run = await findLastRun(new Segment(file, header), end, snapshotSlot, carryOverEnd);
       if (run === undefined) break;
       runs.unshift(run);
       // Stop if an earlier repair made this segment the first, or if the run starts mid-segment.
       if (run.segment.header.discardedThrough !== undefined) break;
-      if (run.first.number !== header.firstGroupNumber) break;
+      if (run.first.number !== header.firstWriteGroupNumber) break;
     } catch (error) {
       if (!isDamage(error)) throw error;
       break;
@@ -114,17 +115,17 @@ async function findIntactRuns(
 /**
  * Returns the run at the end of `segment`, if any. `end` is the offset at which the data ends. It
  * is undefined for the newest segment, which may end in a torn write. A run without a carry-over
- * must start at or after `resumeOffsetMin`, to leave room for writing one.
+ * must start at or after `carryOverEnd`, to leave room for writing one.
  */
 async function findLastRun(
   segment: Segment,
   end: number | undefined,
   snapshotSlot: Slot,
-  resumeOffsetMin: number,
+  carryOverEnd: number,
 ): Promise<Run | undefined> {
   const reader = await SegmentReader.open(segment);
   try {
-    let first = await reader.findNextHeader(blockBytes, 1);
+    let first = await reader.findNextHeader(blockBytes, /* numberMin */ 1);
     while (first !== undefined && first.offset < (end ?? Infinity)) {
       const run: Run = { segment, first, slots: [], decidedThrough: 0 };
       const scan = await reader.scan(
@@ -134,11 +135,13 @@ async function findLastRun(
         end,
       );
       const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
-      const hasRoomForCarryOver = first.isCarryOver || first.offset >= resumeOffsetMin;
-      if (hasRoomForCarryOver && scan.end > first.offset && scan.end >= syncedEnd) return run;
+      const hasRoomForCarryOver = first.isCarryOver || first.offset >= carryOverEnd;
+      const isIntactToEnd = scan.end > first.offset && scan.end >= syncedEnd;
+      if (hasRoomForCarryOver && isIntactToEnd) return run;
+      // Try again after the damaged write group, or after the space for the carry-over.
       first = hasRoomForCarryOver
         ? await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1)
-        : await reader.findNextHeader(resumeOffsetMin, first.number);
+        : await reader.findNextHeader(carryOverEnd, first.number);
     }
     return undefined;
   } finally {
@@ -168,14 +171,14 @@ function startLogAt(
   carryOver: WriteGroup,
   snapshotSlot: Slot,
 ): void {
-  const firstGroupNumber = first.isCarryOver ? first.number : first.number - 1;
+  const firstWriteGroupNumber = first.isCarryOver ? first.number : first.number - 1;
   const discardedThrough = Math.max(snapshotSlot, segment.header.discardedThrough ?? 0);
   const fd = files.open(segment.file, 'existing');
   try {
     if (!first.isCarryOver) {
       const memory = byteViewOf(new Uint8Array(first.offset - blockBytes));
       encodeWriteGroup(memory, 0, carryOver, {
-        number: firstGroupNumber,
+        number: firstWriteGroupNumber,
         syncedSegment: segment.sequence,
         syncedOffset: blockBytes,
         firstSlot: Math.max(discardedThrough + 1, marker.firstSlot),
@@ -187,7 +190,7 @@ function startLogAt(
       files.write(fd, memory.bytes, blockBytes);
     }
     // Only the first sector changes, so a crash leaves either the old header or the new one.
-    const header = { ...segment.header, firstGroupNumber, discardedThrough };
+    const header = { ...segment.header, firstWriteGroupNumber, discardedThrough };
     files.write(fd, encodeSegmentHeader(header), 0);
   } finally {
     files.close(fd);

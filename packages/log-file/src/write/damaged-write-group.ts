@@ -18,6 +18,7 @@ import type { FileRecord, WriteGroupHeader } from '../format/record.ts';
 import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from '../format/record.ts';
 import { forEachRecord, isSlotRecord, sealWriteGroup } from '../format/record.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
+import { soleOwnerId } from '../read/log-state.ts';
 import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
 import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts';
 import { Segment } from '../read/segment.ts';
@@ -41,10 +42,9 @@ interface Hole {
  */
 export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
   const { identity, marker, files, logger } = repair;
-  // `marker.records` is keyed by owner ID. Only a log that belongs to a single replica uses ID 0,
-  // so this check also rejects a log that several groups share.
+  // This check also rejects a log that several groups share, which has no sole owner.
   const hasConfiguration =
-    marker.records.get(0)?.some(({ kind }) => kind === 'configuration') ?? false;
+    marker.records.get(soleOwnerId)?.some(({ kind }) => kind === 'configuration') ?? false;
   if (!hasConfiguration || marker.store !== identity.store) return false;
   const segments = openSegments(repair);
   const survey = new Survey(marker);
@@ -52,9 +52,9 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
     if (!(await surveySegment(survey, segment, segments[i + 1]?.header))) return false;
   if (survey.hole === undefined) return false;
   const { segment, previous, end } = survey.hole;
-  const number = previous.number + 1; // The sequence number of the unreadable write group.
+  const holeNumber = previous.number + 1;
   // Give up if the end marker is older than the hole, because it could lack the hole's metadata.
-  if (marker.position < number) return false;
+  if (marker.position < holeNumber) return false;
   const records = survey.buildSubstitute();
   if (records === undefined) return false;
   const substitute = buildWriteGroup(records);
@@ -64,7 +64,7 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
   const firstSlot = Math.max(previous.firstSlot, marker.firstSlot);
   encodeWriteGroup(memory, 0, substitute, {
     ...previous,
-    number,
+    number: holeNumber,
     offset,
     firstSlot,
     isCarryOver: false,
@@ -86,7 +86,7 @@ export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<b
 
 /**
  * Returns the log's segments (files). Returns an empty array if a needed segment is missing, or if
- * any segment has an invalid header or a different store ID (the log's random identity).
+ * any segment's header is invalid or does not match `identity`.
  */
 function openSegments({ directory, identity, marker }: RepairContext): Segment[] {
   const segments: Segment[] = [];
@@ -124,20 +124,19 @@ async function surveySegment(
       last.header = header;
       survey.visit(segment, memory, at, header);
     };
-    let scan = await reader.scan(blockBytes, segment.header.firstGroupNumber, visit, end);
+    let scan = await reader.scan(blockBytes, segment.header.firstWriteGroupNumber, visit, end);
     const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
     if (scan.end >= syncedEnd) return true;
     if (survey.hole !== undefined || last.header === undefined) return false;
-    // Exactly one write group may be missing, so the write group after the hole must have this
-    // number.
-    const number = scan.nextGroupNumber + 1;
-    const headerAfterHole = await reader.findNextHeader(scan.end, number);
-    const endsSegment = next?.firstGroupNumber === number && !next.followsLostTail;
-    if (!endsSegment && headerAfterHole?.number !== number) return false;
+    // Exactly one write group may be missing.
+    const numberAfterHole = scan.nextGroupNumber + 1;
+    const headerAfterHole = await reader.findNextHeader(scan.end, numberAfterHole);
+    const endsSegment = next?.firstWriteGroupNumber === numberAfterHole && !next.followsLostTail;
+    if (!endsSegment && headerAfterHole?.number !== numberAfterHole) return false;
     const holeEnd =
       endsSegment || headerAfterHole === undefined ? syncedEnd : headerAfterHole.offset;
     survey.startHole({ segment, previous: last.header, end: holeEnd });
-    scan = await reader.scan(holeEnd, number, visit, end);
+    scan = await reader.scan(holeEnd, numberAfterHole, visit, end);
     return scan.end >= syncedEnd;
   } finally {
     await reader.close();
@@ -195,7 +194,7 @@ class Survey {
    * end marker has no upper bounds on the slots and ballots of the log's votes.
    */
   buildSubstitute(): FileRecord[] | undefined {
-    const markerRecords = this.#marker.records.get(0) ?? [];
+    const markerRecords = this.#marker.records.get(soleOwnerId) ?? [];
     // The end marker stores the bounds as a `lost-tail` record, even if nothing was lost.
     const voteBounds = markerRecords.find((record) => record.kind === 'lost-tail');
     if (voteBounds === undefined) return undefined;
@@ -210,8 +209,8 @@ class Survey {
     const vote = { ballot: voteBounds.ballot, value: corruptValue };
     for (const slot of this.#doubtful) {
       if (slot <= voteBounds.through) records.push({ kind: 'vote', slot, vote });
-      // Add a corrupt decided value too. Otherwise a surviving vote for a different value could be
-      // mistaken for the decision.
+      // The hole may have held the slot's decided value. Mark that value as corrupt, or an older
+      // vote for a different value could be mistaken for the decision.
       if (slot <= this.#decidedThrough)
         records.push({ kind: 'decided', slot, value: corruptValue });
     }

@@ -45,16 +45,15 @@ export class DescriptorWaiter {
   run<T>(work: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const attempt = (): void => {
-        work().then(resolve, (error: Error) => this.retryLater(error, attempt) || reject(error));
+        work().then(resolve, (error: Error) => {
+          if (!this.retryLater(error, attempt)) reject(error);
+        });
       };
       attempt();
     });
   }
 
-  /**
-   * Wraps `writer` so that its file tasks are retried. Calls to `write` are not retried: except on
-   * Deno, they never open a file.
-   */
+  /** Wraps `writer` so that the tasks passed to its `run` method are retried. */
   wrap(writer: Writer): Writer {
     const run = (task: FileTask, done: IoCallback): void =>
       writer.run(task, (error) => {

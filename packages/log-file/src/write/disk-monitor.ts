@@ -5,6 +5,8 @@ import type { Clock } from '@rsl/core';
 export const diskPollIntervalMs = 1_000;
 /** The poll interval when space is low. Snapshots and deletions can change free space quickly. */
 const urgentPollIntervalMs = 100;
+/** The unit of `fs.Stats.blocks`. */
+const statBlockBytes = 512;
 
 export interface ActiveFile {
   readonly file: string;
@@ -16,7 +18,10 @@ export interface DiskMonitorOptions {
   readonly clock: Clock;
   /** Returns the file that the log is currently appending to. */
   activeFile(this: void): ActiveFile;
-  /** Returns the files being preallocated. Their space counts as free until `recordAllocation`. */
+  /**
+   * Returns the future log files that are being preallocated. A poll counts their space as free,
+   * because `recordAllocation` deducts it once they are complete.
+   */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
   /** Called if the active file was deleted or replaced, so that further appends would be lost. */
@@ -54,7 +59,8 @@ export class DiskMonitor {
   recordAllocation(bytes: number): void {
     this.#updateCount += 1;
     this.#bytesToDeduct += bytes;
-    this.freeInodes = Math.max(0, this.freeInodes - Math.sign(bytes));
+    const filesAdded = Math.sign(bytes);
+    this.freeInodes = Math.max(0, this.freeInodes - filesAdded);
   }
 
   /**
@@ -92,8 +98,8 @@ export class DiskMonitor {
     const updateCountBefore = this.#updateCount;
     try {
       const tempFiles = this.#options.tempFiles();
-      // Temp files count as free space. Measure them before calling statfs: in the opposite order,
-      // bytes written between the two calls would be included in both results.
+      // Temp files count as free space. Measure them before calling statfs. In the opposite order,
+      // space that they take between the two calls would be counted as free twice.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const stats = await fs.promises.statfs(this.#options.directory);
       const freeBytes = freeBytesOf(stats);
@@ -138,7 +144,10 @@ export class DiskMonitor {
 /** Returns the disk space that the files occupy. A missing file counts as 0. */
 async function allocatedBytesOf(files: readonly string[]): Promise<number> {
   const all = await Promise.all(files.map((file) => fs.promises.stat(file).catch(() => undefined)));
-  return all.reduce((sum, stat) => sum + Math.min(512 * (stat?.blocks ?? 0), stat?.size ?? 0), 0);
+  return all.reduce(
+    (sum, stat) => sum + Math.min(statBlockBytes * (stat?.blocks ?? 0), stat?.size ?? 0),
+    0,
+  );
 }
 
 /** Returns the free space. A file system that does not report its size counts as unlimited. */

@@ -90,8 +90,9 @@ export class EndMarkerWriter {
     this.#cancelTimer();
     await this.#writing;
     if (!shouldFlush) return;
-    // Make at most two attempts, so that a write that keeps failing cannot block the close.
-    for (const _ of this.#versions) if (!this.#isCurrent()) await this.#writeNextCopy();
+    // Make one attempt per copy, so that a write that keeps failing cannot block the close.
+    for (let attempt = 0; attempt < this.#versions.length; attempt += 1)
+      if (!this.#isCurrent()) await this.#writeNextCopy();
   }
 
   /**

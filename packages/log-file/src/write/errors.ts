@@ -35,7 +35,7 @@ export function appendLimitError(
   const isTooLarge = bytes > appendBytesMax;
   const problem = isTooLarge
     ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
-    : `${waitingBytes} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
+    : `${waitingBytes} waiting bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
   const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
   const advice = isTooLarge
     ? 'use smaller appends, then restart'

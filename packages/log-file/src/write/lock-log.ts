@@ -39,7 +39,8 @@ export async function lockLog(directory: string): Promise<LockedLog> {
   try {
     const identity = readUnsharedIdentity(directory);
     return {
-      // Order the fields as `parseSuccessor` does, because the checksum covers the JSON text.
+      // Keep the order `slot, digest, where`. A reader rebuilds the JSON in that order to verify
+      // its checksum.
       abandon: ({ digest, slot, where }) =>
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
       release: () => lock.release(),

@@ -63,7 +63,7 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   /** True if the log did not exist and has just been created. */
   readonly created: boolean;
   /** Whether the log's files appear to be a copy. */
-  readonly copied: CopyStatus;
+  readonly copyStatus: CopyStatus;
   /** The device ID of the file system that holds the log. */
   readonly volume: string;
   readonly state: S;
@@ -106,6 +106,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const created = !listing.hasIdentity;
   // Verify the identity file before changing the log, which might belong to another replica.
   const existingIdentity = created ? undefined : readIdentity(directory, context);
+  // Throws if an earlier run with `sync: 'none'` may have lost writes.
   await prepareUnsyncedFlag(directory, options);
   if (created) {
     removeUnfinishedStore(directory, listing, files);
@@ -119,8 +120,8 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const spares = recoverSpares(setup);
   await setup.afterRecovery?.(state);
   if (options.moved && recovered.copiedSegments.size === 0) warnNotMoved(context.logger, directory);
-  const copied = resolveCopyStatus(recovered, options, files);
-  return { ...createComponents(setup, state, recovered, spares, markers), created, copied };
+  const copyStatus = resolveCopyStatus(recovered, options, files);
+  return { ...createComponents(setup, state, recovered, spares, markers), created, copyStatus };
 }
 
 /**
@@ -163,6 +164,7 @@ async function recoverState<S extends SegmentCatalog>(
   restoreSegmentFiles(repair);
   const result = await read().catch(async (error: unknown) => {
     if (!isDamage(error)) throw error;
+    // Try to drop the log up to the end of the damage, or else to replace only the damaged write.
     const isRepaired =
       (await discardDamagedHead(repair, context, error)) ||
       (error instanceof CorruptionError && (await replaceDamagedWriteGroup(repair)));
@@ -202,9 +204,9 @@ function resolveCopyStatus(
     recordFileIds(copiedSegments.keys(), files);
     return 'no';
   }
-  // 'files' (certainly a copy) takes precedence over 'device' (possibly a copy).
   const statuses = [...copiedSegments.values()];
-  return statuses.includes('files') ? 'files' : (statuses[0] ?? 'no');
+  const isCertainlyCopied = statuses.includes('files');
+  return isCertainlyCopied ? 'files' : (statuses[0] ?? 'no');
 }
 
 const createWriter = <S extends SegmentCatalog>({
@@ -222,7 +224,7 @@ function createComponents<S extends SegmentCatalog>(
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
   spares: readonly Spare[],
   markers: readonly (StoredEndMarker | undefined)[],
-): Omit<LogComponents<S>, 'created' | 'copied'> {
+): Omit<LogComponents<S>, 'created' | 'copyStatus'> {
   const { directory, options, context, files } = setup;
   const { logger, clock, random } = context;
   const diskMonitor = new DiskMonitor({
@@ -230,7 +232,7 @@ function createComponents<S extends SegmentCatalog>(
     clock,
     activeFile: () => appender.activeFile,
     tempFiles: () => pool.tempFiles,
-    onPolled: () => appender.onSpaceAvailable(),
+    onPolled: () => appender.retryBackgroundWork(),
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
   const usesThread = options.sync === 'thread';
@@ -266,7 +268,7 @@ function createComponents<S extends SegmentCatalog>(
     { state, files, writer, pool, clock, random, descriptorWaiter, onProgress },
     isSyncMarkerNeeded,
   );
-  pool.adjust();
+  pool.adjustSpares();
   endMarker.schedule();
   const volume = String(fs.statSync(directory, { bigint: true }).dev);
   const components = { pool, diskMonitor, writer, descriptorWaiter, appender, endMarker };

@@ -7,7 +7,7 @@ import { CorruptionError, type Logger } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
 import { byteViewOf, roundUp, statFileId } from '@rsl/storage';
 import { listDirectory, segmentFile, type StoreIdentity, tempFile } from '../format/directory.ts';
-import { buildOwnersWriteGroup, type StoredEndMarker } from '../format/end-marker.ts';
+import { mergeIntoWriteGroup, type StoredEndMarker } from '../format/end-marker.ts';
 import { type FileSystem, runTask, zeroFillSteps } from '../format/file-system.ts';
 import { headerWithFileId } from '../format/header-file-id.ts';
 import { blockBytes, encodeWriteGroup, sealWriteGroup } from '../format/record.ts';
@@ -44,7 +44,8 @@ export function restoreSegmentFiles({ directory, identity, files, logger }: Repa
       continue;
     }
     const header = readSegmentHeader(block);
-    if (typeof header === 'string' || size >= header.size) return;
+    const isHeaderInvalid = typeof header === 'string';
+    if (isHeaderInvalid || size >= header.size) return;
     if (findSegmentMismatch(header, sequence, header.size, identity) !== undefined) return;
     logger.warn({ file, bytes: size, expectedBytes: header.size }, 'a log file was cut short');
     const fd = files.open(file, 'existing');
@@ -63,28 +64,29 @@ const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
   (firstBlock.every((byte) => byte === 0) && isEmptySegment(file));
 
 /**
- * Atomically adds a small segment that holds the records saved in the end marker.
+ * Atomically adds a small segment that restores the log's metadata, such as the promise, from the
+ * copy in the end marker.
  *
- * A log's *position* counts its atomic appends (write groups), and peers detect lost appends by
- * comparing positions. The repair therefore leaves the log at exactly the marker's position. A
- * higher one could hide the loss of appends made after the marker was written.
+ * The repair must leave the log's *position* (its count of appends) equal to the marker's, because
+ * peers detect lost appends by comparing positions. Suppose that the marker says 100, but a peer
+ * saw the log reach 101. If the repair advanced the log to 101, the peer would not notice that an
+ * append is missing.
  */
-export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
+export function repairLostTail(context: RepairContext, catalog: SegmentCatalog): void {
   const { directory, identity, marker, files, logger } = context;
   if (marker.store !== identity.store && !identity.formerly.includes(marker.store)) {
     const problem = `the end marker belongs to store ${marker.store}, not ${identity.store}`;
     throw new CorruptionError(directory, 0, problem);
   }
-  const fields = { directory, position: state.position, durablePosition: marker.position };
+  const fields = { directory, position: catalog.position, durablePosition: marker.position };
   logger.warn(fields, 'the log has lost its tail; check the disk');
-  const { header, bytes } = encodeRepairSegment(context, state);
+  const { header, bytes } = encodeRepairSegment(context, catalog);
   const temp = tempFile(directory, 0);
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A segment's header holds a file ID (inode and birth time). A mismatch with the actual file
-    // reveals a copied log. If this log is a copy (status 'files'), preserve the mismatch, because
-    // this segment may be the only one left.
+    // A copied log is detected because the file IDs (inode and birth time) in its headers do not
+    // match its files. Write the old ID in that case, so that the repair does not hide the copy.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -96,31 +98,31 @@ export function repairLostTail(context: RepairContext, state: SegmentCatalog): v
 /** Encodes the repair segment. The first block of `bytes` is left empty for the header. */
 function encodeRepairSegment(
   { identity, marker, random, writeBytesMax }: RepairContext,
-  state: SegmentCatalog,
+  catalog: SegmentCatalog,
 ): { readonly header: SegmentHeader; readonly bytes: Uint8Array } {
-  const group = buildOwnersWriteGroup(state.recordsAfterLostTail(marker));
+  const group = mergeIntoWriteGroup(catalog.recordsAfterLostTail(marker));
   const groupBytes = roundUp(group.bytes, blockBytes);
-  const previous = state.segments.at(-1);
+  const previous = catalog.segments.at(-1);
   const header: SegmentHeader = {
     sequence: (previous?.sequence ?? 0) + 1,
     store: identity.store,
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
     size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
-    // This leaves the log at `marker.position`. The segment's only write group is a carry-over
-    // (repeated metadata), which does not advance the position.
-    firstGroupNumber: marker.position + 1,
+    // The number of the next real append. The records below are marked `isCarryOver`, so they do
+    // not count as an append, and the log stays at `marker.position`.
+    firstWriteGroupNumber: marker.position + 1,
     previousEnd: previous?.end ?? 0,
     fileId: marker.fileId,
     followsLostTail: true,
   };
   const memory = byteViewOf(new Uint8Array(header.size));
   encodeWriteGroup(memory, blockBytes, group, {
-    number: header.firstGroupNumber,
+    number: header.firstWriteGroupNumber,
     syncedSegment: header.sequence,
     syncedOffset: blockBytes,
-    firstSlot: Math.max(state.firstSlot, marker.firstSlot),
-    oldestNeededSegment: state.segments[0]?.sequence ?? header.sequence,
+    firstSlot: Math.max(catalog.firstSlot, marker.firstSlot),
+    oldestNeededSegment: catalog.segments[0]?.sequence ?? header.sequence,
     isCarryOver: true,
     offset: blockBytes,
   });

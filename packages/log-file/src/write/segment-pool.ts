@@ -17,10 +17,9 @@ import { segmentBytesFor, smallestSegmentBytes } from '../format/segment-size.ts
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * Returns the maximum number of spares to keep. Several are useful, because truncation releases
- * many segments at once, and each recycled file avoids zero-filling a new one.
- *
- * The limit leaves most of `storeBytesMax` free for appends that are too large for any spare.
+ * Returns the maximum number of spares to keep: as many as fit in a quarter of `storeBytesMax`, but
+ * from 2 to 8. Truncation releases many segments at once, and each file that is recycled avoids
+ * zero-filling a new one.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -31,10 +30,11 @@ const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number 
  */
 const lowSpaceSegments = 8;
 /**
- * The space needed to record a truncation. The last spare is deleted only if the active segment has
- * this much space left.
+ * Truncating the log frees space, but first needs this much to write a record. The pool keeps its
+ * last spare if the active segment has less space left.
  */
 const truncationBytes = 4 * blockBytes;
+const noHeadroom = 0;
 
 export interface Spare {
   readonly file: string;
@@ -108,11 +108,11 @@ export class SegmentPool {
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const preallocatedBytes = segmentFreeBytes() + this.spareBytes;
-    // Elections may use the headroom, but commands may not. The replica accepts commands only if
-    // the free space exceeds the reserve, so cap the estimate that includes the headroom at 75% of
-    // the reserve.
+    // Elections may use the headroom, but commands may not. Suppose that the reserve is 16 MiB, and
+    // only 100 MiB of headroom is free. The result is then 12 MiB. That lets an election write, but
+    // the replica refuses commands, because less than the reserve is free.
     const electionBytes = Math.min(
-      preallocatedBytes + this.#allocatableBytes(0),
+      preallocatedBytes + this.#allocatableBytes(noHeadroom),
       0.75 * reserveBytes,
     );
     return Math.max(
@@ -122,17 +122,17 @@ export class SegmentPool {
     );
   }
 
-  /**
-   * The preferred size of a new segment. The actual size is smaller if there is not enough space.
-   */
-  get segmentBytes(): number {
+  /** The size of a new segment, if there is enough space. */
+  get preferredSegmentBytes(): number {
     const { bytesInSegments, disk, segmentBytes } = this.#options;
     return segmentBytesFor(disk.freeBytes + bytesInSegments() + this.spareBytes, segmentBytes);
   }
 
   /** True if the volume has little space beyond the headroom. */
   get isVolumeLowOnSpace(): boolean {
-    return this.#volumeFreeBytes(this.#headroomBytes) < lowSpaceSegments * this.segmentBytes;
+    return (
+      this.#volumeFreeBytes(this.#headroomBytes) < lowSpaceSegments * this.preferredSegmentBytes
+    );
   }
 
   /** The files being preallocated. */
@@ -146,18 +146,18 @@ export class SegmentPool {
 
   setHeadroom(bytes: number): void {
     const { disk } = this.#options;
-    // A change of the headroom often means that a snapshot was written or deleted, which changes
-    // the free space. Measure it again after a large increase, or after any decrease if space is
-    // low.
-    const riseBytes = bytes - this.#headroomBytes;
-    if (riseBytes < 0 ? this.isVolumeLowOnSpace : riseBytes > disk.freeBytes / 8) disk.measureNow();
+    // The headroom often changes because a snapshot was written or deleted, so the last measurement
+    // of the free space may be out of date.
+    const isDecrease = bytes < this.#headroomBytes;
+    const isLargeIncrease = !isDecrease && bytes - this.#headroomBytes > disk.freeBytes / 8;
+    if (isLargeIncrease || (isDecrease && this.isVolumeLowOnSpace)) disk.measureNow();
     this.#headroomBytes = bytes;
   }
 
   /** Starts to preallocate a spare if one is needed, or to delete a spare if space is low. */
-  adjust(): void {
+  adjustSpares(): void {
     if (this.#isPreallocating || this.#isDeletingSpare) return;
-    if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjust());
+    if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjustSpares());
     if (!this.#needsSpare(this.spareBytes)) return;
     const bytes = this.#nextSpareBytes;
     if (bytes === 0) return;
@@ -172,7 +172,7 @@ export class SegmentPool {
       const waiter = this.#waitingAcquire;
       this.#waitingAcquire = undefined;
       if (waiter !== undefined) waiter();
-      else if (spare !== undefined) this.adjust();
+      else if (spare !== undefined) this.adjustSpares();
     });
   }
 
@@ -183,12 +183,12 @@ export class SegmentPool {
     if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
     const retry = (): void => this.acquire(bytesMin, done);
     if (this.#isPreallocating) return void (this.#waitingAcquire = retry);
-    // Ignore the headroom, because an election may depend on the waiting append.
-    const regularBytes = Math.min(this.segmentBytes, this.#allocatableBytes(0));
+    // Use the headroom if necessary, because the append may be part of an election.
+    const regularBytes = Math.min(this.preferredSegmentBytes, this.#allocatableBytes(noHeadroom));
     this.#allocate(Math.max(bytesMin, regularBytes, this.#segmentBytesMin), (error, spare) => {
       if (spare !== undefined) this.#hasAllocationFailed = false;
       // Every spare is too small for this append, but deleting spares may free enough space.
-      const couldFit = bytesMin <= this.#allocatableBytes(0) + this.spareBytes;
+      const couldFit = bytesMin <= this.#allocatableBytes(noHeadroom) + this.spareBytes;
       if (isDiskFullCode(error?.code) && couldFit && this.#canDeleteSpare) this.#deleteSpare(retry);
       else done(error, spare);
     });
@@ -206,14 +206,13 @@ export class SegmentPool {
     const isUrgent = this.isVolumeLowOnSpace;
     const shouldRecycle = isUrgent
       ? this.#needsSpare(this.spareBytes)
-      : bytes >= this.segmentBytes && this.#spares.length < sparesMax(this.#options);
+      : bytes >= this.preferredSegmentBytes && this.#spares.length < sparesMax(this.#options);
     const recycle = shouldRecycle && isSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
       else if (error === undefined && isUrgent) disk.recordAllocation(-bytes);
-      // Space was freed, so clear the failure. A successful preallocation would also clear it, but
-      // none is started while there are enough spares.
+      // Space was freed, so the next preallocation may succeed.
       this.#hasAllocationFailed = false;
       done(error);
     });
@@ -229,18 +228,15 @@ export class SegmentPool {
     return spareBytes === 0 || (segmentBytes >= reserveBytes && spareBytes < 1.5 * reserveBytes);
   }
 
-  /**
-   * The size of the next spare to preallocate, or 0 for none.
-   *
-   * The volume's last free inode is normally left for a snapshot. The pool borrows that inode only
-   * to replace the oldest spare with a larger one, which helps to restore the reserve. `adjust`
-   * then deletes the oldest spare, which frees an inode again.
-   */
+  /** The size of the next spare to preallocate, or 0 for none. */
   get #nextSpareBytes(): number {
     const { disk, reserveBytes, segmentBytes } = this.#options;
     const [oldest] = this.#spares;
-    if (disk.freeInodes !== 1 || this.#headroomBytes === 0 || oldest === undefined)
-      return Math.min(this.segmentBytes, this.#allocatableBytes(this.#headroomBytes));
+    const snapshotNeedsLastInode = disk.freeInodes === 1 && this.#headroomBytes !== 0;
+    if (!snapshotNeedsLastInode || oldest === undefined)
+      return Math.min(this.preferredSegmentBytes, this.#allocatableBytes(this.#headroomBytes));
+    // Use the last inode only to replace the oldest spare with a larger one. `adjustSpares` then
+    // deletes the oldest spare, which frees an inode again.
     const wantedBytes = 1.5 * reserveBytes - (this.spareBytes - oldest.bytes);
     const freeBytes = Math.min(disk.freeBytes - this.#headroomBytes, this.#remainingQuotaBytes);
     const bytesMax = Math.min(wantedBytes, freeBytes, segmentBytes);
@@ -259,7 +255,8 @@ export class SegmentPool {
     if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeLowOnSpace) return false;
     const otherSpareBytes = this.spareBytes - spare.bytes;
     if (!this.#needsSpare(otherSpareBytes)) return true;
-    if (this.#headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
+    const bytesFreeForSnapshots = disk.freeInodes === 0 ? 0 : disk.freeBytes;
+    if (bytesFreeForSnapshots >= this.#headroomBytes) return false;
     // Snapshots need the space. Delete the spare if half of the reserve remains for elections, or
     // if the spare is far larger than the reserve requires.
     return (

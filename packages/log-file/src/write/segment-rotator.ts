@@ -79,7 +79,7 @@ export class SegmentRotator {
       store: state.store,
       salt: random.nextInt(2 ** 32),
       writeBytesMax,
-      firstGroupNumber: state.nextGroupNumber,
+      firstWriteGroupNumber: state.nextGroupNumber,
       previousEnd: previous.end,
       fileId: unknownFileId,
     };

@@ -24,10 +24,14 @@ export class SegmentSpace {
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    // A segment accepts no more writes once the log's identity (its store ID) has changed, for
-    // example after a rollback.
     if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
+  }
+
+  /** Like `fits`, but may use the space that is reserved for sync markers. */
+  fitsUsingReserve(buffer: WriteBuffer, bytes: number): boolean {
+    const isMarker = true;
+    return this.fits(buffer, bytes, isMarker);
   }
 
   /** Like `fits`, but ignores how full the write buffer is and checks only the segment's space. */

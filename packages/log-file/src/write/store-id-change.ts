@@ -1,7 +1,7 @@
 /**
- * Changes a log's random store ID by atomically replacing the identity file. With a new store ID,
- * the replica is a new acceptor. Existing segment files keep the old ID, so the next append starts
- * a new segment.
+ * Changes a log's random store ID by atomically replacing the identity file. A member is identified
+ * by its replica ID and its store ID, so the group then treats the replica as a new acceptor.
+ * Existing segment files keep the old ID, so the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';
@@ -33,7 +33,7 @@ export function planStoreIdChange(
 ): StoreIdChange {
   const store = generateStoreId(context.random);
   const formerStoreIds = [...new Set(catalog.segments.map(({ header }) => header.store))];
-  const temp = tempFile(directory, 0);
+  const temp = tempFile(directory, /* file number */ 0);
   const bytes = encodeIdentity(createIdentity(context, store, formerStoreIds));
   return {
     directory,

@@ -48,8 +48,10 @@ export class SyncMarkerScheduler {
       const dueAtMs = this.#dueAtMs;
       this.cancel();
       if (dueAtMs === undefined) return;
-      // Keep waiting only if a write has postponed the marker, not if the timer merely fired early.
-      const remainingMs = dueAtMs - Math.max(originalDueAtMs, this.#clock.nowMs());
+      // If the timer fired early, treat it as on time.
+      const firedAtMs = Math.max(originalDueAtMs, this.#clock.nowMs());
+      // A write may have postponed the marker since this timer started.
+      const remainingMs = dueAtMs - firedAtMs;
       if (remainingMs <= 0) return this.#writeMarker();
       this.#dueAtMs = dueAtMs;
       this.#startTimer(Math.ceil(remainingMs));

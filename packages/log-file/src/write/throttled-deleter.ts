@@ -1,7 +1,10 @@
 /**
  * Frees the space of deleted log files gradually, like RocksDB's DeleteScheduler. A snapshot makes
- * many files obsolete, and freeing them all at once can stall a file system mounted with `discard`.
- * Each file is unlinked first, then shrunk through an open descriptor, so a crash leaks no space.
+ * many files obsolete, and freeing them all at once can stall a file system that trims freed blocks
+ * (the `discard` mount option).
+ *
+ * Each file is unlinked while it is open, and then truncated in steps. If the process crashes, the
+ * kernel frees the rest.
  */
 import fs from 'node:fs';
 import path from 'node:path';

@@ -54,9 +54,8 @@ export async function syncAndClearUnsyncedFlag(directory: string): Promise<void>
     for (const { name } of files) await syncFile(path.join(directory, name));
     await syncFile(directory);
   } catch (error) {
-    // Mark the log as having lost writes, unless we merely ran out of file descriptors. After a
-    // failed fsync, the disk's contents are unknown even if a retry succeeds.
-    if (!isDescriptorShortage(error)) writeFlag(directory, unknownBootId);
+    // After a failed fsync, the disk's contents are unknown even if a retry succeeds.
+    if (!isDescriptorShortage(error)) markWritesLost(directory);
     throw error;
   }
   fs.rmSync(unsyncedFlagFile(directory));
@@ -76,6 +75,10 @@ function writeFlag(directory: string, bootId: string): void {
   replaceFile(createFileSystem('durable'), unsyncedFlagFile(directory), Buffer.from(`${bootId}\n`));
 }
 
+function markWritesLost(directory: string): void {
+  writeFlag(directory, unknownBootId);
+}
+
 async function syncFile(file: string): Promise<void> {
   const handle = await fs.promises.open(file, 'r');
   try {
@@ -87,6 +90,6 @@ async function syncFile(file: string): Promise<void> {
 
 function lostWritesError(directory: string): StorageError {
   const problem = `${directory} was not synced before a reboot, so promises and votes may be lost`;
-  const advice = 'restart with an empty directory, then renew the member to make it a voter again';
+  const advice = 'restart with an empty directory, then use `renew` to let this member vote again';
   return new StorageError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
 }

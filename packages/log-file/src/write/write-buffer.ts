@@ -17,7 +17,7 @@ import type { Segment } from '../read/segment.ts';
 
 export type AppendCallback = (error?: RslError) => void;
 
-/** Padding is copied from here, because `fill` writes shared memory one byte at a time. */
+/** Padding is copied from here, because `fill` is slow on shared memory. */
 const zeroBlock = new Uint8Array(blockBytes);
 
 export class WriteBuffer {
@@ -33,8 +33,9 @@ export class WriteBuffer {
   /** This buffer's share of `Appender.waitingBytes`, the bytes appended but not yet durable. */
   waitingBytes = 0;
   /**
-   * True if this write holds data. A later write must then record that this one was synced. If no
-   * append follows, an empty write (a *sync marker*) does so.
+   * True if this write holds data. Recovery can tell corrupt data from a torn write only if a later
+   * write records that the data was synced. If no append follows, the log records this in an empty
+   * write, called a *sync marker*.
    */
   needsSyncMarker = false;
   /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */
@@ -72,9 +73,9 @@ export class WriteBuffer {
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Limit the write to `writeBytesMax`. Recovery must erase every group header in a torn write,
-    // but erases only that many bytes. A write with a single group may be longer, because its only
-    // header is at the start.
+    // After a crash, recovery erases `writeBytesMax` bytes past the last valid write group. Limit
+    // the write to that size, so that no group header of a torn write survives. A write with a
+    // single group may be longer, because its only header is at the start.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 

@@ -44,23 +44,28 @@ for (;;) {
   isIdle &&= writtenBytes === 0;
   // Preallocation keeps pace with the writes, or runs when idle. All other tasks run at once.
   if (task !== undefined && task.kind !== 'preallocate') stepTask();
-  else if (writtenBytes > 0) {
-    preallocationDueBytes = task === undefined ? 0 : preallocationDueBytes + 2 * writtenBytes;
-    for (
-      ;
-      preallocationDueBytes >= zeroFillStepBytes && tasks[0] === task;
-      preallocationDueBytes -= zeroFillStepBytes
-    )
-      stepTask();
-  } else if (task === undefined) Atomics.wait(control, controlIndex.wake, wakeCount, deleteWaitMs);
+  else if (writtenBytes > 0) preallocateAfterWrite(writtenBytes);
+  else if (task === undefined) waitForRequest(wakeCount, deleteWaitMs);
   else if (isIdle) stepTask();
-  else
-    isIdle = Atomics.wait(control, controlIndex.wake, wakeCount, idleThresholdMs) === 'timed-out';
+  else isIdle = waitForRequest(wakeCount, idleThresholdMs) === 'timed-out';
 }
 activeTaskSteps?.return(undefined);
 deleter.freeNow(Infinity);
 setTarget(undefined);
 port.close();
+
+function waitForRequest(wakeCount: number, timeoutMs: number | undefined) {
+  return Atomics.wait(control, controlIndex.wake, wakeCount, timeoutMs);
+}
+
+function preallocateAfterWrite(writtenBytes: number): void {
+  const task = tasks[0];
+  preallocationDueBytes = task === undefined ? 0 : preallocationDueBytes + 2 * writtenBytes;
+  while (preallocationDueBytes >= zeroFillStepBytes && tasks[0] === task) {
+    stepTask();
+    preallocationDueBytes -= zeroFillStepBytes;
+  }
+}
 
 /** Handles all queued messages. Returns false if the thread should exit. */
 function receiveRequests(): boolean {
@@ -114,15 +119,13 @@ function stepTask(): void {
 }
 
 function* stepsOf(task: FileTask): Generator<void> {
-  // `deleter` normally frees the space of deleted files gradually. Before a preallocation, free as
+  // `deleter` frees the space of deleted files gradually. Before a preallocation, make it free as
   // much as the new file needs, so that disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(Infinity);
-  // A `retire` task recycles a log file as `spare`, or else deletes the file. Only a deletion that
-  // is not urgent goes through `deleter`.
-  if (task.kind !== 'retire' || task.spare !== undefined || task.isUrgent)
-    yield* taskSteps(files, task);
-  else deleter.deleteFile(task.file, () => runTask(files, task));
+  const isDeletion = task.kind === 'retire' && task.spare === undefined;
+  if (isDeletion && !task.isUrgent) deleter.deleteFile(task.file, () => runTask(files, task));
+  else yield* taskSteps(files, task);
 }
 
 /**

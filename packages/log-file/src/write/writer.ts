@@ -3,7 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { workerEntryOf, workerModuleOf } from '@rsl/core/internal';
+import { workerEntryOf, resolveWorkerModule } from '@rsl/core/internal';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse, WriteTarget } from './writer-messages.ts';
@@ -15,7 +15,7 @@ export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 export interface Writer {
   /** Registers the memory behind one of the log's two write buffers. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
-  /** Sets the file that subsequent writes go to. No write may be in progress. */
+  /** Announces the file behind the `fd` of subsequent writes. No write may be in progress. */
   setTarget(target: WriteTarget): void;
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
@@ -100,15 +100,14 @@ function tryIo(work: () => void, done: IoCallback): void {
   done(failure);
 }
 
-const threadFile = workerModuleOf('./writer-thread.js', import.meta.url);
+const threadFile = resolveWorkerModule('./writer-thread.js', import.meta.url);
 
 /**
  * Performs writes on a dedicated thread. The thread sleeps in `Atomics.wait` on the `wake` counter,
  * which each request increments. It sleeps only if the counter has not changed since it checked for
  * work, so no wake-up is lost.
  *
- * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
- * trip) and, unlike `waitAsync`, keeps the process alive while a request is outstanding.
+ * Responses use a message port, which keeps the process alive while a request is outstanding.
  */
 export class ThreadWriter implements Writer {
   readonly #worker: Worker;

@@ -208,7 +208,9 @@ describe('a damaged log', () => {
       {
         file: segmentPath(directory),
         offset,
-        problem: expect.stringMatching(/^no valid write group, but the group at byte \d+ shows/),
+        problem: expect.stringMatching(
+          /^no valid write group, but the write group at byte \d+ shows/,
+        ),
       },
     ]);
     expect(report).toMatchObject({ tail: { torn: false }, stores: [{ votes: 2, lastSlot: 3 }] });

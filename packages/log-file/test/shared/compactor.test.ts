@@ -53,7 +53,7 @@ async function openLogWith(records: readonly LogRecord[]) {
         copied.push(...group.records.filter((r) => !('slot' in r) || r.slot < 100));
         appender.append(group, done);
       },
-      onTruncate: () => appender.onTruncate(),
+      scheduleTruncationWrite: () => appender.scheduleTruncationWrite(),
     },
     descriptorWaiter: { run: (work) => work() },
     logger: silentLogger,

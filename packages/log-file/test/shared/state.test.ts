@@ -77,7 +77,7 @@ test('retains a segment with a lost value until the loss is copied forward (S3)'
   expect(reopened.state.segments[0]?.sequence).toBe(1);
   expect(reopened.state.liveBytes.bytesIn(1)).toBe(0);
   expect(reopened.state.oldestNeededSegment()).toBe(1);
-  reopened.state.segmentsWithLostValues.delete(1);
+  reopened.state.segmentsWithCorruptValues.delete(1);
   expect(reopened.state.oldestNeededSegment()).toBeGreaterThan(1);
   await reopened.close();
 });

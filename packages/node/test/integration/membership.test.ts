@@ -199,7 +199,7 @@ test('a second group that a wiped node creates raises alarms, and can be undone'
     await expect.poll(() => group.warnings.join()).toContain(`${id}: two groups have the same`);
   await expect
     .poll(() => group.warnings.join())
-    .toMatch(/1: refused replica .: it claims that two/);
+    .toMatch(/1: refused replica .: it claims to be in another group/);
   expect(await group.balanceOn(2)).toBe(5n);
   await group.wipe(1);
   await group.start(1, three);

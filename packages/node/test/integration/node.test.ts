@@ -20,7 +20,7 @@ function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>
   return client;
 }
 
-test('a node runs commands, queries, sessions and streams, and is closed by disposal', async () => {
+test('a node runs commands, queries, sessions and streams, and closes when disposed', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], alone);
   expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'snapshots']);

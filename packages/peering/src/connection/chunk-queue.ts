@@ -12,7 +12,7 @@ import {
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** Most queues start with a small slab to save memory, because each group has its own queue. */
+/** Smaller slabs save memory in queues that hold little data. */
 export const smallSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
@@ -37,7 +37,7 @@ export class SlabPool {
 /** A contiguous run of bytes to write. */
 export interface Chunk {
   readonly bytes: Uint8Array;
-  /** How many bytes belong to frames. Control messages do not count toward the queue's limit. */
+  /** How many of the bytes belong to frames, as opposed to control messages such as pings. */
   readonly frameBytes: number;
   /** Set on the last chunk of a slab. The slab can be reused once this chunk is written. */
   slab: Buffer | undefined;

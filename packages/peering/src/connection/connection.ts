@@ -4,7 +4,7 @@
  *
  * Two replica processes share a pair of connections, called lanes. The *bulk lane* carries large
  * messages, so that they do not delay the *votes lane*. A connection is *admitted* if its other end
- * is a listed peer of a local Paxos group, or a client that has logged in.
+ * is in a local replica's list of peers, or is a client that has logged in.
  */
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
@@ -52,7 +52,7 @@ export interface ConnectionOwner<Hello = Handshake> {
   onHandshake(connection: Connection<Hello>, handshake: Hello): void;
   onFrame(frame: Uint8Array, channel: number): void;
   /** Called when the peer answers a `probe`. */
-  onAlive(): void;
+  onProbeAnswered(): void;
   /** Called once, unless the owner called `close`. `error` is absent if the peer closed cleanly. */
   onClose(connection: Connection<Hello>, reason: string, error?: Error): void;
 }
@@ -142,7 +142,7 @@ export class Connection<Hello = Handshake> {
       },
       ping: (number) => this.#sendPong(number),
       pong: (number) => {
-        if (this.#liveness.completeProbe(number)) this.owner.onAlive();
+        if (this.#liveness.completeProbe(number)) this.owner.onProbeAnswered();
       },
       ...channels,
     });
@@ -169,21 +169,21 @@ export class Connection<Hello = Handshake> {
    */
   onOffset(type: OffsetType, offset: number): void {
     if (this.#closed) return;
-    if (type === 'mark') this.#pacer?.onMark(offset);
-    else if (this.#pacer?.onReached(offset))
-      this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (type === 'mark') return this.#pacer?.onMark(offset);
+    const answersOurMark = this.#pacer?.onReached(offset);
+    if (answersOurMark) this.#liveness.recordActivity(this.#context.time.nowMs);
   }
 
   /**
    * Closes the connection if it carries more than `bytesMax` before it is first admitted. Until
-   * then, it also uses small write buffers (slabs).
+   * then, its write buffers are also kept small.
    */
   limitUntilAdmitted(bytesMax: number): void {
     this.#allowedBytes = bytesMax;
     this.#scheduler.usesSmallSlabs = true;
   }
 
-  /** True for a connection to a listed peer or a logged-in client. It is then never evicted. */
+  /** True for a known peer or a logged-in client, whose connections are never evicted. */
   get isAdmitted(): boolean {
     return this.#isAdmitted;
   }
@@ -196,10 +196,10 @@ export class Connection<Hello = Handshake> {
 
   /** Closes immediately, even during a graceful close, to make room for a new connection. */
   evict(reason: string): void {
-    const { counters, strangerLog } = this.#context;
+    const { counters, untrustedPeerLog } = this.#context;
     counters.increment(`evicted.${reason}`);
     const message = `closed a connection that was not admitted: ${reason}`;
-    strangerLog.writeLimited('warn', `evicted ${reason}`, { remote: this.remote }, message);
+    untrustedPeerLog.writeLimited('warn', `evicted ${reason}`, { remote: this.remote }, message);
     if (this.#closed) this.close();
     else this.#abort(reason);
   }
@@ -264,8 +264,8 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Treats a partly received frame on `other` as activity on this connection, because that frame
-   * can delay this connection's traffic. Call this before calling `tick` on either connection.
+   * Counts the peer as active here while a frame is still arriving on its `other` lane. A large
+   * frame can delay the traffic of both lanes. Call this before `tick` on either connection.
    */
   shareActivityOf(other: Connection<Hello>): void {
     if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
@@ -285,7 +285,7 @@ export class Connection<Hello = Handshake> {
     this.#socket.resume();
   }
 
-  /** Pings the peer. Calls `onAlive` if the peer answers in time, or else closes the connection. */
+  /** Pings the peer. Calls `onProbeAnswered` on a timely answer, or else closes the connection. */
   probe(timeoutMs: number): void {
     this.#sendPing(this.#liveness.startProbe(this.#context.time.nowMs, timeoutMs));
   }
@@ -298,7 +298,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed || this.#splitter === undefined) return;
     const { nowMs } = this.#context.time;
     // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
-    // This does not apply to TLS; see `#wasWriteBlocked`.
+    // With TLS it does not: `writableLength` rises and falls even if the kernel's buffer has room.
     const unsentBytes = this.#socket.writableLength;
     const hasWriteProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
     if (hasWriteProgress) this.#liveness.recordActivity(nowMs);
@@ -306,15 +306,14 @@ export class Connection<Hello = Handshake> {
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
-      // `recordKeepalive` returns the number that such a pong carries.
       if (this.#liveness.isPingDue(nowMs))
-        this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
+        this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
       return;
     }
     // Send an unsolicited pong while a frame is arriving. The peer's pings may be stuck behind that
     // frame, and without a pong the peer could conclude that we are dead.
     if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
-      this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
+      this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
     this.#isMidFrame = false;
     const status = this.#liveness.check(nowMs);
     if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
@@ -372,7 +371,7 @@ export class Connection<Hello = Handshake> {
     const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
     const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
-    this.#context.strangerLog.writeLimited(
+    this.#context.untrustedPeerLog.writeLimited(
       'warn',
       `${this.#socket.remoteAddress} ${reason}`,
       { code: error.code, peer: this.remote, reason, error: error.message },
@@ -461,7 +460,8 @@ export class Connection<Hello = Handshake> {
     if (this.#pacer === undefined) this.#writeChunks(batch.chunks, this.#onWritten);
     else this.#pacer.write(batch.chunks, batch.bytes, this.#onWritten);
     // An empty socket buffer means that the kernel accepted the whole batch synchronously.
-    if (this.#socket.writableLength === 0 && !this.#pacer?.isHolding) this.#completeWrite();
+    if (this.#socket.writableLength === 0 && !this.#pacer?.isWaitingForWindow)
+      this.#completeWrite();
     if (this.#writing === undefined && this.#scheduler.hasPending) this.#scheduleFlush();
   }
 

@@ -14,15 +14,15 @@ export interface ConnectionContext {
   readonly time: PauseTolerantClock;
   readonly log: RateLimitedLog;
   /** Logs warnings that unauthenticated peers can trigger. It has its own rate limit. */
-  readonly strangerLog: RateLimitedLog;
+  readonly untrustedPeerLog: RateLimitedLog;
   readonly counters: Counters;
   readonly slabs: SlabPool;
   readonly flusher: Flusher;
   readonly sockets: OpenSockets;
 }
 
-/** How many different kinds of message `strangerLog` writes in ten seconds. */
-const strangerLogKeysMax = 32;
+/** The maximum number of distinct warnings that `untrustedPeerLog` writes in ten seconds. */
+const untrustedPeerLogKeysMax = 32;
 
 /** Creates a context that flushes writes once per event loop iteration. */
 export function createConnectionContext<Settings extends LivenessSettings>(
@@ -34,7 +34,7 @@ export function createConnectionContext<Settings extends LivenessSettings>(
     settings,
     time: new PauseTolerantClock(clock),
     log: new RateLimitedLog(logger, () => clock.nowMs()),
-    strangerLog: new RateLimitedLog(logger, () => clock.nowMs(), strangerLogKeysMax),
+    untrustedPeerLog: new RateLimitedLog(logger, () => clock.nowMs(), untrustedPeerLogKeysMax),
     counters: new Counters(),
     slabs: new SlabPool(),
     flusher: new Flusher(clock),
@@ -65,8 +65,8 @@ export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
   /**
-   * 16 random hex digits. This process sends the secret only in the handshake of an outbound
-   * connection, so nobody can learn it by connecting to this process.
+   * 16 random hex digits that prove that `processId` belongs to this process. They are sent only on
+   * outbound connections, so nobody can learn them by connecting to this process.
    */
   readonly processSecret: string;
   /** The hash of `processSecret`, which identifies this transport until it closes. */

@@ -24,6 +24,7 @@ export class DialError extends Error {
 }
 
 const shownBytesMax = 48;
+const notPrintableAscii = /[^ -~]/g;
 
 /** Thrown if the first bytes of a connection belong to none of the RSL protocols. */
 export class ForeignProtocolError extends FrameError {
@@ -33,7 +34,7 @@ export class ForeignProtocolError extends FrameError {
   constructor(bytes: Uint8Array) {
     const start = Buffer.from(bytes.subarray(0, shownBytesMax)).toString('latin1');
     const ellipsis = bytes.length > shownBytesMax ? '...' : '';
-    const firstBytes = `"${escapeText(start, /[^ -~]/g)}"${ellipsis}`;
+    const firstBytes = `"${escapeText(start, notPrintableAscii)}"${ellipsis}`;
     super(`handshake: invalid magic in ${firstBytes}`);
     this.firstBytes = firstBytes;
   }

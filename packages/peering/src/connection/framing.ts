@@ -41,11 +41,12 @@ export const envelopeTypes = {
   guest: 9,
   /** Tells the receiver that it is now on the sender's list of peers. Cancels `guest`. */
   admitted: 10,
-  // Flow control; see `OffsetType`.
+  // Flow control for bulk data: the sender announces a byte offset with `mark`, and the receiver
+  // replies with `reached` once it has read that far.
   mark: 11,
   reached: 12,
 } as const;
-/** Flow control messages. Each carries a byte offset in the stream of bulk data; see `Pacer`. */
+/** The flow control messages, which carry a byte offset. See `Pacer`. */
 export type OffsetType = 'mark' | 'reached';
 /** Messages whose body is one u32. They are always sent on channel 0, which no group uses. */
 export type NumberType = 'ping' | 'pong' | OffsetType;
@@ -54,10 +55,7 @@ export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberTy
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
-/**
- * A `refused` message holds a 2-byte reason code, optionally followed by two u16 fields and a group
- * name. This is the size of everything before the name.
- */
+/** The size of the fields before the group name in a `refused` message. See `encodeRefused`. */
 export const refusedFixedBytes = 6;
 /** The longest group name, in UTF-8 bytes. */
 export const groupBytesMax = 128;
@@ -128,7 +126,9 @@ export interface SplitterEvents {
 /** The size of the largest message that a guest can send or receive, with its header. */
 export const smallMessageBytesMax = envelopeBytes + guestFrameBytesMax;
 const assemblyBytesMin = 64 * 1024;
-/** The largest assembly buffer to keep for reuse. It can hold a snapshot chunk or a batch. */
+/**
+ * The largest buffer that `FrameSplitter` keeps for reuse. It can hold a snapshot chunk or a batch.
+ */
 const reusedBufferBytesMax = 1280 * 1024;
 
 /**
@@ -157,7 +157,7 @@ export class FrameSplitter {
   push(chunk: Uint8Array): void {
     let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
     offset += this.#bytesToSkip;
-    let totalBytes = 0;
+    let totalBytes = 0; // The size of the message that `chunk` leaves incomplete, if known.
     while (!this.#stopped && chunk.length - offset >= envelopeBytes) {
       const end = offset + envelopeBytes + this.#readBodyLength(chunk, offset);
       if (!this.#isSkipped(chunk, offset, end - offset)) {

@@ -31,8 +31,9 @@ export interface Handshake {
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /**
-   * 16 hex digits that identify the sender's transport until it restarts. In a welcome or refusal,
-   * this is the process ID. In a hello, it is the secret that hashes to the ID; see `processIdOf`.
+   * 16 hex digits that identify the sender, and change when its transport restarts. A welcome or
+   * refusal carries the ID itself. A hello carries a secret instead, from which the listener
+   * computes the ID with `processIdOf`.
    */
   readonly processId: string;
 }
@@ -40,7 +41,7 @@ export interface Handshake {
 export type HandshakeKind = 'hello' | 'welcome' | 'refusal';
 
 export const protocolVersion = 1;
-export const flagsMustUnderstand = 0xffff_0000;
+export const requiredFlagsMask = 0xffff_0000;
 
 /** The reasons for refusing a hello, or a join (a Paxos group's request to use an open link). */
 export const refusalReasons = {

@@ -12,8 +12,8 @@ export class LivenessMonitor {
   #lastPingMs: number;
   #pingNumber = 0;
   /**
-   * The pending *probe*: a ping with a deadline. It is sent when a second connection claims to be
-   * the same peer, and is waiting to replace this one.
+   * The pending *probe*: a ping with a deadline. When a second connection claims to be from the
+   * same peer, a probe tests whether this connection is dead and may be replaced.
    */
   #probe:
     | { readonly number: number; readonly startMs: number; readonly timeoutMs: number }
@@ -33,8 +33,8 @@ export class LivenessMonitor {
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     const probe = this.#probe;
-    // Any activity extends the probe's deadline. Otherwise an attacker could close a busy
-    // connection whose pong is merely late, because anyone can trigger a probe by connecting.
+    // Any activity extends the probe's deadline, because the pong may be late on a busy connection.
+    // Otherwise an attacker could get that connection closed just by opening a second one.
     if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }
@@ -49,8 +49,8 @@ export class LivenessMonitor {
     );
   }
 
-  /** Records that we are sending an unsolicited pong. Returns 0, the number for such a pong. */
-  recordKeepalive(nowMs: number): number {
+  /** Returns the number for a *keepalive*, a pong that answers no ping. No ping has number 0. */
+  startKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;
   }

@@ -21,11 +21,11 @@ const windowBytesMax = 256 * MiB;
 /** How long bytes may queue in the network. */
 const queueDelayMs = 50;
 /**
- * With a window of at least this size, answers that arrive together (*bunched*) indicate a busy
- * process rather than a slow network. With a smaller window, even a slow network can deliver the
- * bytes of several marks in one TCP segment or TLS record.
+ * Answers that arrive together indicate a busy process, but only if the window is at least this
+ * large. In a smaller window, marks are so close that one TCP segment or TLS record can span
+ * several of them.
  */
-const bunchedWindowBytesMin = 128 * KiB;
+const largeWindowBytes = 128 * KiB;
 /**
  * After this long at the minimum window, assume that round trips are slow because the network route
  * has changed, not because of queueing.
@@ -72,8 +72,8 @@ export class Pacer {
   #baseRoundTripMs = Infinity;
   #minWindowSinceMs = Infinity;
   /**
-   * Throughput is measured in periods of `queueDelayMs`: the window may grow to the bytes
-   * acknowledged in one period. These two fields mark the start of the current period.
+   * The start of the current measurement period, which lasts `queueDelayMs`. If 1 MiB is
+   * acknowledged within one period, the window may grow straight to 1 MiB.
    */
   #periodStartMs = -Infinity;
   #periodStartOffset = 0;
@@ -85,7 +85,7 @@ export class Pacer {
   }
 
   /** True while a write waits for room in the window. No other write may start meanwhile. */
-  get isHolding(): boolean {
+  get isWaitingForWindow(): boolean {
     return this.#held !== undefined;
   }
 
@@ -128,11 +128,8 @@ export class Pacer {
     this.#marks.splice(0, index + 1);
     const nowMs = this.#ports.nowMs();
     const isAnsweredTogether = index > 0 || nowMs - this.#reachedAtMs < 1;
-    this.#resizeWindow(
-      mark,
-      isAnsweredTogether && this.#windowBytes >= bunchedWindowBytesMin,
-      nowMs,
-    );
+    const wasProcessBusy = isAnsweredTogether && this.#windowBytes >= largeWindowBytes;
+    this.#resizeWindow(mark, wasProcessBusy, nowMs);
     this.#reachedOffset = mark.offset;
     this.#reachedAtMs = nowMs;
     this.#release(this.#roomBytes);
@@ -143,18 +140,14 @@ export class Pacer {
     return Math.max(0, this.#reachedOffset + this.#windowBytes - this.#sentOffset);
   }
 
-  /**
-   * Adjusts the window according to the round-trip time of `mark`. `isBunched` means that several
-   * marks were answered at once.
-   */
-  #resizeWindow(mark: Mark, isBunched: boolean, nowMs: number): void {
+  /** Adjusts the window according to the round-trip time of `mark`. */
+  #resizeWindow(mark: Mark, wasProcessBusy: boolean, nowMs: number): void {
     const roundTripMs = Math.max(1, nowMs - mark.atMs);
     this.#updateBaseRoundTrip(roundTripMs, nowMs);
     // The slack is negative if the mark's bytes queued for too long.
     const slackMs = this.#baseRoundTripMs + queueDelayMs - roundTripMs;
-    // The window changes by the fraction `slackMs / divisorMs`. When it grows, cap the divisor, so
-    // that the window can gain up to 50% per round trip even at high latency. Otherwise, reaching
-    // full throughput would take minutes.
+    // Cap the divisor when the window grows. With 50 ms of slack and a 500 ms round trip, the
+    // window then grows by 50/100 per round trip, instead of only 50/500.
     const divisorMs = slackMs > 0 ? Math.min(roundTripMs, 2 * queueDelayMs) : roundTripMs;
     // At most double the window per round trip, because a slow network may pass a short burst at
     // full speed.
@@ -163,11 +156,10 @@ export class Pacer {
       this.#periodStartMs = nowMs;
       this.#periodStartOffset = mark.offset;
     }
-    // Let the window grow for bunched answers, even late ones. They are late because a process was
-    // busy: on a slow network, answers arrive one at a time.
-    const allowedBytes = mark.inFlightBytes * (isBunched ? Math.max(1.25, factor) : factor);
+    // If a busy process delayed the answer, the network is not to blame, so grow the window anyway.
+    const allowedBytes = mark.inFlightBytes * (wasProcessBusy ? Math.max(1.25, factor) : factor);
     const bytes =
-      factor < 1 && !isBunched
+      factor < 1 && !wasProcessBusy
         ? Math.min(this.#windowBytes, allowedBytes)
         : Math.max(this.#windowBytes, allowedBytes, mark.offset - this.#periodStartOffset);
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
@@ -178,9 +170,9 @@ export class Pacer {
     const isSmallest = this.#windowBytes === windowBytesMin;
     this.#minWindowSinceMs = isSmallest ? Math.min(this.#minWindowSinceMs, nowMs) : Infinity;
     if (nowMs - this.#minWindowSinceMs < routeChangeMs) return;
-    // Raise the estimate only enough for the window to grow again. If it rose to the measured time,
-    // connections that share a network path would mistake each other's queueing for latency, and
-    // keep lengthening the queue.
+    // Raise the estimate only enough for the window to grow again: to 160 ms if round trips take
+    // 200 ms. Part of the 200 ms may be queueing caused by other connections. If they all took that
+    // for latency, they would keep lengthening the queue.
     this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, roundTripMs - 0.8 * queueDelayMs);
     this.#minWindowSinceMs = Infinity;
   }
@@ -200,9 +192,10 @@ export class Pacer {
       if (held.parts.length === 0) this.#held = undefined;
       this.#ports.write(chunks, held.parts.length === 0 ? held.done : undefined);
     }
+    const isClosing = bytesMax === Infinity;
     // Send marks even if nothing was written. The window may have shrunk and become full, and a
     // full window reopens only when a mark is answered.
-    if (bytesMax < Infinity) this.#sendMarks();
+    if (!isClosing) this.#sendMarks();
   }
 
   #sendMarks(): void {

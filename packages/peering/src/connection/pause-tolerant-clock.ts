@@ -13,6 +13,7 @@ export class PauseTolerantClock {
   readonly #clock: Clock;
   #lastTickMs: number;
   #ticks = 0;
+  /** The time to use for timeouts. It changes only in `tick`. */
   nowMs = 0;
 
   constructor(clock: Clock) {

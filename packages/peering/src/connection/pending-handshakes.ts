@@ -26,7 +26,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
 
   /** Wraps an accepted socket. `waitedMs` is the time since the socket was accepted. */
   admit(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> {
-    this.evict(this.#pendingMax - 1);
+    this.evictConnectionIfMoreThan(this.#pendingMax - 1);
     const connection = new Connection<Hello>(socket, remote, this.#handler, this.#context, this);
     connection.openedAtMs -= waitedMs;
     this.#deadlines.set(
@@ -37,7 +37,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   }
 
   /** Closes one pending connection if there are more than `keepCount`. Returns whether it did. */
-  evict(keepCount: number): boolean {
+  evictConnectionIfMoreThan(keepCount: number): boolean {
     if (this.#deadlines.size <= keepCount) return false;
     chooseEvicted(this.#deadlines.keys())?.evict('too-many-handshakes');
     return true;
@@ -67,7 +67,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
     throw new FrameError('frame received before the handshake');
   }
 
-  onAlive(): void {}
+  onProbeAnswered(): void {}
 
   onClose(connection: Connection<Hello>): void {
     this.#deadlines.delete(connection);

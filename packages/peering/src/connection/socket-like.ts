@@ -7,7 +7,7 @@ import type { RefusalReason } from './handshake.ts';
 
 /** The security properties of one connection, on a transport that is configured for TLS. */
 export interface SocketSecurity {
-  /** True for TLS. Every write then completes asynchronously, even if the kernel has room. */
+  /** True for TLS, false for plaintext. */
   readonly isEncrypted: boolean;
   /** Identifies the certificate of the other end. Undefined on a plaintext connection. */
   readonly fingerprint: string | undefined;

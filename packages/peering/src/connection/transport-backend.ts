@@ -12,10 +12,10 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 /** The `HandshakeHandler` of a transport between replicas. */
 export interface PeerHandler extends HandshakeHandler<Handshake> {
   /**
-   * Closes one connection from an unknown peer (unknown to every local group), if there are more
-   * than `keepCount` such connections. Returns true if it closed one.
+   * Counts the connections from peers that no local group knows. If there are more than
+   * `keepCount`, closes one and returns true.
    */
-  evict(keepCount: number): boolean;
+  evictConnectionIfMoreThan(keepCount: number): boolean;
 }
 
 /** Accepts connections and passes each to a `HandshakeHandler`. */

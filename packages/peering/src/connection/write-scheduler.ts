@@ -1,6 +1,7 @@
 /**
- * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. Unless
- * the replicas at both ends list each other as peers, a channel has lower *guest limits*.
+ * Gives each channel (one group's traffic) a send queue, and merges the queues into writes. Until
+ * both replicas list each other as peers, their channel allows only small frames and a short queue.
+ * These are the *guest limits*.
  */
 import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
@@ -36,7 +37,7 @@ export class SendQueue {
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
   /** The size of the largest rejected frame, or 0. `onDrain` waits for this much free space. */
-  #neededBytes = 0;
+  #neededFreeBytes = 0;
   #hasGuestLimits = false;
   /** True if a frame exceeded the guest limits. Lifting the limits then triggers `onDrain`. */
   #isBlockedByGuestLimits = false;
@@ -58,8 +59,8 @@ export class SendQueue {
     if (hasGuestLimits || !this.#isBlockedByGuestLimits) return;
     this.#isBlockedByGuestLimits = false;
     // Use at least 1, because `tryEmitDrain` takes 0 to mean that no sender is waiting.
-    this.#neededBytes = Math.max(this.#neededBytes, 1);
-    this.#scheduler.markNeedsDrain(this);
+    this.#neededFreeBytes = Math.max(this.#neededFreeBytes, 1);
+    this.#scheduler.addBlockedQueue(this);
   }
 
   get #queueBytesMax(): number {
@@ -89,18 +90,21 @@ export class SendQueue {
     const totalBytes = bytes + envelopeBytes;
     const fits = bytes <= frameBytesMax && totalBytes <= sendQueueBytesMax - this.queuedBytes;
     if (scheduler.isClosed || bytes === 0 || !fits) {
-      this.#neededBytes = Math.max(this.#neededBytes, Math.min(totalBytes, sendQueueBytesMax));
-      scheduler.markNeedsDrain(this);
+      this.#neededFreeBytes = Math.max(
+        this.#neededFreeBytes,
+        Math.min(totalBytes, sendQueueBytesMax),
+      );
+      scheduler.addBlockedQueue(this);
       return false;
     }
     if (scheduler.isWriting || !this.isEmpty) {
-      if (this.isEmpty) scheduler.markWaiting(this);
+      if (this.isEmpty) scheduler.addWaitingQueue(this);
       this.#chunks.pushFrame(this.channel, parts, bytes);
       this.#waitingBytes += totalBytes;
       scheduler.waitingBytes += totalBytes;
     } else {
       scheduler.nextWrite.pushFrame(this.channel, parts, bytes);
-      if (this.#writingBytes === 0) scheduler.markInWrite(this);
+      if (this.#writingBytes === 0) scheduler.addQueueInWrite(this);
       this.#writingBytes += totalBytes;
     }
     scheduler.counters.framesOut += 1;
@@ -112,7 +116,7 @@ export class SendQueue {
   sendControl(type: ControlType): void {
     if (this.#scheduler.isClosed) return;
     this.#chunks.pushControl(envelopeTypes[type], this.channel, new Uint8Array(0));
-    this.#scheduler.markWaiting(this);
+    this.#scheduler.addWaitingQueue(this);
     this.#scheduler.scheduleFlush();
   }
 
@@ -120,7 +124,7 @@ export class SendQueue {
   discardPending(): void {
     this.#chunks.clear();
     this.#scheduler.waitingBytes -= this.#waitingBytes;
-    this.#waitingBytes = this.#neededBytes = 0;
+    this.#waitingBytes = this.#neededFreeBytes = 0;
   }
 
   /** Moves about `channelQuantumBytes` of whole frames into the next write. */
@@ -128,7 +132,7 @@ export class SendQueue {
     const chunks = this.#chunks.takeFrames(channelQuantumBytes);
     let movedBytes = 0;
     for (const chunk of chunks) movedBytes += chunk.frameBytes;
-    if (this.#writingBytes === 0 && movedBytes > 0) this.#scheduler.markInWrite(this);
+    if (this.#writingBytes === 0 && movedBytes > 0) this.#scheduler.addQueueInWrite(this);
     this.#waitingBytes -= movedBytes;
     this.#writingBytes += movedBytes;
     this.#scheduler.waitingBytes -= movedBytes;
@@ -147,13 +151,13 @@ export class SendQueue {
 
   /** Calls `onDrain` if a rejected frame now fits. Returns false if a sender must keep waiting. */
   tryEmitDrain(): boolean {
-    if (this.#neededBytes === 0) return true;
+    if (this.#neededFreeBytes === 0) return true;
     // Wait until the rejected frame fits. Also wait for a half-empty queue, to keep drains rare.
     const sendQueueBytesMax = this.#queueBytesMax;
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
-    if (queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;
-    this.#neededBytes = 0;
+    if (queuedBytes > 0 && queuedBytes + this.#neededFreeBytes > sendQueueBytesMax) return false;
+    this.#neededFreeBytes = 0;
     this.#onDrain();
     return true;
   }
@@ -237,28 +241,28 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
-  markWaiting(queue: SendQueue): void {
+  addWaitingQueue(queue: SendQueue): void {
     this.#waitingQueues.add(queue);
   }
 
-  markInWrite(queue: SendQueue): void {
+  addQueueInWrite(queue: SendQueue): void {
     this.#queuesInWrite.push(queue);
   }
 
-  markNeedsDrain(queue: SendQueue): void {
+  addBlockedQueue(queue: SendQueue): void {
     this.#blockedQueues.add(queue);
     this.scheduleFlush();
   }
 
-  /**
-   * Returns the next batch to write, if any. `pong` and `ping`, if given, are the numbers to send
-   * in a pong and a ping message.
-   */
-  startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
+  /** Returns the next batch to write, if any. Adds a pong or ping if its number is given. */
+  startWrite(
+    pongNumber: number | undefined,
+    pingNumber: number | undefined,
+  ): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
-    if (pong !== undefined) nextWrite.pushNumber('pong', pong);
-    if (ping !== undefined) nextWrite.pushNumber('ping', ping);
+    if (pongNumber !== undefined) nextWrite.pushNumber('pong', pongNumber);
+    if (pingNumber !== undefined) nextWrite.pushNumber('ping', pingNumber);
     if (this.#pendingReachedOffset !== undefined)
       nextWrite.pushNumber('reached', this.#pendingReachedOffset);
     this.#pendingReachedOffset = undefined;

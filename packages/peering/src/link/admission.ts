@@ -3,7 +3,7 @@
  * reply, `welcome`, open one of the two connections (lanes) that form a link between two processes.
  * A `join` then asks to use the link for one replica group.
  *
- * Warnings that unauthenticated peers can trigger go to `strangerLog`, which has its own rate
+ * Warnings that unauthenticated peers can trigger go to `untrustedPeerLog`, which has its own rate
  * limit.
  */
 import { type Limits, PeerRefusedError } from '@rsl/core';
@@ -13,7 +13,7 @@ import type { Connection } from '../connection/connection.ts';
 import { escapeText } from '../connection/dial-failure.ts';
 import {
   encodeHandshake,
-  flagsMustUnderstand,
+  requiredFlagsMask,
   type Handshake,
   type RefusalReason,
   refusalReasons,
@@ -40,8 +40,8 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0, // Only a refusal has a reason code.
-    // The process ID is public, and is the hash of a secret. A hello carries that secret instead,
-    // to prove that the ID is ours.
+    // The process ID is the hash of `processSecret`. Anyone who connects to us learns the ID, so
+    // our hello sends the secret to prove that the ID is ours.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -49,7 +49,7 @@ export function createHandshake(
 /** Returns the reason to refuse a hello, if any. The caller checks for duplicate connections. */
 export function checkHello(hello: Handshake, ownProcessId: string): RefusalReason | undefined {
   if (hello.versionMin > protocolVersion || hello.versionMax < protocolVersion) return 'version';
-  if ((hello.flags & flagsMustUnderstand) !== 0) return 'flags';
+  if ((hello.flags & requiredFlagsMask) !== 0) return 'flags';
   return hello.processId === ownProcessId ? 'own-process' : undefined;
 }
 
@@ -62,7 +62,7 @@ export function checkWelcome(
   if (welcome.versionMin !== protocolVersion || welcome.versionMax !== protocolVersion) {
     return 'version';
   }
-  if ((welcome.flags & flagsMustUnderstand) !== 0) return 'flags';
+  if ((welcome.flags & requiredFlagsMask) !== 0) return 'flags';
   if (welcome.link !== hello.number || welcome.lane !== hello.lane) return 'no-such-link';
   return undefined;
 }
@@ -91,7 +91,12 @@ export function refuseConnection(
   const fields = { code: error.code, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
   else
-    context.strangerLog.writeLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
+    context.untrustedPeerLog.writeLimited(
+      'warn',
+      `${hostOf(remote)} ${reason}`,
+      fields,
+      error.message,
+    );
   const reply = createHandshake(context, limits, { kind: 'refusal', lane, link });
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
@@ -103,13 +108,13 @@ export function refuseConnection(
 export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'client-port')
     return "an RSL client-only port answered; use the replica's peer address";
-  if (reason === 'own-process') return 'this process answered; the address is its own';
+  if (reason === 'own-process') return 'the address leads back to this process';
   if (reason === 'wrong-id' && responder) return `answered as replica ${responder.id}`;
   if (reason === 'no-such-group') {
     if (responder === undefined) return 'answered, but its replica is starting or stopping';
     const { group, groupCount, id } = responder;
     if (group === '')
-      return "answered, but does not serve this group; that process's log names its group";
+      return 'answered, but does not serve this group; see its log for the group that it serves';
     const others = groupCount > 1 ? `, one of ${groupCount} groups in that process` : '';
     return `answered as group '${escapeText(group)}' (replica ${id})${others}`;
   }
@@ -136,7 +141,7 @@ export function reportJoinRefused(
   const level = logLevelOf(reason, responder);
   const key = `${group} ${id} ${reason} ${level}`;
   // Return early so that a flood of bad joins does not build an error for each.
-  if (context.strangerLog.shouldSuppress(key)) return;
+  if (context.untrustedPeerLog.trySuppress(key)) return;
   const { description } = refusalReasons[reason];
   const peer = `replica ${id} of group '${escapeText(group)}' at ${remote}`;
   const reached = responder && `replica ${responder.id} of group '${responder.group}'`;
@@ -144,7 +149,7 @@ export function reportJoinRefused(
   const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})${detail}`);
   const fields = { code: error.code, group, peer: id, store, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.strangerLog.writeLimited(level, key, fields, error.message);
+  else context.untrustedPeerLog.writeLimited(level, key, fields, error.message);
 }
 
 /**

@@ -3,8 +3,7 @@
  * channel opens with a three-way handshake (`join`, `joined`, `opened`) and closes with `leave`.
  *
  * A peer is *admitted* if it is in the group's peer list (see `setPeers`). Any other peer is a
- * *guest*, which may send only small frames and is soon disconnected. The messages `guest` and
- * `admitted` tell the peer its status.
+ * *guest*, which may send only small frames and is soon disconnected.
  */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
@@ -27,20 +26,20 @@ export interface ChannelLink {
   /** Accepts a join. The channel comes up when the peer confirms with `opened`. */
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
   refuse(join: IncomingJoin, reason: RefusalReason, responder?: Responder): void;
-  /** Postpones the answer to a join. `owner` is notified if the peer cancels the join. */
-  defer(join: IncomingJoin, owner: ChannelOwner): void;
+  /** Leaves a join unanswered for now. `owner` is notified if the peer withdraws the join. */
+  hold(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
   /** Called when the channel's `isAdmitted` has changed. */
   updateAdmission(channel: Channel): void;
   /** Counts a guest's join. Returns false if guests have joined too often on this link. */
   allowGuestJoin(): boolean;
-  /** Pings the peer. Calls `owner.onAlive` if the peer responds, and otherwise closes the link. */
+  /** Pings the peer. Calls `owner.onProbeAnswered` on an answer, or else closes the link. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;
 }
 
 export interface ProbeOwner {
-  onAlive(link: ChannelLink): void;
+  onProbeAnswered(link: ChannelLink): void;
 }
 
 export class Channel {
@@ -100,7 +99,10 @@ export class Channel {
     return this.#guestDeadlineMs;
   }
 
-  /** Makes the peer a guest until `deadlineMs`. Passing undefined admits the peer instead. */
+  /**
+   * Makes the peer a guest until `deadlineMs`, or admits it if `deadlineMs` is undefined. Tells the
+   * peer its new status.
+   */
   setGuestDeadline(deadlineMs: number | undefined): void {
     this.#guestDeadlineMs = deadlineMs;
     const type = this.isAdmitted ? 'admitted' : 'guest';
@@ -189,7 +191,7 @@ export interface ChannelOwner extends ProbeOwner {
   /** The peer sent `leave` or an invalid frame. The channel is already closed. */
   onPeerLeft(channel: Channel): void;
   onLinkClosed(channel: Channel, reason: string): void;
-  /** A deferred join was cancelled by the peer, or its link closed. */
+  /** The peer withdrew a join that was passed to `ChannelLink.hold`, or the link closed. */
   onJoinWithdrawn(join: IncomingJoin): void;
   /** The send queue has free space again after a rejected `send`. */
   onDrain(): void;
@@ -201,6 +203,6 @@ export interface IncomingJoin {
   readonly number: number;
   readonly group: string;
   readonly peer: JoinIdentity;
-  /** Set by `ChannelLink.defer`: the owner to notify if this join is withdrawn. */
+  /** Set by `ChannelLink.hold`: the owner to notify if this join is withdrawn. */
   owner?: ChannelOwner;
 }

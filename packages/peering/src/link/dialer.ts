@@ -24,7 +24,7 @@ import type { Link } from './link.ts';
  * with a *welcome* or a refusal.
  */
 interface Attempt {
-  readonly number: number;
+  readonly linkNumber: number;
   readonly connection: Connection;
   readonly deadlineMs: number;
 }
@@ -42,7 +42,7 @@ export interface DialerOwner {
    * Called when the peer accepts our hello on a link's first connection, which carries the votes.
    * Returns the link to use.
    */
-  onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
+  onWelcome(connection: Connection, welcome: Handshake, address: HostPort): Link;
   /** Returns the link to the process that answered on `connection`, if there is one. */
   linkTo(processId: string, connection: Connection): Link | undefined;
 }
@@ -76,7 +76,7 @@ export class Dialer implements ConnectionOwner {
   unsubscribe(subscriber: DialerSubscriber): void {
     this.#subscribers.delete(subscriber);
     this.#waiters.delete(subscriber);
-    if (this.#subscribers.size === 0) this.close();
+    if (this.#subscribers.size === 0) this.cancelAttempt();
   }
 
   get isInUse(): boolean {
@@ -123,7 +123,7 @@ export class Dialer implements ConnectionOwner {
   }
 
   /** Cancels the current attempt. An established link stays open while any group uses it. */
-  close(): void {
+  cancelAttempt(): void {
     this.#attempt?.connection.close();
     this.#attempt = undefined;
   }
@@ -137,7 +137,7 @@ export class Dialer implements ConnectionOwner {
       this.#onRefusal(connection, reply);
       return;
     }
-    const problem = checkWelcome(reply, { lane: 'votes', number: attempt.number });
+    const problem = checkWelcome(reply, { lane: 'votes', number: attempt.linkNumber });
     if (problem !== undefined) {
       reportRefusedByPeer(connection.remote, problem, this.#owner.linkDeps.context);
       this.#failAttempt(`invalid handshake reply: ${problem}`);
@@ -149,7 +149,7 @@ export class Dialer implements ConnectionOwner {
 
   onFrame(): void {}
 
-  onAlive(): void {}
+  onProbeAnswered(): void {}
 
   onClose(connection: Connection, _reason: string, error?: Error): void {
     if (this.#attempt?.connection !== connection) return;
@@ -164,7 +164,7 @@ export class Dialer implements ConnectionOwner {
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
     const connection = dialLane(this.address, 'votes', linkNumber, this.#owner.linkDeps, this);
     invariant(() => this.#attempt === undefined, 'peering-12 a dialer makes one attempt at a time');
-    this.#attempt = { number: linkNumber, connection, deadlineMs };
+    this.#attempt = { linkNumber, connection, deadlineMs };
     context.counters.increment('dials');
   }
 
@@ -179,13 +179,13 @@ export class Dialer implements ConnectionOwner {
       return;
     }
     // Reuse the existing link. Either the peer dialed us, or we dialed it at another address.
-    this.close();
+    this.cancelAttempt();
     this.#setLink(link);
   }
 
-  #setLink(link: Link | undefined): void {
+  #setLink(link: Link): void {
     this.#link = link;
-    if (link?.isUp === true) this.#notifyWaiters();
+    if (link.isUp) this.#notifyWaiters();
   }
 
   #notifyWaiters(): void {
@@ -199,7 +199,7 @@ export class Dialer implements ConnectionOwner {
   #failAttempt(reason: string): void {
     const attempt = this.#attempt;
     if (attempt === undefined) return;
-    this.close();
+    this.cancelAttempt();
     this.#lastError = reason;
     for (const subscriber of this.#waiters) subscriber.onDialFailed?.();
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();

@@ -32,11 +32,11 @@ export function isStoreId(text: string): boolean {
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
   requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
-  return Buffer.concat([encodeJoined(local, targetId), group]);
+  return Buffer.concat([encodeJoinIdentity(local, targetId), group]);
 }
 
-/** Encodes a `joined` reply, which is just a `JoinIdentity`. */
-export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
+/** Encodes a `JoinIdentity`, which is the start of a `join` and the whole of a `joined` reply. */
+export function encodeJoinIdentity(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
   bytes.writeUInt16LE(local.id, 0);
@@ -51,7 +51,7 @@ export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Ar
  * checked the length.
  */
 export function decodeJoin(body: Uint8Array): JoinRequest {
-  const identity = decodeJoined(body);
+  const identity = decodeJoinIdentity(body);
   try {
     return { ...identity, group: utf8.decode(body.subarray(joinIdentityBytes)) };
   } catch {
@@ -59,8 +59,8 @@ export function decodeJoin(body: Uint8Array): JoinRequest {
   }
 }
 
-/** Decodes a `joined` reply. Throws WireViolation if `body` is malformed. */
-export function decodeJoined(body: Uint8Array): JoinIdentity {
+/** Decodes the `JoinIdentity` at the start of `body`. Throws WireViolation if it is malformed. */
+export function decodeJoinIdentity(body: Uint8Array): JoinIdentity {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const instance = bytes.readDoubleLE(12);
   if (!Number.isFinite(instance)) throw new WireViolation('join', `invalid instance ${instance}`);

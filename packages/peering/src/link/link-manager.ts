@@ -29,15 +29,15 @@ const processKeyOf = (processId: string, { security }: Connection): string =>
 export class LinkManager implements RemoteProcessOwner, DialerOwner {
   readonly linkDeps: LinkDeps;
   readonly onIncomingJoin: (join: IncomingJoin) => void;
-  readonly renewal: LinkRenewal;
+  readonly tlsRenewal: LinkRenewal;
   readonly #processes = new Map<string, RemoteProcess>();
   readonly #dialers = new Map<string, Dialer>();
-  readonly #ticking = new Set<Tickable>(); // The targets of `scheduleTicks`.
+  readonly #ticking = new Set<Tickable>();
 
   constructor(linkDeps: LinkDeps, onIncomingJoin: (join: IncomingJoin) => void) {
     this.linkDeps = linkDeps;
     this.onIncomingJoin = onIncomingJoin;
-    this.renewal = new LinkRenewal(linkDeps.context, this.#processes);
+    this.tlsRenewal = new LinkRenewal(linkDeps.context, this.#processes);
   }
 
   /** Returns the shared dialer for an address. Call its `unsubscribe` when done with it. */
@@ -68,15 +68,15 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
       remote.tick();
       if (remote.isUnused) this.#processes.delete(key);
     }
-    this.renewal.tick();
+    this.tlsRenewal.tick();
     for (const target of this.#ticking) if (target.tick() === 'idle') this.#ticking.delete(target);
   }
 
   /** Closes every link after sending its queued data. */
   close(): void {
-    for (const dialer of this.#dialers.values()) dialer.close();
+    for (const dialer of this.#dialers.values()) dialer.cancelAttempt();
     for (const remote of this.#processes.values()) remote.close();
-    this.renewal.stop();
+    this.tlsRenewal.stop();
     this.#dialers.clear();
     this.#processes.clear();
   }

@@ -12,7 +12,7 @@ import type { RemoteProcess } from './remote-process.ts';
 interface Renewal {
   readonly processId: string;
   readonly remote: string;
-  /** The number of groups that used the link before it was closed. Each has one *channel*. */
+  /** How many channels (one per group) must reopen before the link counts as reconnected. */
   readonly channelCount: number;
   readonly deadlineMs: number;
 }
@@ -20,7 +20,7 @@ interface Renewal {
 export class LinkRenewal {
   readonly #context: TransportContext;
   readonly #processes: ReadonlyMap<string, RemoteProcess>;
-  /** The links still to reopen. Only `start` adds links, so a peer cannot prolong the renewal. */
+  /** The links still to reopen. */
   readonly #remaining = new Set<Link>();
   #current: Renewal | undefined;
   #onDone: (() => void)[] = [];

@@ -1,13 +1,16 @@
 /**
  * A link is a pair of connections, called lanes, to one process: one for votes and one for bulk
- * data. Each group that uses the link gets a numbered channel. One side requests the channel with
- * `join`, the other answers `joined` or `refused`, and the first side confirms with `opened`. The
- * side that dialed assigns odd numbers and the other side even ones. Numbers are never reused, so a
- * late message for a closed channel can be recognized and dropped.
+ * data. Each group that uses the link gets a numbered channel, which opens in three steps:
  *
- * A channel is *admitted* if its peer is in the group's peer list (see `setPeers`). Otherwise the
- * peer is a *guest*. A link is admitted while it has an admitted channel. A link that is not
- * admitted closes after `handshakeTimeoutMs`, even if it carries traffic.
+ * 1. Either side sends `join` with a new channel number: odd if it dialed the link, otherwise even.
+ * 2. The other side answers `joined` or `refused`.
+ * 3. The first side confirms `joined` with `opened`.
+ *
+ * Numbers are never reused, so a late message for a closed channel can be recognized and dropped.
+ *
+ * A channel is *admitted* if its peer is listed in the group's `setPeers` call. Otherwise the peer
+ * is a *guest*. A link is admitted while it has an admitted channel. A link that is not admitted
+ * closes after `handshakeTimeoutMs`, even if it carries traffic.
  */
 import { FrameError } from '@rsl/core';
 import { guestFrameBytesMax, type LocalIdentity, type ReplicaId } from '@rsl/core/protocol';
@@ -30,11 +33,11 @@ import { type Handshake, type RefusalReason, refusalReasons } from '../connectio
 import { reportJoinRefused } from './admission.ts';
 import {
   decodeJoin,
-  decodeJoined,
+  decodeJoinIdentity,
   decodeRefused,
   decodeResponder,
   encodeJoin,
-  encodeJoined,
+  encodeJoinIdentity,
   encodeRefused,
   type Responder,
 } from './join-codec.ts';
@@ -55,7 +58,7 @@ export interface LinkOwner {
   onLinkClosed(link: Link, reason: string): void;
   /** Checks the peer's handshake reply on the bulk lane. Returns the reason to abort, if any. */
   checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined;
-  /** Called when the peer requests a channel. The owner must accept, refuse or defer the join. */
+  /** Called when the peer requests a channel. The owner must accept, refuse or hold the join. */
   onIncomingJoin(join: IncomingJoin): void;
 }
 
@@ -117,7 +120,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     else this.#onJoinReply(type, number, body);
   }
 
-  set bulk(bulk: Connection) {
+  attachBulk(bulk: Connection): void {
     invariant(() => this.#bulk === undefined, 'peering-3 a link has one connection for each lane');
     this.#bulk = bulk;
     bulk.paceWith(this.votesLane);
@@ -186,11 +189,11 @@ export class Link implements ConnectionOwner, ChannelLink {
     const channel = new Channel(this, join, owner, this.#replyDeadline());
     this.#channels.set(join.number, channel);
     this.#inboundByGroup.set(join.group, channel);
-    // `setGuestDeadline` sends a `guest` message. It must precede `joined`, so that the peer knows
-    // its frame size limit before it can send a frame.
+    // Tell a guest that it is one before sending `joined`, so that it knows its frame size limit
+    // before it can send a frame.
     if (owner.isAdmitted) this.updateAdmission(channel);
     else channel.setGuestDeadline(this.#replyDeadline());
-    this.votesLane.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
+    this.votesLane.sendControl('joined', join.number, encodeJoinIdentity(local, join.peer.id));
     return channel;
   }
 
@@ -203,7 +206,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     );
   }
 
-  defer(join: IncomingJoin, owner: ChannelOwner): void {
+  hold(join: IncomingJoin, owner: ChannelOwner): void {
     join.owner = owner;
   }
 
@@ -219,8 +222,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (channel.isAdmitted && channel.phase !== 'closed') this.#admittedChannels.add(channel);
     else this.#admittedChannels.delete(channel);
     if (this.isAdmitted === wasAdmitted) return;
-    // The link has just gained or lost admission.
-    this.#wasEverAdmitted = true;
+    this.#wasEverAdmitted ||= this.isAdmitted;
     this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
     this.votesLane.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
   }
@@ -230,7 +232,8 @@ export class Link implements ConnectionOwner, ChannelLink {
     // Do not reset the count while our replies are still unsent. Queued data is freed only once it
     // is written, so a guest that keeps joining but never reads could exhaust our memory.
     const isPeriodOver = time.nowMs - this.#guestJoinsSinceMs >= settings.handshakeTimeoutMs;
-    if (this.#guestJoins === 0 || (isPeriodOver && this.votesLane.controlBytes === 0)) {
+    const isFirstJoin = this.#guestJoins === 0;
+    if (isFirstJoin || (isPeriodOver && this.votesLane.controlBytes === 0)) {
       this.#guestJoins = 0;
       this.#guestJoinsSinceMs = time.nowMs;
     }
@@ -281,10 +284,10 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
   }
 
-  onAlive(): void {
+  onProbeAnswered(): void {
     const owners = [...this.#probeOwners];
     this.#probeOwners.clear();
-    for (const owner of owners) owner.onAlive(this);
+    for (const owner of owners) owner.onProbeAnswered(this);
   }
 
   onClose(_: Connection, reason: string): void {
@@ -392,7 +395,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       : type === 'opened';
     if (!isExpected)
       throw new WireViolation('early', `unexpected '${type}' in phase ${channel.phase}`);
-    if (type === 'joined') channel.owner.onJoinAccepted(channel, decodeJoined(body));
+    if (type === 'joined') channel.owner.onJoinAccepted(channel, decodeJoinIdentity(body));
     else if (type === 'refused') {
       channel.markClosed();
       channel.owner.onJoinRefused(channel, decodeRefused(body), decodeResponder(body));
@@ -430,11 +433,11 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   /** Closes only this channel, so that other groups on the link are unaffected. */
   #onInvalidFrame(channel: Channel, error: FrameError): void {
-    const { counters, log, strangerLog } = this.#owner.context;
+    const { counters, log, untrustedPeerLog } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;
-    // Warnings about guests go to `strangerLog`, which has a separate rate limit.
-    (channel.isAdmitted ? log : strangerLog).writeLimited(
+    const peerLog = channel.isAdmitted ? log : untrustedPeerLog;
+    peerLog.writeLimited(
       'warn',
       `${group} ${peer?.id} frame`,
       {

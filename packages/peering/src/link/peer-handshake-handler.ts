@@ -1,7 +1,9 @@
 /**
  * Validates each inbound connection's hello (first message), then passes the connection to the
- * `LinkManager`. When `connectionsMax` is reached, a new connection evicts an existing one. A
- * connection is *admitted*, and is never evicted, if a local group lists the other end as a peer.
+ * `LinkManager`.
+ *
+ * A connection is *admitted* if it comes from a known peer of a replica in this process. At
+ * `connectionsMax`, a connection that is not admitted is evicted to make room for a new one.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
@@ -19,10 +21,10 @@ export class PeerHandshakeHandler implements PeerHandler {
   /** The inbound connections, oldest first. A refused connection stays until its socket closes. */
   readonly #connections = new Set<Connection>();
 
-  readonly #onHello: (connection: Connection) => void;
+  readonly #observeHello: (connection: Connection) => void;
 
-  constructor(linkManager: LinkManager, onHello: (connection: Connection) => void) {
-    this.#onHello = onHello;
+  constructor(linkManager: LinkManager, observeHello: (connection: Connection) => void) {
+    this.#observeHello = observeHello;
     this.limits = linkManager.linkDeps.limits;
     this.#linkManager = linkManager;
   }
@@ -41,13 +43,13 @@ export class PeerHandshakeHandler implements PeerHandler {
     const reason = isFull() ? 'too-many-connections' : checkHello(hello, processId);
     this.#connections.add(connection);
     connection.onceClosed(() => this.#connections.delete(connection));
-    this.#onHello(connection);
+    this.#observeHello(connection);
     if (reason === undefined) this.#linkManager.onHello(connection, hello);
     else refuseConnection(connection, hello, reason, linkDeps);
   }
 
   /** Evicts one connection if more than `keepCount` are evictable. Returns whether it did. */
-  evict(keepCount: number): boolean {
+  evictConnectionIfMoreThan(keepCount: number): boolean {
     return [...this.#connections].filter(isEvictable).length > keepCount && this.#evictOne();
   }
 

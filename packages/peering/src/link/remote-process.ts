@@ -71,8 +71,9 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   /** Called when the peer welcomes our hello. Returns the link to keep, new or existing. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
-    // If both sides dialed and our ID is the lower one, keep the peer's link (rule 3 above).
-    if (existing?.isOutbound === false && this.context.processId < this.processId) {
+    // If both sides dialed, keep the link dialed by the process with the higher ID (rule 3 above).
+    const isPeerIdHigher = this.context.processId < this.processId;
+    if (existing?.isOutbound === false && isPeerIdHigher) {
       votes.close();
       if (existing.isUp) existing.probe(this);
       return existing;
@@ -87,7 +88,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     // Pause reading until the bulk lane's welcome arrives. The peer's first frames may overtake
     // that welcome, and the link rejects frames until both lanes are up.
     votes.pause();
-    link.bulk = dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link);
+    link.attachBulk(dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link));
     return link;
   }
 
@@ -118,7 +119,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
 
   // The ProbeOwner and LinkOwner callbacks.
 
-  onAlive(): void {
+  onProbeAnswered(): void {
     const held = this.#heldHello;
     if (held === undefined) return;
     this.#heldHello = undefined;
@@ -167,7 +168,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       refuseConnection(connection, hello, 'no-such-link', this.#owner.linkDeps);
       return;
     }
-    link.bulk = connection;
+    link.attachBulk(connection);
     this.#sendWelcome(connection, hello, link);
     link.markUp();
   }

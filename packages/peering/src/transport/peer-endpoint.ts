@@ -17,10 +17,10 @@ import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
 /**
- * The size at which `send` purges `#peersAwaitingDrain` of peers that no longer exist. Otherwise,
- * non-members that connect with ever new IDs could make the set grow without bound.
+ * The size at which `send` removes peers that no longer exist from `#peersAwaitingDrain`.
+ * Otherwise, a non-member could grow the set without bound by using a new ID for each connection.
  */
-const peersAwaitingDrainMax = 1_024;
+const purgeThreshold = 1_024;
 
 export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly local: LocalIdentity;
@@ -87,7 +87,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     if (this.#peers.get(to)?.send(lane, parts) === true) return true;
     if (this.#closed) return false;
     const awaiting = this.#peersAwaitingDrain;
-    if (awaiting.size >= peersAwaitingDrainMax) {
+    if (awaiting.size >= purgeThreshold) {
       for (const id of awaiting) if (!this.#peers.has(id)) awaiting.delete(id);
     }
     awaiting.add(to);

@@ -43,7 +43,8 @@ export class PeerTransport implements Transport {
     const { clock, random, logger, limits } = processContext;
     let linkCount = 0;
     this.#limits = limits;
-    // Do not use `random` for the secret, because `random` may be seeded and therefore predictable.
+    // The secret proves this process's identity to peers. It must not come from `random`, which may
+    // be seeded and therefore predictable.
     const processSecret = randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
@@ -101,7 +102,7 @@ export class PeerTransport implements Transport {
 
   /** Reopens the links that use outdated TLS settings, one at a time. */
   renewLinks(): Promise<void> {
-    return this.#links.renewal.start();
+    return this.#links.tlsRenewal.start();
   }
 
   close(): Promise<void> {
@@ -142,9 +143,9 @@ export class PeerTransport implements Transport {
     reportJoinRefused({ group, ...peer }, link.votesLane.remote, reason, this.#context, responder);
     // Anyone who knows a group's name can try to join that group. Reveal the name of another group
     // only over an admitted link, that is, a link that a known peer already uses.
-    const redactedResponder =
-      endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
-    link.refuse(join, reason, link.isAdmitted ? responder : responder && redactedResponder);
+    if (link.isAdmitted || responder === undefined) return link.refuse(join, reason, responder);
+    if (endpoint === undefined) return link.refuse(join, reason, undisclosedResponder);
+    link.refuse(join, reason, { ...responder, groupCount: 1 }); // Hide how many groups we serve.
   }
 
   /**
@@ -161,7 +162,7 @@ export class PeerTransport implements Transport {
     if (detail === undefined) return;
     const message = `${remote} is not a member of a group in this process: ${escapeText(detail)}`;
     const key = `${security?.fingerprint} other-group`;
-    this.#context.strangerLog.writeLimited('warn', key, { remote }, message);
+    this.#context.untrustedPeerLog.writeLimited('warn', key, { remote }, message);
   }
 
   #tick(): void {

@@ -37,9 +37,9 @@ export interface PeerOwner {
 }
 
 /**
- * A *link* is the pair of connections between two processes, and many groups can share it. A
- * *channel* is one group's share of a link, and a *join* is the request to open a channel. To
- * *hold* a join is to postpone the answer. These rules ensure at most one channel per peer:
+ * A *link* connects two processes, and many groups can share it. A *channel* is one group's share
+ * of a link, and a *join* is the request to open a channel. To *hold* a join is to postpone the
+ * answer. These rules ensure at most one channel per peer:
  *
  * 1. Each side sends a join if it has a link to the peer but no channel, and retries with backoff
  *    if refused. A refusal leaves the link open, because other groups share it.
@@ -47,8 +47,8 @@ export interface PeerOwner {
  *    lower ID withdraws its join. The other replica holds the incoming join, and accepts it only if
  *    its own join fails. They thus connect even if one has a wrong address for the other.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
- *    only one replica per group. However, if we opened the channel and the peer has not restarted
- *    since, the two joins must have crossed in flight, so we refuse the incoming join.
+ *    only one replica per group. But we refuse the join if our own join opened the channel and the
+ *    peer has not restarted since: the peer must have sent its join before it received ours.
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We
  *    refuse the join if that link responds, and accept if the link closes or the probe times out.
@@ -228,7 +228,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /**
-   * Closes the channel. Queued bulk data is dropped, but other queued frames are still sent. The
+   * Closes the channel. Queued frames are still sent, unless their `Lane` is `bulk`. The
    * owner gets no more events.
    */
   close(): void {
@@ -241,7 +241,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer = this.#channel = undefined;
   }
 
-  // Callbacks for DialerSubscriber and ProbeOwner.
+  // Callbacks from the dialer and from link probes.
 
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
@@ -260,7 +260,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /** Refuses the held join, because the existing link has answered our probe (rule 4). */
-  onAlive(link: ChannelLink): void {
+  onProbeAnswered(link: ChannelLink): void {
     const held = this.#heldJoin;
     const channel = this.#channel;
     if (held === undefined || channel?.link !== link) return;
@@ -399,7 +399,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       if (!isSameInstance) return;
     }
     const { time, settings } = this.#owner.context;
-    join.link.defer(join, this);
+    join.link.hold(join, this);
     this.#heldJoin = { join, deadlineMs: time.nowMs + settings.handshakeTimeoutMs };
     this.#owner.scheduleTicks(this);
     this.#channel?.link.probe(this);
@@ -470,7 +470,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const identity = this.#identity;
     this.#identity = undefined;
     this.#lastError = channel.isGuestOfPeer
-      ? 'closed the connection because it does not list this replica; ' +
+      ? 'the peer closed the connection because it does not list this replica; ' +
         'it may be lagging, or this replica is not a member'
       : `the connection was lost (${reason})`;
     if (identity !== undefined) this.#failures.count = 0;

@@ -8,7 +8,7 @@ import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';
 import { isReadable, readMetadata, readHeader } from '../store/read-metadata.ts';
 import {
   committedPath,
-  quarantinePath,
+  quarantineFileName,
   isCommittedFileName,
   isCopyFileName,
   isDraftFileName,
@@ -68,7 +68,7 @@ const isSnapshotStoreFile = (name: string): boolean =>
 /** The directory of an empty snapshot store contains only lock files. */
 const isLockFile = (name: string): boolean => name.startsWith('lock.');
 
-const isQuarantined = (name: string): boolean => quarantinePath('') === name;
+const isQuarantined = (name: string): boolean => name === quarantineFileName;
 
 async function withDirectoryErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {

@@ -17,7 +17,7 @@ export async function verifyContent(
   const hash = createHash('sha256');
   let isIntact = true;
   for (let number = 0; number * offsets.chunkBytes < meta.bytes; number += 1) {
-    const content = await readChunk(file, offsets, { number, bytes: meta.bytes });
+    const content = await readChunk(file, offsets, { number, totalBytes: meta.bytes });
     if (content === undefined) {
       damage.add(fileName, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
       isIntact = false;
@@ -33,8 +33,8 @@ export async function verifyContent(
 /** Returns the number of content bytes before the first incomplete or corrupt chunk. */
 export async function countValidBytes(file: OpenFile, offsets: ChunkOffsets): Promise<number> {
   for (let number = 0; ; number += 1) {
-    // `bytes` is the snapshot's total length. With Infinity, every chunk must have the full size.
-    const content = await readChunk(file, offsets, { number, bytes: Infinity });
+    // With an infinite `totalBytes`, `readChunk` expects every chunk to have the full size.
+    const content = await readChunk(file, offsets, { number, totalBytes: Infinity });
     if (content === undefined) return number * offsets.chunkBytes;
   }
 }

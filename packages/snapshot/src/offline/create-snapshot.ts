@@ -1,7 +1,7 @@
 /** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
 import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
 import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/internal';
-import { type RestoreBackupOptions, restoreWithBody } from './restore-backup.ts';
+import { type RestoreBackupOptions, restoreAndRewrite } from './restore-backup.ts';
 import {
   checkIntegerOption,
   type RestoredBackup,
@@ -44,6 +44,9 @@ export type CreateSnapshotOptions<S = unknown> = RestoreTarget & NewContent<S>;
 /** Options for `rewriteSnapshot`. */
 export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & ContentChange<S>;
 
+const defaultSlot = 1;
+const applicationVersionMax = 65_535;
+
 const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
   to: true,
   group: true,
@@ -57,8 +60,7 @@ const commonOptionNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
  * have the same snapshot can then bootstrap a group, which starts with that state. Create the
  * snapshot once, and copy it to each of the other members with `restoreBackup`.
  *
- * `edit` receives the machine's initial state. If `version` is above 1, the machine first executes
- * an empty slot in order to run its migrations.
+ * `edit` receives the machine's initial state, after any migrations up to `version` have run.
  *
  * Rejects with RSL_INVALID_OPTION if the directory `to` is not empty, or with RSL_UNSUPPORTED_VALUE
  * if the state cannot be saved. Errors from `edit`, `data` and the disk are passed on. A failed
@@ -70,23 +72,22 @@ export async function createSnapshot<S>(
   checkOptionNames(options, { ...commonOptionNames, data: true, version: true, timeMs: true });
   const editOptions = editOptionsOf<S>(options, 'data');
   const instance = editOptions?.machine.create({ checks: false });
-  const { slot = 1, timeMs = 0, version = instance?.version ?? 1 } = options;
+  const { slot = defaultSlot, timeMs = 0, version = instance?.version ?? 1 } = options;
   checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
-  checkIntegerOption('version', version, 1, instance?.version ?? 65_535);
+  checkIntegerOption('version', version, 1, instance?.version ?? applicationVersionMax);
   // `image` supplies the library's part of the snapshot, and `body` the state machine's data.
   async function* image(): AsyncGenerator<Uint8Array> {
-    yield createEmptyImage(1, timeMs, version);
+    yield createEmptyImage(defaultSlot, timeMs, version);
   }
   async function* body(): AsyncGenerator<Uint8Array> {
     if (editOptions === undefined || instance === undefined)
       return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
     await instance.open?.();
-    if (version > 1) executeEmptySlot(instance, { slot, timeMs, version });
+    if (version > 1) runMigrations(instance, { slot, timeMs, version });
     await editOptions.edit(instance.state);
     yield* instance.save(version);
   }
-  // `writeInitialState` replaces slot 1 with `options.slot`, if that is set.
-  return writeInitialState(options, { from: undefined, slot: 1, image, body });
+  return writeInitialState(options, { from: undefined, slot: defaultSlot, image, body });
 }
 
 /**
@@ -108,11 +109,11 @@ export async function rewriteSnapshot<S>(
     const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;
     if (typeof transform !== 'function')
       throw new InvalidOptionError('transform', 'expected a function');
-    return restoreWithBody(options, async function* (chunks, version) {
+    return restoreAndRewrite(options, async function* (chunks, version) {
       yield* chunksOf('transform', await transform(chunks, version));
     });
   }
-  return restoreWithBody(options, async function* (chunks, version) {
+  return restoreAndRewrite(options, async function* (chunks, version) {
     const instance = editOptions.machine.create({ checks: false });
     if (version > (instance.version ?? 1)) {
       const problem = `has version ${instance.version}, but the backup has version ${version}`;
@@ -133,7 +134,8 @@ function editOptionsOf<S>(options: object, alternative: string): EditedState<S> 
   const { edit, machine } = options as Partial<EditedState<S>>;
   const hasAlternative = Reflect.get(options, alternative) !== undefined;
   const hasMachineOrEdit = (machine ?? edit) !== undefined;
-  if (hasAlternative === hasMachineOrEdit)
+  const hasBothOrNeither = hasAlternative === hasMachineOrEdit;
+  if (hasBothOrNeither)
     throw new InvalidOptionError(alternative, `pass either ${alternative}, or machine and edit`);
   if (hasAlternative) return undefined;
   if (typeof machine?.create !== 'function')
@@ -152,7 +154,8 @@ async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint
   }
 }
 
-function executeEmptySlot(
+/** Executes a slot with no commands, which makes the machine migrate to `context.version`. */
+function runMigrations(
   instance: MachineInstance,
   context: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
 ): void {

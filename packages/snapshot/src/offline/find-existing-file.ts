@@ -2,7 +2,10 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Limits the search, so that it cannot follow a cycle of symbolic links forever. */
+/**
+ * A subdirectory deeper than this counts as a file, so that a cycle of symbolic links cannot make
+ * the search endless.
+ */
 const depthMax = 2;
 
 /**

@@ -15,7 +15,7 @@ export async function openSnapshotFile(
     if (!isReadable(info))
       throw new InvalidOptionError('file', `${file}, byte ${info.offset}: ${info.problem}`);
     const { header, meta, offsets } = info;
-    const reader = new FileSnapshotReader(file, meta, handle, offsets, () => {});
+    const reader = new FileSnapshotReader(file, meta, handle, offsets, /* onClosed */ () => {});
     return { group: header.group, reader };
   } catch (error) {
     await handle.close();

@@ -44,9 +44,7 @@ export interface ReplayOptions {
   readonly to?: string;
   /** Receives a warning for each snapshot that is skipped. */
   readonly logger?: Logger;
-  /**
-   * Called for each slot and snapshot chunk, by `replay` and `writeInitialState`. Must not throw.
-   */
+  /** Called for each slot and snapshot chunk, also during `writeInitialState`. Must not throw. */
   readonly onProgress?: (progress: OfflineProgress) => void;
 }
 

@@ -41,20 +41,20 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
-  return restoreWithBody(options, undefined);
+  return restoreAndRewrite(options, undefined);
 }
 
-/** Restores a backup. `body` is an optional function that rewrites the state machine's data. */
-export async function restoreWithBody(
+/** Like `restoreBackup`, but passes the state machine's data through `rewrite`, if given. */
+export async function restoreAndRewrite(
   options: RestoreBackupOptions,
-  body: ImageChanges['body'],
+  rewrite: ImageChanges['body'],
 ): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
     await verifyBackup(reader, options);
     const { membership, slot } = reader.meta;
     const image = () => streamContent(reader, reporterOf(options, 'writing', reader.meta.bytes));
-    const state = { from: membership.group, slot, body, image };
+    const state = { from: membership.group, slot, body: rewrite, image };
     return await writeInitialState(options, state);
   } finally {
     await reader.close();

@@ -18,9 +18,11 @@ export interface RestoreTarget {
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
   /**
-   * The new group's log starts at `slot + 1`. The default and minimum is the last slot that the
-   * restored state includes, and the maximum is 2^52. Choose a slot beyond the old group's last
-   * slot, so that the new group does not reuse slot numbers and session IDs that clients have seen.
+   * The new group's log starts at `slot + 1`. Defaults to the last slot that the restored state
+   * includes, and may be raised up to 2^52.
+   *
+   * Choose a slot beyond the old group's last slot. Otherwise the new group reuses slot numbers
+   * that clients have already seen, for example as part of a session ID.
    */
   readonly slot?: Slot;
 }
@@ -50,9 +52,9 @@ export interface SourceState {
   /** The group that the state came from, if known. */
   readonly from: GroupId | undefined;
   readonly slot: Slot;
-  /** Returns the serialized state, which is called an image. */
+  /** Streams the serialized state. */
   readonly image: () => AsyncIterable<Uint8Array>;
-  /** Replaces the state machine's part of the image. */
+  /** Replaces the state machine's part of the serialized state. */
   readonly body?: ImageChanges['body'];
   readonly onWritten?: ((bytes: number) => void) | undefined;
 }

@@ -43,6 +43,6 @@ export async function writeSnapshot({
 
 async function assertEmpty(directory: string): Promise<void> {
   if ((await findExistingFile(directory)) === undefined) return;
-  // The public API calls this directory `to`.
+  // The user passed this directory as the option `to`.
   throw new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);
 }

@@ -1,11 +1,13 @@
 /**
  * Wraps the protocol of a replica that has lost its state: it has no valid snapshot, and its log
- * has been truncated. The log still holds the replica's promise and votes, so the protocol runs
- * and votes, but it executes nothing and does not lead until a peer's snapshot is installed.
+ * has been truncated. The log still holds the replica's promise and votes, so the protocol runs and
+ * votes, but it executes nothing and does not lead until a peer's snapshot is installed.
  *
- * The inner protocol starts as if it had a snapshot of the slot just before the log. The log's
- * decided slots are passed to it as `backlog`: slots that are decided but cannot execute yet. A 1b
- * reports these slots as decided, and they execute once a snapshot is installed.
+ * For example, suppose that the log starts at slot 101 and is decided through slot 150. The inner
+ * protocol starts as if it had executed slots 1 to 100. It gets slots 101 to 150 as its `backlog`:
+ * it reports them as decided in a 1b, but does not execute them yet.
+ *
+ * IDs such as (S6) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import type {
@@ -99,11 +101,13 @@ export class AwaitingSnapshotProtocol implements Protocol {
   #onInstalled(input: InstalledInput, nowMs: number): readonly Effect[] {
     const { slot } = input;
     const { firstSlot } = this.#context.restored;
-    // No slot may be missing between the snapshot and the start of the log.
-    requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the snapshot reaches the log (S6)');
+    requires(
+      () => slot >= firstSlot - 1,
+      'awaiting-snapshot-2 no slot is missing between the snapshot and the log (S6)',
+    );
     this.#stage = 'installed';
-    // The inner protocol emits `installed` only for a snapshot newer than the one that it assumes
-    // it has (slot `firstSlot - 1`). If this snapshot is not newer, emit the effect here.
+    // The inner protocol started at slot `firstSlot - 1`, and emits `installed` only for a later
+    // slot. For a snapshot of exactly that slot, emit the effect here.
     const installed: Effect[] = slot < firstSlot ? [{ kind: 'installed', slot }] : [];
     const loaded = { kind: 'loading', isLoading: false } as const;
     const inputs = [input, loaded, ...this.#bufferedInputs.drain()];

@@ -27,7 +27,7 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
-  /** Limits the unanswered requests, so that chunks do not saturate a slow network. */
+  /** Limits the unanswered requests by the measured network speed, with no fixed cap. */
   readonly #congestionWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
@@ -38,7 +38,7 @@ export class ChunkWindow {
 
   /** The download resumes at `offset`: the bytes before it are already written. */
   constructor(bytes: number, offset: number, sizes: { chunkBytes: number; windowChunks: number }) {
-    requires(() => offset <= bytes, 'fetch-1 a copy resumes within the snapshot');
+    requires(() => offset <= bytes, 'fetch-1 a download resumes within the snapshot');
     this.totalBytes = bytes;
     this.#chunkBytes = sizes.chunkBytes;
     this.#windowBytes = sizes.chunkBytes * sizes.windowChunks;
@@ -146,7 +146,7 @@ export class ChunkWindow {
     }
     ensures(
       () => this.#drained === before + chunks.reduce((sum, { length }) => sum + length, 0),
-      'fetch-3 a copy is written in order, without a gap',
+      'fetch-3 a download is written in order, without a gap',
     );
     return chunks;
   }

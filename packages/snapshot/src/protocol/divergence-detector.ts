@@ -121,7 +121,7 @@ export class DivergenceDetector {
   #compare(nowMs: number, out: SnapshotOutbox): void {
     const difference = this.#findDifference();
     if (!isSameDifference(difference, this.#difference)) {
-      out.toApplication(
+      out.sendToApplication(
         difference ? { kind: 'diverged', ...difference } : { kind: 'divergence-ended' },
       );
     }
@@ -136,15 +136,15 @@ export class DivergenceDetector {
     const hasAllDigests = voters.every((id) => this.#digestAt(id, difference.slot) !== undefined);
     if (this.#isVerdictOverdue || (nowMs < this.#deadlineMs && !hasAllDigests)) return;
     this.#isVerdictOverdue = true;
-    out.toApplication({ kind: 'verdict-overdue' });
+    out.sendToApplication({ kind: 'verdict-overdue' });
   }
 
   /**
-   * Returns the most recent difference between this replica's state and other members' states.
-   * - Only the latest comparison with each member counts, unless an older comparison shows that
-   *   this replica is wrong.
-   * - If a quorum agrees with this replica at some slot, this replica is also considered correct at
-   *   all earlier slots.
+   * Returns the most recent difference between this replica's state and other members' states. For
+   * example, with digests at slots 100 and 200:
+   * - A member that differs at 100 but agrees at 200 is not reported.
+   * - However, if a quorum shares another digest at 100, this replica is reported as wrong, unless
+   *   a quorum agrees with it at 200.
    */
   #findDifference(): StateDifference | undefined {
     const quorum = new Quorum(this.#context.membership());

@@ -5,8 +5,8 @@ import type { Offer, SourceSelector } from './source-selector.ts';
 export interface FetchGoal {
   /** The snapshot must be at or after this slot. */
   readonly neededSlot: Slot;
-  /** `state`: load the snapshot into the state machine. `store`: only save it to disk. */
-  readonly purpose: 'state' | 'store';
+  /** `install`: load the snapshot into the state machine. `store`: only save it to disk. */
+  readonly purpose: 'install' | 'store';
 }
 
 export interface FetchTargetContext {
@@ -28,7 +28,7 @@ export class FetchTarget {
   /** True if no snapshot is needed any more, because the replica caught up from a peer's log. */
   get isObsolete(): boolean {
     const { goal } = this;
-    return goal?.purpose === 'state' && goal.neededSlot <= this.#context.dispatchedThrough();
+    return goal?.purpose === 'install' && goal.neededSlot <= this.#context.dispatchedThrough();
   }
 
   isSatisfiedBy({ slot }: SnapshotKey): boolean {
@@ -41,7 +41,7 @@ export class FetchTarget {
   }
 
   /** Records a partial copy found at startup. */
-  onPartialCopyFound(key: SnapshotKey): void {
+  rememberPartialCopyFromDisk(key: SnapshotKey): void {
     this.#partial ??= { key, sinceMs: undefined };
   }
 

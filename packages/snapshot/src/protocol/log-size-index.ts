@@ -43,8 +43,8 @@ export class LogSizeIndex {
   }
 
   /**
-   * Returns the first slot to retain so that the slots up to `through` take at most `bytesMax`.
-   * Returns 0 if they all fit already.
+   * Returns the lowest slot S such that the slots from S to `through` fit in `bytesMax`, going by
+   * the samples. Returns 0 if all slots up to `through` fit.
    */
   firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;

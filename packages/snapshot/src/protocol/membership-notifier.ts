@@ -32,7 +32,7 @@ export class MembershipNotifier {
     // executes slots that precede the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
-    // A `stop` value is the last in its membership, so the next slot must trigger a notification.
+    // A `stop` value ends its membership. `SnapshotService` then waits to be told the next one.
     this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
     return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }

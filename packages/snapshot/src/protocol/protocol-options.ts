@@ -49,12 +49,12 @@ export const defaultProtocolOptions = {
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /**
-   * A source that sends nothing for this long is replaced. Time that data spends in transit on a
-   * slow network is not counted.
-   */
+  /** A source that sends nothing for this long is replaced. A slow network extends the wait. */
   stallMs: 5_000,
-  /** If no peer serves the chosen snapshot for this long, another snapshot is chosen. */
+  /**
+   * If no peer serves the chosen snapshot for this long, the replica gives up on that snapshot and
+   * looks for another. Also the interval between `no-source` warnings.
+   */
   giveUpMs: 60_000,
   /** The delay before retrying after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
@@ -79,14 +79,18 @@ export const defaultProtocolOptions = {
 
   // ---- installing (loading) a downloaded snapshot
 
-  /** Once this many protocol inputs are queued during an install, new client reads are dropped. */
+  /**
+   * During an install, reads and other events wait in a queue. Once the queue has this many
+   * entries, new reads are dropped and time out.
+   */
   bufferedInputsMax: 65_536,
 
   // ---- comparing states
 
   /**
-   * If digests differ and no quorum agrees, a replica waits this long for missing digests before it
-   * rejects reads. The wait restarts whenever a member reports that it is still hashing its state.
+   * Replicas compare digests (hashes) of their states. If the digests differ and no quorum agrees,
+   * a replica waits this long for the remaining digests before it rejects reads. The wait restarts
+   * whenever a member reports that it is still hashing its state.
    */
   digestWaitMs: 30_000,
 } as const;

@@ -10,7 +10,7 @@ export class RequestedFetch {
   readonly neededSlot: Slot;
   readonly #giveUpAfterMs: number;
   /** For each member that has listed its snapshots: whether one of them is new enough. */
-  readonly #hasNewer = new Map<ReplicaId, boolean>();
+  readonly #canServe = new Map<ReplicaId, boolean>();
   #progressAtMs: number;
 
   constructor(neededSlot: Slot, giveUpAfterMs: number, nowMs: number) {
@@ -20,7 +20,7 @@ export class RequestedFetch {
   }
 
   onOffer(member: ReplicaId, snapshots: readonly SnapshotMeta[]): void {
-    this.#hasNewer.set(
+    this.#canServe.set(
       member,
       snapshots.some(({ slot }) => slot >= this.neededSlot),
     );
@@ -34,22 +34,20 @@ export class RequestedFetch {
     return { kind: 'copied', meta: response.meta };
   }
 
-  /**
-   * Returns the outcome if the fetch has timed out or there is nothing to fetch. `others` are the
-   * other members. Only connected members are expected to answer.
-   */
+  /** Returns the outcome if the fetch has timed out or there is nothing to fetch. */
   onTick(
-    others: readonly ReplicaId[],
+    otherMembers: readonly ReplicaId[],
     connected: ReadonlySet<ReplicaId>,
     nowMs: number,
   ): FetchOutcome | undefined {
-    if (others.length === 0) return { kind: 'none' };
-    const isNoneOffered = this.#hasNewer.size > 0 && ![...this.#hasNewer.values()].includes(true);
-    const haveAllAnswered = others.every((id) => this.#hasNewer.has(id) || !connected.has(id));
-    if (isNoneOffered && haveAllAnswered) return { kind: 'none' };
+    if (otherMembers.length === 0) return { kind: 'nothing-newer' };
+    const isNoneOffered = this.#canServe.size > 0 && ![...this.#canServe.values()].includes(true);
+    const haveAllAnswered = otherMembers.every(
+      (id) => this.#canServe.has(id) || !connected.has(id),
+    );
+    if (isNoneOffered && haveAllAnswered) return { kind: 'nothing-newer' };
     if (nowMs - this.#progressAtMs < this.#giveUpAfterMs) return undefined;
-    // `none`: no member that answered has a newer snapshot. `no-source`: no member answered, or an
-    // offered snapshot could not be downloaded.
-    return { kind: isNoneOffered ? 'none' : 'no-source' };
+    // `no-source`: no member answered, or an offered snapshot could not be downloaded.
+    return { kind: isNoneOffered ? 'nothing-newer' : 'no-source' };
   }
 }

@@ -1,4 +1,4 @@
-/** Encodes and decodes `SnapshotMessage` frames. Incoming frames are untrusted. */
+/** Encodes and decodes `PeerMessage` frames. Incoming frames are untrusted. */
 import { FrameError } from '@rsl/core';
 import {
   type Frame,
@@ -8,21 +8,21 @@ import {
   type MessageAccess,
   membershipFromJson,
   membershipToJson,
-  readerClasses as readers,
+  logReaderClasses as readers,
   type SnapshotMeta,
-  sourceClasses as sources,
+  trustedSourceClasses as sources,
 } from '@rsl/core/protocol';
-import type { DigestsMessage, SnapshotMessage, StateDigest } from '../messages.ts';
+import type { DigestsMessage, PeerMessage, StateDigest } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
 /** How many recent digests of its state a replica retains and sends. */
 export const digestsMax = 4;
-/** The limit on a membership's JSON size. A group of 31 members needs about a tenth of this. */
+/** The limit on a membership's JSON size. */
 const membershipBytesMax = 256 * 1024;
 
 /** The code of each kind of message. The codes are part of the wire format: never renumber them. */
-export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
+export const messageCodes: Readonly<Record<PeerMessage['kind'], number>> = {
   query: 1,
   offer: 2,
   get: 3,
@@ -36,7 +36,7 @@ export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
  * Which classes of peers may send and receive each message. `readers` are the peers that may read
  * the log, and `sources` are the peers that are trusted to report what was decided.
  */
-const messageAccess: Readonly<Record<SnapshotMessage['kind'], MessageAccess>> = {
+const messageAccess: Readonly<Record<PeerMessage['kind'], MessageAccess>> = {
   query: { from: readers, to: sources },
   get: { from: readers, to: sources },
   done: { from: readers, to: sources },
@@ -48,14 +48,14 @@ const messageAccess: Readonly<Record<SnapshotMessage['kind'], MessageAccess>> = 
 };
 
 const kindsByCode = new Map(
-  Object.entries(messageCodes).map(([kind, code]) => [code, kind as SnapshotMessage['kind']]),
+  Object.entries(messageCodes).map(([kind, code]) => [code, kind as PeerMessage['kind']]),
 );
 
 export const snapshotCodec: LayerCodec = {
-  kindOf: (message) => messageCodes[(message as SnapshotMessage).kind],
+  kindOf: (message) => messageCodes[(message as PeerMessage).kind],
   // Each peer has two ordered streams (lanes). Chunks use the bulk lane to avoid delaying votes.
-  laneOf: (message) => ((message as SnapshotMessage).kind === 'chunk' ? 'bulk' : 'votes'),
-  write: (message, out) => write(message as SnapshotMessage, out),
+  laneOf: (message) => ((message as PeerMessage).kind === 'chunk' ? 'bulk' : 'votes'),
+  write: (message, out) => write(message as PeerMessage, out),
   read(frame) {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
@@ -64,16 +64,15 @@ export const snapshotCodec: LayerCodec = {
     frame.values.end();
     return message;
   },
-  sendersOf: (message) => messageAccess[(message as SnapshotMessage).kind].from,
-  recipientsOf: (message) => messageAccess[(message as SnapshotMessage).kind].to,
+  sendersOf: (message) => messageAccess[(message as PeerMessage).kind].from,
+  recipientsOf: (message) => messageAccess[(message as PeerMessage).kind].to,
 };
 
-function write(message: SnapshotMessage, out: FrameWriter): void {
+function write(message: PeerMessage, out: FrameWriter): void {
   const { fields } = out;
   if (message.kind === 'query') {
     fields.u64(message.neededSlot);
-    // The sender will either load the snapshot ('state') or only keep it on disk ('store').
-    return fields.u8(message.purpose === 'state' ? 1 : 0);
+    return fields.u8(message.purpose === 'install' ? 1 : 0);
   }
   if (message.kind === 'offer') return writeOffer(message, out);
   if (message.kind === 'digests') return writeDigests(message, out);
@@ -87,7 +86,7 @@ function write(message: SnapshotMessage, out: FrameWriter): void {
   }
 }
 
-function read(kind: SnapshotMessage['kind'], frame: Frame): SnapshotMessage {
+function read(kind: PeerMessage['kind'], frame: Frame): PeerMessage {
   const { fields, values } = frame;
   if (kind === 'query') return readQuery(frame);
   if (kind === 'offer') return readOffer(frame);
@@ -132,15 +131,15 @@ function readDigests({ fields }: Frame): DigestsMessage {
   return { kind: 'digests', digests, hashingSlot, isRequest: requestFlag === 1 };
 }
 
-function readQuery({ fields }: Frame): SnapshotMessage {
+function readQuery({ fields }: Frame): PeerMessage {
   const neededSlot = fields.slot();
   const purposeCode = fields.u8();
   if (purposeCode > 1) throw new FrameError(`invalid query purpose ${purposeCode}`);
-  return { kind: 'query', neededSlot, purpose: purposeCode === 1 ? 'state' : 'store' };
+  return { kind: 'query', neededSlot, purpose: purposeCode === 1 ? 'install' : 'store' };
 }
 
 /** Writes the newest snapshots' metadata, omitting any snapshot whose membership is too large. */
-function writeOffer(offer: SnapshotMessage & { kind: 'offer' }, out: FrameWriter): void {
+function writeOffer(offer: PeerMessage & { kind: 'offer' }, out: FrameWriter): void {
   const { isLeader, snapshots } = offer;
   const { fields } = out;
   const entries = snapshots
@@ -158,7 +157,7 @@ function writeOffer(offer: SnapshotMessage & { kind: 'offer' }, out: FrameWriter
   }
 }
 
-function readOffer(frame: Frame): SnapshotMessage {
+function readOffer(frame: Frame): PeerMessage {
   const leaderFlag = frame.fields.u8();
   const count = frame.fields.u8();
   if (leaderFlag > 1) throw new FrameError(`invalid isLeader flag ${leaderFlag}`);

@@ -1,5 +1,8 @@
-/** Downloads one snapshot from a peer (the source), and switches peers if the source fails. */
-import { instantLinks, TransferTimer } from '@rsl/core/internal';
+/**
+ * Downloads one snapshot from a peer (the source), and switches peers if the source fails. The
+ * chunks go to the local snapshot store, through `out.toApplication`.
+ */
+import { zeroDelayLinks, TransferTimer } from '@rsl/core/internal';
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
@@ -20,7 +23,7 @@ export class SnapshotDownload {
   /** Tracks the requested chunks. Undefined until the store reports how many bytes it has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
-  /** The sources used so far. Each is sent `done` at the end, or penalized for a corrupt copy. */
+  /** Every peer that has been the source of this download. */
   readonly usedSources = new Set<ReplicaId>();
   /** Measures the wait for the source's next chunk. Restarts whenever the source delivers one. */
   readonly #stallTimer: TransferTimer;
@@ -33,7 +36,7 @@ export class SnapshotDownload {
     sources: SourceSelector,
     options: Options,
     nowMs: number,
-    links = instantLinks,
+    links = zeroDelayLinks, // Tells the stall timer whether data is still in transit.
   ) {
     this.#stallTimer = new TransferTimer(links, 'inbound');
     this.meta = meta;
@@ -44,7 +47,7 @@ export class SnapshotDownload {
   }
 
   /** True if `timeoutMs` passed without progress, and the current source is missing or stalled. */
-  hasNoLiveSource(timeoutMs: number, nowMs: number): boolean {
+  isStuck(timeoutMs: number, nowMs: number): boolean {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return false;
     if (nowMs - this.#lastProgressAtMs < timeoutMs) return false;
@@ -56,7 +59,7 @@ export class SnapshotDownload {
     return this.#window?.hasReceivedNothing === true;
   }
 
-  /** Restarts the timeout of `hasNoLiveSource`. Called when an isolated replica regains contact. */
+  /** Restarts the timeout of `isStuck`. Called when an isolated replica regains contact. */
   resetTimeout(nowMs: number): void {
     this.#lastProgressAtMs = nowMs;
   }
@@ -100,7 +103,7 @@ export class SnapshotDownload {
     this.#lastProgressAtMs = nowMs;
     if (from === this.#source) this.#stallTimer.start(nowMs);
     for (const chunk of this.#window.drainInOrder())
-      out.toApplication({ kind: 'write', bytes: chunk });
+      out.sendToApplication({ kind: 'write', bytes: chunk });
     this.#advance(nowMs, out);
   }
 
@@ -127,7 +130,7 @@ export class SnapshotDownload {
     if (window === undefined || this.#isCommitting) return;
     if (window.isComplete) {
       this.#isCommitting = true;
-      return out.toApplication({ kind: 'commit' });
+      return out.sendToApplication({ kind: 'commit' });
     }
     const isNewSource = this.#source === undefined;
     this.#source ??= this.#sources.selectSource(this.meta.digest);

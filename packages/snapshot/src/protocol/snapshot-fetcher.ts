@@ -1,20 +1,22 @@
 /**
- * Downloads (copies) a snapshot from peers, which are called *sources*. A fetch has one of two
- * purposes:
- * - A `state` fetch installs the snapshot, because peers have truncated slots that this replica
+ * Copies a snapshot from peers, which are called *sources*. A fetch has one of two purposes:
+ * - An `install` fetch loads the snapshot, because peers have truncated slots that this replica
  *   needs.
- * - A `store` fetch only saves the snapshot to disk.
+ * - A `store` fetch only saves the snapshot to disk, for example on a leader that is configured not
+ *   to create its own snapshots.
  *
- *   idle ── needed ─▶ discovering ── source chosen ─▶ copying ── committed ─▶ installing ─▶ idle
+ *   idle ── needed ─▶ discovering ── source chosen ─▶ copying ── completed ─▶ installing ─▶ idle
  *                          ▲                             │                        │
  *                          └── copy failed or obsolete ──┴──── install failed ────┘
  *
  * The fetcher stays with one snapshot while any peer serves it, because switching discards the
- * partial copy. Failures are retried with exponential backoff, with delays of at most `giveUpMs`.
+ * partial copy. Failures are retried indefinitely, with exponential backoff.
+ *
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { LinkView, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
-import type { SnapshotResponse, SnapshotMessage } from '../messages.ts';
+import type { SnapshotResponse, PeerMessage } from '../messages.ts';
 import { SnapshotDownload } from './snapshot-download.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
@@ -91,25 +93,24 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.unwrittenBytes : 0;
   }
 
-  /** The bytes of the snapshot that are not on disk yet. 0 unless this is a `state` fetch. */
+  /** The bytes of the snapshot that are not on disk yet. 0 unless this is an `install` fetch. */
   get missingBytes(): number {
-    return this.#target.goal?.purpose === 'state' ? this.#missingBytes : 0;
+    return this.#target.goal?.purpose === 'install' ? this.#missingBytes : 0;
   }
 
   /** Called when this replica needs `neededSlot`, but a peer has truncated it from its log. */
   onSnapshotNeeded(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.isInstalling || neededSlot <= this.#context.dispatchedThrough()) return;
-    this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
+    this.#setGoal({ neededSlot, purpose: 'install' }, nowMs, out);
   }
 
-  /**
-   * Starts a `store` fetch of a snapshot at or after `neededSlot`. If `neededSlot` is undefined,
-   * cancels the current `store` fetch instead.
-   */
-  fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
-    if (neededSlot !== undefined) {
-      if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
-    } else if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);
+  /** Starts a `store` fetch of a snapshot at or after `neededSlot`, unless a fetch is running. */
+  startFetchToDisk(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
+    if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
+  }
+
+  cancelFetchToDisk(nowMs: number, out: SnapshotOutbox): void {
+    if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);
   }
 
   /** Cancels the fetch. The partial copy is retained, and a later fetch can resume it. */
@@ -119,7 +120,7 @@ export class SnapshotFetcher {
   }
 
   #suspendCopy({ usedSources, meta }: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
-    out.toApplication({ kind: 'suspend-copy' });
+    out.sendToApplication({ kind: 'suspend-copy' });
     this.#target.rememberPartialCopy(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
     if (meta.slot > this.#context.dispatchedThrough()) return;
@@ -133,17 +134,17 @@ export class SnapshotFetcher {
     const state = this.#state;
     if (state.kind === 'copying' && !this.#target.isSatisfiedBy(state.copy.meta)) {
       this.#suspendCopy(state.copy, nowMs, out);
-      this.#discover(0, nowMs, out);
+      this.#discover(/* waitMs */ 0, nowMs, out);
     }
     if (state.kind !== 'idle') return;
     this.#sources.reset();
     const local = this.#context.localSnapshots()[0];
     const hasLocal =
       local !== undefined && local.slot >= goal.neededSlot && local.digest !== this.#failedDigest;
-    if (goal.purpose === 'state' && hasLocal) return this.#install(local, out);
+    if (goal.purpose === 'install' && hasLocal) return this.#install(local, out);
     this.#target.resetTimeout();
     this.#noSourceSinceMs = nowMs;
-    this.#discover(0, nowMs, out);
+    this.#discover(/* waitMs */ 0, nowMs, out);
   }
 
   #discover(waitMs: number, nowMs: number, out: SnapshotOutbox): void {
@@ -177,7 +178,7 @@ export class SnapshotFetcher {
     const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs, links);
     this.#state = { kind: 'copying', copy };
     this.#target.rememberPartialCopy(meta, nowMs);
-    out.toApplication(request);
+    out.sendToApplication(request);
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
@@ -194,12 +195,13 @@ export class SnapshotFetcher {
   /** Warns the operator after every `giveUpMs` without a source. The fetch continues regardless. */
   #warnIfNoSource(nowMs: number, out: SnapshotOutbox): void {
     const { goal } = this.#target;
-    if (this.#state.kind === 'copying' && !this.#state.copy.hasNoLiveSource(0, nowMs)) {
+    if (this.#state.kind === 'copying' && !this.#state.copy.isStuck(/* timeoutMs */ 0, nowMs)) {
       this.#noSourceSinceMs = nowMs;
     }
-    if (goal?.purpose !== 'state' || nowMs - this.#noSourceSinceMs < this.#options.giveUpMs) return;
+    if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.giveUpMs)
+      return;
     this.#noSourceSinceMs = nowMs;
-    out.toApplication({ kind: 'no-source', neededSlot: goal.neededSlot });
+    out.sendToApplication({ kind: 'no-source', neededSlot: goal.neededSlot });
   }
 
   /**
@@ -209,19 +211,19 @@ export class SnapshotFetcher {
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
-    if (!copy.hasNoLiveSource(timeoutMs, nowMs)) return false;
+    if (!copy.isStuck(timeoutMs, nowMs)) return false;
     const { digest } = copy.meta;
     const offer = this.#sources.bestOffer(
       (meta) => meta.digest !== digest && this.#target.isSatisfiedBy(meta),
     );
     if (offer === undefined) return false;
-    out.toApplication({ kind: 'suspend-copy' });
+    out.sendToApplication({ kind: 'suspend-copy' });
     for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest });
     this.#startCopy(offer.meta, nowMs, out);
     return true;
   }
 
-  onMessage(from: ReplicaId, message: SnapshotMessage, nowMs: number, out: SnapshotOutbox): void {
+  onMessage(from: ReplicaId, message: PeerMessage, nowMs: number, out: SnapshotOutbox): void {
     const state = this.#state;
     if (state.kind === 'idle' || state.kind === 'installing') return;
     if (message.kind === 'offer') {
@@ -262,7 +264,8 @@ export class SnapshotFetcher {
 
   /** Records a partial copy that was found on disk at startup. */
   onPartialCopy(key: SnapshotKey | undefined): void {
-    if (key !== undefined && this.#state.kind !== 'copying') this.#target.onPartialCopyFound(key);
+    if (key !== undefined && this.#state.kind !== 'copying')
+      this.#target.rememberPartialCopyFromDisk(key);
   }
 
   onResponse(response: SnapshotResponse, nowMs: number, out: SnapshotOutbox): void {
@@ -270,8 +273,7 @@ export class SnapshotFetcher {
     if (state.kind === 'installing' && response.kind === 'install-failed') {
       return this.#onInstallFailed(state.meta, nowMs, out);
     }
-    // Handle only responses for the current copy. An earlier copy is already suspended or
-    // committed.
+    // Ignore responses that do not belong to the current copy.
     if (state.kind !== 'copying' || !('requestId' in response)) return;
     if (response.kind === 'read' || response.kind === 'read-failed') return;
     if (response.requestId !== state.copy.requestId) return;
@@ -295,7 +297,7 @@ export class SnapshotFetcher {
     this.#target.clearPartialCopy();
     this.#failedDigest = undefined;
     const shouldInstall =
-      this.#target.goal?.purpose === 'state' && meta.slot > this.#context.dispatchedThrough();
+      this.#target.goal?.purpose === 'install' && meta.slot > this.#context.dispatchedThrough();
     if (shouldInstall) return this.#install(meta, out);
     this.#reset();
   }
@@ -316,7 +318,7 @@ export class SnapshotFetcher {
       'fetch-5 a snapshot only moves the state machine forward (P7)',
     );
     this.#state = { kind: 'installing', meta };
-    out.toApplication({ kind: 'install', meta });
+    out.sendToApplication({ kind: 'install', meta });
   }
 
   /** Ends the fetch after a successful install. Returns false if no install was pending. */

@@ -2,6 +2,8 @@
  * Wraps the Paxos protocol to fetch a snapshot when the replica falls behind, serve snapshots to
  * peers, and truncate the log. While a fetched snapshot is being installed (loaded into the state
  * machine), the protocol keeps voting, but executes nothing and serves no reads.
+ *
+ * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
@@ -19,7 +21,7 @@ import {
   type FetchOutcome,
   type SnapshotResponse,
   snapshotChannel,
-  type SnapshotMessage,
+  type PeerMessage,
 } from '../messages.ts';
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
@@ -128,7 +130,7 @@ export class SnapshotLayer implements Protocol {
         return this.#onConnection(input, nowMs);
       case 'layer-message':
         if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
-        return this.#onMessage(input.from, input.message as SnapshotMessage, nowMs);
+        return this.#onMessage(input.from, input.message as PeerMessage, nowMs);
       case 'layer-response':
         if (input.channel !== snapshotChannel) return this.#deliver(input, nowMs);
         return this.#onResponse(input.response as SnapshotResponse, nowMs);
@@ -183,7 +185,7 @@ export class SnapshotLayer implements Protocol {
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
-      this.#out.toApplication(request);
+      this.#out.sendToApplication(request);
       start = i;
     }
     this.#forward(start === 0 ? effects : effects.slice(start));
@@ -207,7 +209,7 @@ export class SnapshotLayer implements Protocol {
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
-    const isSpaceLow = this.#pressure.onTick(this.#unsaved, nowMs, this.#out);
+    const isSpaceLow = this.#pressure.onTick(this.#dataNotInSnapshot, nowMs, this.#out);
     if (isSpaceLow || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs)
       this.#truncateLog(nowMs);
   }
@@ -221,7 +223,7 @@ export class SnapshotLayer implements Protocol {
     this.#deliver(input, nowMs);
   }
 
-  #onMessage(from: ReplicaId, message: SnapshotMessage, nowMs: number): void {
+  #onMessage(from: ReplicaId, message: PeerMessage, nowMs: number): void {
     if (from === this.#context.self) return;
     if (message.kind === 'digests') {
       return this.#divergence.onMessage(from, message, nowMs, this.#out);
@@ -239,7 +241,7 @@ export class SnapshotLayer implements Protocol {
    * Removes unusable snapshots from an offer: those of another group (the peer was started with the
    * wrong directory), and those in a format that this build cannot load.
    */
-  #filterOffer(message: SnapshotMessage): SnapshotMessage {
+  #filterOffer(message: PeerMessage): PeerMessage {
     if (message.kind !== 'offer') return message;
     const { group } = this.#inner.view.membership;
     const snapshots = message.snapshots.filter(
@@ -255,11 +257,10 @@ export class SnapshotLayer implements Protocol {
       return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
     }
     if (response.kind === 'footprint') return this.#pressure.onFootprint(response);
-    if (response.kind === 'saved-on-request') return this.#pressure.onSavedOnRequest();
+    if (response.kind === 'manual-save-done') return this.#pressure.onManualSaveDone();
     if (response.kind === 'store-full') {
       this.#pressure.onStoreFull();
-      // Stop keeping older snapshots for the peers that are downloading them.
-      return this.#server.dropOlderPins(this.#out);
+      return this.#server.releaseOlderSnapshots(this.#out);
     }
     if (response.kind === 'verified') {
       this.#pressure.verifiedDigest = response.digest;
@@ -287,17 +288,17 @@ export class SnapshotLayer implements Protocol {
   #onFetchRequested(nowMs: number): void {
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
-    // Passing undefined cancels any download that `#fetchIfSnapshotIsStale` started. That download
-    // may be waiting for a snapshot that no peer has yet.
-    this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
-    this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
+    // Replace any earlier fetch to disk, which may be waiting for a snapshot that no peer has
+    // yet.
+    this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
+    this.#fetcher.startFetchToDisk(neededSlot, nowMs, this.#out);
   }
 
   #endRequestedFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
     if (outcome === undefined) return;
     this.#requestedFetch = undefined;
-    this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
-    this.#out.toApplication({ kind: 'fetch-ended', outcome });
+    this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
+    this.#out.sendToApplication({ kind: 'fetch-ended', outcome });
   }
 
   #otherMembers(): ReplicaId[] {
@@ -358,14 +359,14 @@ export class SnapshotLayer implements Protocol {
     const reduced = computeTruncationPoint({ ...retention, slotsThatFit, pinned }, this.#options);
     if (reduced <= Math.max(regular, firstSlot)) return regular;
     if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
-      this.#out.toApplication({ kind: 'verify-newest' });
+      this.#out.sendToApplication({ kind: 'verify-newest' });
       return regular;
     }
-    if (pressure.isCritical) this.#server.dropOlderPins(this.#out);
+    if (pressure.isCritical) this.#server.releaseOlderSnapshots(this.#out);
     return reduced;
   }
 
-  get #unsaved(): Unsaved {
+  get #dataNotInSnapshot(): Unsaved {
     const newestSlot = this.#server.snapshots[0]?.slot ?? 0;
     const downloadBytes = this.#fetcher.missingBytes;
     return {
@@ -389,7 +390,8 @@ export class SnapshotLayer implements Protocol {
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newestSlot < neededSlot && role === 'phase2';
     const wantedSlot = this.#requestedFetch?.neededSlot ?? (isStale ? neededSlot : undefined);
-    this.#fetcher.fetchWithoutInstalling(wantedSlot, nowMs, this.#out);
+    if (wantedSlot === undefined) this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
+    else this.#fetcher.startFetchToDisk(wantedSlot, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {

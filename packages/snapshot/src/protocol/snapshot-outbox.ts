@@ -1,8 +1,8 @@
 /** Collects, in order, the messages and other effects of one step of the snapshot protocol. */
 import { LayerOutbox } from '@rsl/core/protocol';
-import { type SnapshotRequest, snapshotChannel, type SnapshotMessage } from '../messages.ts';
+import { type SnapshotRequest, snapshotChannel, type PeerMessage } from '../messages.ts';
 
-export class SnapshotOutbox extends LayerOutbox<SnapshotMessage, SnapshotRequest> {
+export class SnapshotOutbox extends LayerOutbox<PeerMessage, SnapshotRequest> {
   constructor() {
     super(snapshotChannel);
   }

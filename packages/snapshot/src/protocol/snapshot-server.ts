@@ -5,7 +5,7 @@
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
-import type { SnapshotResponse, SnapshotMessage } from '../messages.ts';
+import type { SnapshotResponse, PeerMessage } from '../messages.ts';
 import { TokenBucket } from './token-bucket.ts';
 import {
   requestsPerPeerMax,
@@ -21,7 +21,7 @@ type Options = Pick<
   'bytesPerSecondMax' | 'giveUpMs' | 'pinMs' | 'pinsMax' | 'readsMax'
 >;
 
-type Query = Extract<SnapshotMessage, { readonly kind: 'query' }>;
+type Query = Extract<PeerMessage, { readonly kind: 'query' }>;
 
 interface ChunkRequest {
   readonly peer: ReplicaId;
@@ -74,7 +74,7 @@ export class SnapshotServer {
 
   onMessage(
     from: ReplicaId,
-    message: SnapshotMessage,
+    message: PeerMessage,
     local: LocalReplicaState,
     nowMs: number,
     out: SnapshotOutbox,
@@ -85,8 +85,8 @@ export class SnapshotServer {
   }
 
   /**
-   * Replies with the available snapshots. If they are all too old, and the peer needs one to catch
-   * up (not just to keep a copy on disk), also asks this replica to save a new one.
+   * Replies with the available snapshots. If the peer needs a newer snapshot to catch up, also asks
+   * this replica to save one.
    */
   #onQuery(
     from: ReplicaId,
@@ -100,10 +100,10 @@ export class SnapshotServer {
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
-    // Limit how often peers can trigger a save.
-    if (nowMs - this.#saveRequestedAtMs < this.#options.giveUpMs) return;
+    const saveIntervalMsMin = this.#options.giveUpMs;
+    if (nowMs - this.#saveRequestedAtMs < saveIntervalMsMin) return;
     this.#saveRequestedAtMs = nowMs;
-    out.toApplication({ kind: 'save-needed', neededSlot });
+    out.sendToApplication({ kind: 'save-needed', neededSlot });
   }
 
   onConnection(peer: ReplicaId, up: boolean, nowMs: number, out: SnapshotOutbox): void {
@@ -120,11 +120,11 @@ export class SnapshotServer {
    * Unpins all snapshots but the newest, so that their files can be freed and the log truncated. A
    * peer that was downloading an older snapshot has to start again.
    */
-  dropOlderPins(out: SnapshotOutbox): void {
+  releaseOlderSnapshots(out: SnapshotOutbox): void {
     for (const { digest } of this.#pins.snapshots) {
       if (digest === this.#snapshots[0]?.digest) continue;
       this.#cancel((request) => request.digest === digest);
-      if (this.#pins.drop(digest)) out.toApplication({ kind: 'release', digest });
+      if (this.#pins.drop(digest)) out.sendToApplication({ kind: 'release', digest });
     }
   }
 
@@ -195,7 +195,7 @@ export class SnapshotServer {
     }
     for (const id of peers) out.send(id, { kind: 'unavailable', digest });
     this.#cancel((request) => request.digest === digest);
-    if (this.#pins.drop(digest)) out.toApplication({ kind: 'release', digest });
+    if (this.#pins.drop(digest)) out.sendToApplication({ kind: 'release', digest });
   }
 
   #startReads(nowMs: number, out: SnapshotOutbox): void {
@@ -206,7 +206,13 @@ export class SnapshotServer {
       this.#lastRequestId += 1;
       this.#reads.set(this.#lastRequestId, request);
       const { bytesMax, digest, offset } = request;
-      out.toApplication({ kind: 'read', digest, offset, bytesMax, requestId: this.#lastRequestId });
+      out.sendToApplication({
+        kind: 'read',
+        digest,
+        offset,
+        bytesMax,
+        requestId: this.#lastRequestId,
+      });
     }
     ensures(
       () => this.#reads.size <= this.#options.readsMax,
@@ -222,7 +228,7 @@ export class SnapshotServer {
   #releaseUnusedSnapshots(nowMs: number, out: SnapshotOutbox): void {
     for (const digest of this.#pins.sweep(nowMs)) {
       this.#cancel((request) => request.digest === digest);
-      out.toApplication({ kind: 'release', digest });
+      out.sendToApplication({ kind: 'release', digest });
     }
   }
 }

@@ -20,8 +20,9 @@ type Footprint = Extract<SnapshotResponse, { readonly kind: 'footprint' }>;
 
 /** The data that is not yet in a local snapshot. */
 export interface Unsaved {
-  /** The number of slots executed since the newest snapshot. `bytes` is their total size. */
+  /** The number of slots executed since the newest snapshot. */
   readonly slots: number;
+  /** The total size of those slots. */
   readonly bytes: number;
   /** The bytes still to download from a peer's snapshot, or 0 if no snapshot is needed. */
   readonly downloadBytes: number;
@@ -49,10 +50,7 @@ export class SpacePressure {
   #lentBytes = 0;
   /** True if a snapshot write failed for lack of space, and no snapshot has succeeded since. */
   #wasStoreFull = false;
-  /**
-   * The digest of the snapshot that was last read and found intact. The log is truncated further
-   * than usual only once the newest snapshot has been verified.
-   */
+  /** The digest of the snapshot that was last read back and found intact. */
   verifiedDigest: string | undefined;
 
   constructor(context: Pick<LayerContext, 'limits' | 'logUsage'>) {
@@ -83,7 +81,8 @@ export class SpacePressure {
     this.#wasCritical = isCritical;
     // Once full, the log counts as full until its room reaches a quarter of the reserve. Only then
     // does the replica accept commands again.
-    this.#isFull = roomBytes < (wasFull ? this.#context.limits.logReserveBytes / 4 : 1);
+    const roomBytesMin = wasFull ? this.#context.limits.logReserveBytes / 4 : 1;
+    this.#isFull = roomBytes < roomBytesMin;
     this.#peakRoomBytes = Math.max(this.#peakRoomBytes, roomBytes);
     const isDue = this.#isFull
       ? !wasFull || nowMs - this.#requestedAtMs >= repeatIntervalMs
@@ -92,13 +91,13 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    // Save only if truncating the log afterwards could increase the room by a quarter. A snapshot
-    // itself uses up room, so without this check each save could trigger the next.
+    // Save only if truncating the log afterwards could increase the room by a quarter. On a shared
+    // volume, each save shrinks the room, and could otherwise trigger the next save.
     const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
     // Do not save during a download. The save would compete with it for space, and the downloaded
     // snapshot will allow the whole log to be truncated anyway.
     const shouldSave = (this.#isFull || freesEnough) && !unsaved.isDownloading;
-    out.toApplication({ kind: 'space-needed', level, shouldSave });
+    out.sendToApplication({ kind: 'space-needed', level, shouldSave });
     return true;
   }
 
@@ -107,21 +106,18 @@ export class SpacePressure {
   }
 
   /**
-   * Called after the user's `saveNow` succeeds. If the log is still full, the state is too large
-   * for the volume, and the user must run commands that delete data. To make room for those
-   * commands, lends the log some of the snapshot space. `onStoreFull` takes the loan back if a
-   * later snapshot does not fit.
-   *
-   * Automatic saves lend nothing, because ordinary commands would use up the loan.
+   * Called after the user's `saveNow` succeeds. If the log is still full, lends it some of the
+   * snapshot space, so that the user can run commands that delete data. Automatic saves lend
+   * nothing, because ordinary commands would use up the loan.
    */
-  onSavedOnRequest(): void {
+  onManualSaveDone(): void {
     this.#wasStoreFull = false;
     if (this.#isFull) this.#lentBytes = this.#context.limits.logReserveBytes / 2;
   }
 
   /**
-   * Called when a snapshot did not fit. Its size may have been underestimated, so the snapshot
-   * space grows by half of the log's reserve.
+   * Called when a snapshot did not fit. Takes back any space lent to the log, and adds half of the
+   * reserve to the snapshot space, in case the snapshot's size was underestimated.
    */
   onStoreFull(): void {
     this.#lentBytes = 0;
@@ -140,7 +136,8 @@ export class SpacePressure {
     if (this.#footprint === undefined) return;
     // `draftBytes` is the part of the next snapshot that is already on disk.
     const { draftBytes, newestBytes, volume } = this.#footprint;
-    if (this.#roomBytes > 2 * this.#lentBytes) this.#lentBytes = 0;
+    const canRepayLoan = this.#roomBytes > 2 * this.#lentBytes;
+    if (canRepayLoan) this.#lentBytes = 0;
     const saveBytes = Math.max(0, newestBytes + unsaved.bytes - draftBytes - this.#lentBytes);
     const extraBytes = this.#wasStoreFull ? this.#context.limits.logReserveBytes / 2 : 0;
     const neededBytes =
@@ -148,7 +145,7 @@ export class SpacePressure {
     const bytes = (1 + Math.round(neededBytes / snapshotSpaceUnitBytes)) * snapshotSpaceUnitBytes;
     if (bytes === this.#snapshotSpaceBytes) return;
     this.#snapshotSpaceBytes = bytes;
-    out.add({ kind: 'leave-free', volume, bytes });
+    out.add({ kind: 'leave-space-for-snapshots', volume, bytes });
   }
 
   get #roomBytes(): number {

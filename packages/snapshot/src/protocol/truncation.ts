@@ -31,8 +31,7 @@ type Options = Pick<
  *    them, the peer would install the snapshot only to start over with a newer one, forever.
  *
  * At most `slotsThatFit` slots are retained for reasons 1 and 2. `retainSlotsMax` and
- * `retainBytesMax` apply whatever the reason. The byte limits count only the values that were
- * executed since startup.
+ * `retainBytesMax` apply whatever the reason.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;

@@ -2,6 +2,8 @@
  * Tracks the membership that a snapshot must store: the membership of the next slot to execute. A
  * notification of a new membership may arrive before or after execution reaches the change, so each
  * notification includes the first slot to which it applies.
+ *
+ * IDs such as (R8) refer to rules in docs/internals/protocol.md.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
@@ -53,7 +55,10 @@ export class AppliedMembership {
     this.#applyPending();
   }
 
-  /** Called after a snapshot of `slot` is loaded. A restored backup has no `membership`. */
+  /**
+   * Called after a snapshot of `slot` is loaded. `membership` is undefined if the snapshot is a
+   * backup that was restored to start a new group.
+   */
   onLoaded(slot: Slot, membership: Membership | undefined): void {
     this.#executedThrough = slot;
     this.#loadedSlot = slot;

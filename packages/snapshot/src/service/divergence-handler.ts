@@ -39,12 +39,13 @@ export class DivergenceHandler {
     if (onDiverged === 'warn') return;
     const isLocalStateCorrect = verdict === 'other-replica';
     this.#unconfirmedStateError = isLocalStateCorrect ? undefined : error;
+    // If the peers are wrong, raise the alarm about them, and clear the alarm about this replica.
     replica.setDivergedPeers(isLocalStateCorrect ? error : undefined);
     if (isLocalStateCorrect) replica.setDivergence(undefined);
     if (verdict === 'this-replica') replica.fail(error);
   }
 
-  /** Raises the alarm when no quorum has established in time which digest is correct. */
+  /** Raises the alarm, because the wait for a quorum of matching digests has timed out. */
   onVerdictOverdue(): void {
     this.#context.replica.setDivergence(this.#unconfirmedStateError);
   }

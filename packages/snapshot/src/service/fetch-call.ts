@@ -27,7 +27,7 @@ export class FetchCall {
   }
 
   onEnded(outcome: FetchOutcome): void {
-    if (outcome.kind === 'none') return this.#end(undefined);
+    if (outcome.kind === 'nothing-newer') return this.#end(undefined);
     if (outcome.kind === 'copied')
       return this.#end({ meta: outcome.meta, location: this.#store.locationOf(outcome.meta) });
     if (outcome.kind === 'no-source') {

@@ -31,8 +31,8 @@ export type SnapshotProgress =
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
    * The state after executing `slot` differs between this replica and `others`: the state machine
-   * is not deterministic, or hardware is faulty. `verdict` says which side disagrees with a quorum
-   * (see `onDiverged`). It is `unknown` if no quorum is known to agree on a state.
+   * is not deterministic, or hardware is faulty. If a quorum is known to agree on one state,
+   * `verdict` says whose state differs from it. Otherwise `verdict` is `unknown`. See `onDiverged`.
    */
   | {
       readonly kind: 'diverged';
@@ -41,7 +41,7 @@ export type SnapshotProgress =
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }
-  /** No peer has served a snapshot covering `neededSlot` within `giveUpMs`. Fetching continues. */
+  /** For `giveUpMs`, no peer has served a snapshot at or after `neededSlot`. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
 /** A snapshot that is being saved, copied from a peer, or loaded. */

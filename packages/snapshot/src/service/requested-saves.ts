@@ -5,14 +5,14 @@
 import type { Membership, ReplicatedState, Slot } from '@rsl/core/protocol';
 
 /** The serialized state, which is read in chunks. */
-export type Image = ReturnType<ReplicatedState['save']>;
+export type StateImage = ReturnType<ReplicatedState['save']>;
 
 export interface RequestedSave {
   readonly slot: Slot;
-  readonly image: Image;
+  readonly image: StateImage;
   /** The slot of the last stop (the log value that ends a configuration) before `slot`, or 0. */
   readonly stopSlot: Slot;
-  /** The membership for the slot after `slot`. It may become known only after the capture. */
+  /** The membership in effect once `slot` has executed. Undefined until it is known. */
   membership: Membership | undefined;
 }
 
@@ -44,13 +44,13 @@ export class RequestedSaves {
   /** Assigns `membership` to each waiting save that has none yet, if it applies to that save. */
   onMembership(membership: Membership): void {
     for (const save of this.#waiting) {
-      if (appliesAfter(membership, save)) save.membership ??= membership;
+      if (isInEffectAt(membership, save)) save.membership ??= membership;
     }
   }
 
   /**
-   * Removes and returns the oldest save whose membership is known. Discards any older saves:
-   * memberships are reported in slot order, so their memberships will never be reported.
+   * Removes and returns the oldest save whose membership is known. Discards any older saves. They
+   * would wait forever, because `onMembership` receives memberships in slot order.
    */
   take(): (RequestedSave & { readonly membership: Membership }) | undefined {
     const index = this.#waiting.findIndex(({ membership }) => membership !== undefined);
@@ -65,7 +65,7 @@ export class RequestedSaves {
 }
 
 /** True if the membership began at or before `slot`, and no stop has ended it since. */
-export function appliesAfter(
+export function isInEffectAt(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
 ): boolean {

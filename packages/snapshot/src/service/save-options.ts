@@ -22,8 +22,8 @@ export const defaultSaveOptions = {
    */
   compareEverySlots: 10_000_000,
   /**
-   * Members also compare digests at this interval of leader time (see `everyMs`), at the first slot
-   * of each new interval. It must be the same on all members. 0 disables these comparisons.
+   * Members also compare digests each time this much leader time (see `everyMs`) has passed. It
+   * must be the same on all members. 0 disables these comparisons.
    */
   compareEveryMs: 3_600_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
@@ -62,7 +62,7 @@ export interface SaveOptions extends NumericOptions {
   readonly followersOnly: boolean;
   /**
    * What to do when state digests differ.
-   * - `stop` (the default): a replica that differs from a quorum sets aside its snapshots and
+   * - `stop` (the default): a replica that differs from a quorum marks its snapshots as bad and
    *   stops with RSL_DIVERGED. If no quorum agrees, the replica rejects reads and new commands.
    * - `warn`: only log the difference. Use it if equal states may serialize to different bytes.
    *

@@ -1,7 +1,10 @@
 /**
  * Decides when a snapshot is due. Intervals are measured in slots, in bytes, and in leader time
- * (how long the group has had a leader). All three advance identically on every member, which would
- * make all members save at once. To avoid that, each member offsets its intervals.
+ * (how long the group has had a leader).
+ *
+ * Saves are staggered, so that the members do not all save at once. With three members and
+ * `everySlots: 300`, one saves at slots 100, 400, …, another at 200, 500, …, and the third at 300,
+ * 600, ….
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -55,7 +58,7 @@ export class SavePolicy {
   readonly #timeTrigger: IntervalTrigger;
   #bytesSinceSave = 0;
   #bytesThreshold: number;
-  #isPastFirstInterval = false;
+  #isPastFirstByteInterval = false;
   #memberIndex = 0;
   #memberCount = 1;
   #isLeader = false;
@@ -83,7 +86,7 @@ export class SavePolicy {
     this.#memberCount = memberCount;
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
-    if (this.#isPastFirstInterval) return;
+    if (this.#isPastFirstByteInterval) return;
     // Only the first byte threshold needs staggering, because later ones count from the last save.
     this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
   }
@@ -106,8 +109,9 @@ export class SavePolicy {
   restartIntervals(slot: Slot, leaderTimeMs: number): void {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(leaderTimeMs);
+    // Keep the staggered threshold if nothing has executed yet, as when loading at startup.
     if (this.#bytesSinceSave > 0) {
-      this.#isPastFirstInterval = true;
+      this.#isPastFirstByteInterval = true;
       this.#bytesThreshold = this.#options.everyBytes;
     }
     this.#bytesSinceSave = 0;
@@ -123,7 +127,7 @@ export class SavePolicy {
    */
   onRequestedSave(slot: Slot, leaderTimeMs: number): void {
     this.restartIntervals(slot, leaderTimeMs);
-    this.#isPastFirstInterval = false;
+    this.#isPastFirstByteInterval = false;
     this.stagger(this.#memberIndex, this.#memberCount);
   }
 

@@ -78,7 +78,8 @@ export class SnapshotAlarms {
     if (this.#bytesFree < alarmFreeSnapshots * bytes) {
       const message =
         `the snapshot store has ${this.#bytesFree} bytes free, too few for ${alarmFreeSnapshots} ` +
-        `more snapshots of ${bytes} bytes; free some space, since the log grows once saves fail`;
+        `more snapshots of ${bytes} bytes; free some space, because the log cannot be ` +
+        'truncated without new snapshots';
       alarms.push({ kind: 'snapshot-space', member, message });
     }
     return alarms;

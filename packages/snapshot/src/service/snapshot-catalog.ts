@@ -42,8 +42,8 @@ export class SnapshotCatalog {
   }
 
   /**
-   * Returns the snapshot of `slot`, if any. Ignores a snapshot restored from a backup, which lacks
-   * the member list that peers need.
+   * Returns the snapshot of `slot`, provided that it records the group's membership. A snapshot
+   * restored from a backup does not.
    */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
     const hasMembership = ({ membership }: SnapshotMeta): boolean =>
@@ -62,7 +62,7 @@ export class SnapshotCatalog {
     const oldestRetained = this.snapshots[this.#keepCount - 1];
     if (oldestRetained !== undefined && this.snapshots.length > this.#keepCount) {
       try {
-        await this.store.discard(oldestRetained.slot); // Deletes only the earlier snapshots.
+        await this.store.discardBefore(oldestRetained.slot);
       } catch (err) {
         this.#logger.warn({ err }, 'failed to delete old snapshots; check the disk');
       }
@@ -73,7 +73,7 @@ export class SnapshotCatalog {
 
   /** Deletes the snapshots that are older than `meta`. The caller must have verified `meta`. */
   async discardBefore(meta: SnapshotMeta): Promise<void> {
-    await this.store.discard(meta.slot);
+    await this.store.discardBefore(meta.slot);
     await this.refresh();
     this.#onChanged(this.loadable);
   }

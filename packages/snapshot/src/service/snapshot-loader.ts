@@ -60,8 +60,8 @@ export class SnapshotLoader {
       } catch (error) {
         if (isFatal(error)) throw error;
         lastError = toError(error);
-        // If the log has no group yet, the snapshot is a restored backup. Fail, and leave the
-        // backup in place. Without it, the next start would silently begin with an empty state.
+        // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it, or
+        // the next start would silently begin with an empty state.
         if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
@@ -88,9 +88,9 @@ export class SnapshotLoader {
   /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
   async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
-    // `layout` is the format version. A newer layout stops the replica. An older layout only makes
-    // this snapshot unusable.
+    // A newer format version (`layout`) is fatal.
     checkLayoutIsKnown(meta);
+    // An older version makes only this snapshot unusable.
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {
@@ -131,7 +131,8 @@ function checkSameGroup(
   { initialState, group }: LogIdentity,
 ): readonly SnapshotMeta[] {
   const foreign = metas.find(({ digest, membership, slot }) => {
-    if (membership.number !== emptyMembership.number) return membership.group !== group;
+    const isRestoredBackup = membership.number === emptyMembership.number;
+    if (!isRestoredBackup) return membership.group !== group;
     // A restored backup has no membership, so it must match the state that the group started from.
     return group !== undefined && !sameInitialState(initialState, { slot, digest });
   });

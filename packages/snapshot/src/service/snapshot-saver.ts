@@ -1,4 +1,7 @@
-/** Saves snapshots in the background, one at a time, when they are due or requested. */
+/**
+ * Saves snapshots in the background, one at a time, when they are due or requested.
+ * IDs such as (P9) refer to rules in docs/internals/protocol.md.
+ */
 import { requires } from '@rsl/contracts';
 import { ClosedError, OverloadedError, StorageError, UnsupportedValueError } from '@rsl/core';
 import type {
@@ -14,7 +17,7 @@ import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
-import { appliesAfter, type Image, release, RequestedSaves } from './requested-saves.ts';
+import { isInEffectAt, type StateImage, release, RequestedSaves } from './requested-saves.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
@@ -36,7 +39,7 @@ interface Save {
   readonly slot: Slot;
   readonly membership: Membership;
   /** The state after `slot`, if it was captured earlier. Otherwise the current state is saved. */
-  readonly image?: Image;
+  readonly image?: StateImage;
 }
 
 export const saveCallersMax = 1_024;
@@ -47,16 +50,14 @@ export const saveCallersMax = 1_024;
 const earlyRetryMsMin = 1_000;
 
 export interface SnapshotSaverContext {
-  /**
-   * The membership that applies to the next slot to execute, if known. `stopSlot` is the last
-   * executed slot that ended a configuration.
-   */
   readonly appliedMembership: {
+    /** The membership that applies to the next slot to execute, if known. */
     readonly membership: Membership | undefined;
+    /** The last executed slot that ended a configuration. */
     readonly stopSlot: Slot;
   };
-  /** The latest membership in the log at startup. No other membership is known during replay. */
-  readonly logMembership: Membership | undefined;
+  /** The latest membership in the log at startup. */
+  readonly startupMembership: Membership | undefined;
   /** The number of snapshots to retain. */
   readonly keep: number;
   readonly catalog: SnapshotCatalog;
@@ -68,9 +69,8 @@ export interface SnapshotSaverContext {
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
   /**
-   * Returns an error if this replica's state may be wrong, which blocks all saves. A new snapshot
-   * would cause the older snapshots and the log to be deleted, and they are needed to rebuild a
-   * correct state.
+   * Returns an error if this replica's state may be wrong. No saves are made then, because a new
+   * snapshot would replace the older snapshots and log from which a correct state can be rebuilt.
    */
   readonly divergenceError: () => Error | undefined;
   /** Called with the bytes written so far during a save, and with 0 if the save fails. */
@@ -98,7 +98,7 @@ export class SnapshotSaver {
   /** When to retry a failed save if the log is filling up, instead of waiting for `#retryAtMs`. */
   #earlyRetryAtMs = -Infinity;
   #failureLoggedAtMs = -Infinity;
-  /** True while the log is about to be full. Saves are not throttled then. */
+  /** True while the log is critically short of space. Saves are not throttled then. */
   #isUrgent = false;
   #isClosed = false;
 
@@ -125,8 +125,15 @@ export class SnapshotSaver {
    * `requestSnapshot`.
    */
   onSaveRequested(): void {
-    const { appliedMembership, catalog, divergenceError, logger, logMembership, policy, state } =
-      this.#context;
+    const {
+      appliedMembership,
+      catalog,
+      divergenceError,
+      logger,
+      startupMembership,
+      policy,
+      state,
+    } = this.#context;
     const { executedThrough: slot, leaderTimeMs } = state;
     if (this.#isSuspended || divergenceError() !== undefined) return;
     policy.onRequestedSave(slot, leaderTimeMs);
@@ -139,7 +146,7 @@ export class SnapshotSaver {
     } catch (cause) {
       this.#onFailure(slot, toError(cause), []);
     }
-    if (logMembership !== undefined) this.#requestedSaves.onMembership(logMembership);
+    if (startupMembership !== undefined) this.#requestedSaves.onMembership(startupMembership);
   }
 
   /** Saves the current state, so that the log can be truncated. */
@@ -151,8 +158,8 @@ export class SnapshotSaver {
   }
 
   /**
-   * Rejects the waiting `saveNow` calls if no save is running. Such calls are waiting for another
-   * slot to execute, which may never happen while the log is full.
+   * Rejects the `saveNow` calls whose save cannot start until another slot executes, for example
+   * because no slot has executed yet. With a full log, they could wait forever.
    */
   onLogFull(): void {
     if (this.#runningSave !== undefined || this.#isSuspended) return;
@@ -230,17 +237,20 @@ export class SnapshotSaver {
   }
 
   /**
-   * The membership to store with the current state, if known. After log replay, `appliedMembership`
-   * stays unknown until another slot executes, which may never happen in an idle group. A save that
-   * cannot wait therefore uses `logMembership`, provided that it applies to the current slot.
+   * The membership to store with the current state, if known. After a restart, `appliedMembership`
+   * is unknown until a new slot executes, which may never happen in an idle group. So if a caller
+   * is waiting or the log needs space, this falls back to `startupMembership`, provided that it
+   * applies to the current slot.
    */
   get #currentMembership(): Membership | undefined {
-    const { appliedMembership, logMembership, policy, state } = this.#context;
+    const { appliedMembership, startupMembership, policy, state } = this.#context;
     const { membership, stopSlot } = appliedMembership;
     const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded;
     if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
-    return logMembership && appliesAfter(logMembership, position) ? logMembership : undefined;
+    return startupMembership && isInEffectAt(startupMembership, position)
+      ? startupMembership
+      : undefined;
   }
 
   get #isDue(): boolean {
@@ -296,7 +306,10 @@ export class SnapshotSaver {
         this.#context.onSaveProgress(bytes);
       },
       nowMs: () => clock.nowMs(),
-      throttle: (bytes) => waitForThrottle(throttle, this.#isUrgent ? 0 : bytes, clock, isAborted),
+      throttle: (bytes) => {
+        const throttledBytes = this.#isUrgent ? 0 : bytes;
+        return waitForThrottle(throttle, throttledBytes, clock, isAborted);
+      },
     });
     await catalog.onAdded();
     reporter.end('saving');
@@ -323,8 +336,7 @@ export class SnapshotSaver {
     // Retries can be frequent while the log is full, so log them only once per `saveRetryMs`.
     if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
       this.#failureLoggedAtMs = clock.nowMs();
-      // Log an unserializable value as an error, because every retry will fail for as long as the
-      // state contains that value.
+      // Retrying cannot help while the state holds an unserializable value, so use the error level.
       if (error instanceof UnsupportedValueError)
         logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
       else logger.warn(fields, 'failed to save a snapshot; will retry');

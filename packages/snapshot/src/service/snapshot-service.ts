@@ -56,7 +56,10 @@ type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)
 const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
   (immediateKinds as readonly string[]).includes(request.kind);
 
-/** During log replay at startup, the number of bytes between progress reports to the engine. */
+/**
+ * The engine tracks the size of the log. During replay at startup, it is sent a report each time
+ * this many bytes have been executed.
+ */
 const replayReportBytes = 1024 * 1024;
 
 interface Components {
@@ -83,7 +86,7 @@ export class SnapshotService implements ApplicationLayer {
   #components: Components | undefined;
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
-  /** True while the replica needs a snapshot: its log is truncated, and no snapshot was loaded. */
+  /** True while the log's first slots are gone, and no snapshot has been loaded in their place. */
   #isAwaitingSnapshot = false;
   /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
@@ -164,9 +167,9 @@ export class SnapshotService implements ApplicationLayer {
   /** Saves a snapshot. If no slot has been executed yet, waits for the first slot. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow().then((saved) => {
-      // The engine uses this event to divide disk space between the log and the snapshots. A store
-      // without a `footprint` method shares no disk with the log.
-      if (this.#store.footprint !== undefined) this.#sendToEngine({ kind: 'saved-on-request' });
+      // Notify the engine, which manages the free space if the log and snapshots share a disk.
+      const mayShareDisk = this.#store.footprint !== undefined;
+      if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
       return saved;
     });
   }
@@ -276,7 +279,7 @@ export class SnapshotService implements ApplicationLayer {
     const { keep, saveRetryMs, saveBytesPerSecondMax } = this.#options;
     return new SnapshotSaver({
       appliedMembership: this.#appliedMembership,
-      logMembership: replica.membership,
+      startupMembership: replica.membership,
       keep,
       catalog,
       policy: this.#policy,
@@ -297,7 +300,7 @@ export class SnapshotService implements ApplicationLayer {
   #sendToEngine(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
     if (response.kind === 'copy-failed' && response.code === 'RSL_STORAGE_FULL')
-      this.#startedComponents.space.onStoreFull('copy');
+      this.#startedComponents.space.onStoreFull('download');
     this.#startedComponents.replica.sendToEngine(response);
   }
 
@@ -316,11 +319,12 @@ export class SnapshotService implements ApplicationLayer {
         if (catalog.loadable.some(({ slot }) => slot >= request.neededSlot)) return;
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
-      case 'space-needed':
-        // The level is 'short' (not yet urgent), 'critical' or 'full'.
-        if (request.shouldSave) saver.onSpaceNeeded(request.level !== 'short');
+      case 'space-needed': {
+        const isUrgent = request.level === 'critical' || request.level === 'full';
+        if (request.shouldSave) saver.onSpaceNeeded(isUrgent);
         if (request.level === 'full' && !this.#isAwaitingSnapshot) saver.onLogFull();
-        return space.onSpaceNeeded(request.level !== 'short');
+        return space.onSpaceNeeded(isUrgent);
+      }
       case 'verify-newest':
         return space.verifyNewest();
       case 'diverged':
@@ -342,11 +346,13 @@ export class SnapshotService implements ApplicationLayer {
 
   #staggerSaves({ members }: Membership): void {
     const ids = members.map(({ id }) => id).sort((a, b) => a - b);
-    this.#policy.stagger(Math.max(0, ids.indexOf(this.#context.self)), Math.max(1, ids.length));
+    const ownIndex = Math.max(0, ids.indexOf(this.#context.self));
+    const memberCount = Math.max(1, ids.length);
+    this.#policy.stagger(ownIndex, memberCount);
   }
 
   /**
-   * Updates the service after a snapshot is loaded. A snapshot without a membership is a backup
+   * Updates the service after a snapshot is loaded. A snapshot with an empty membership is a backup
    * that was restored to start a new group.
    */
   #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
@@ -357,7 +363,7 @@ export class SnapshotService implements ApplicationLayer {
     if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
-    // Without a membership, the backup cannot be served to peers. Schedule a regular snapshot.
+    // The backup lists no members, so it cannot be served to peers. Have a new snapshot saved.
     this.#policy.markSnapshotMissing();
   }
 

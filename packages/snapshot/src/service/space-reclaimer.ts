@@ -11,7 +11,7 @@ import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
-/** A *draft* is a snapshot that is being saved. Its size is reported after this much change. */
+/** A *draft* is a snapshot being saved. Its size is reported in steps of at least this size. */
 const draftStepBytes = 1024 * 1024;
 /** How many bytes of a draft may still be in the store's buffers rather than on disk. */
 const bufferedBytesMax = 2 * draftStepBytes;
@@ -88,10 +88,10 @@ export class SpaceReclaimer {
   }
 
   /**
-   * Frees space after a save or a download (`copy`) has found the store full. The partial download
-   * is deleted only if a save failed, because a failed download resumes from that file.
+   * Frees space after a save or a download has found the store full. The partial download is
+   * deleted only if a save failed, because a failed download resumes from that file.
    */
-  onStoreFull(failed: 'copy' | 'save'): void {
+  onStoreFull(failed: 'download' | 'save'): void {
     this.#context.respond({ kind: 'store-full' });
     this.#schedule(failed === 'save' ? 'free-all' : 'free');
   }

@@ -20,11 +20,14 @@ export interface StateHasherContext {
   readonly respond: (response: SnapshotResponse) => void;
 }
 
+/** Reported when no slot is being hashed any more. */
+const noSlot = 0;
+
 export class StateHasher {
   readonly #context: StateHasherContext;
   /**
-   * The clock for `compareEveryMs`, as of the previous slot. It runs only while the group has a
-   * leader. Its readings come from the log, so a hash is due at the same slots on all members.
+   * The total time for which the group has had a leader. `compareEveryMs` is measured in this time.
+   * It comes from the log, so a hash is due at the same slots on all members.
    */
   #leaderTimeMs = 0;
   #pendingHash: Promise<void> | undefined;
@@ -72,8 +75,8 @@ export class StateHasher {
     const isAborted = (): boolean => this.#isSuspended;
     respond({ kind: 'hashing', slot });
     try {
-      // The *image* is the serialized state, and `imageLayout` is its format version.
-      const digest = await hashImage(state.save('comparison'), {
+      const serializedState = state.save('comparison');
+      const digest = await hashImage(serializedState, {
         isAborted,
         onWritten: () => {},
         nowMs: () => clock.nowMs(),
@@ -82,7 +85,7 @@ export class StateHasher {
       respond({ kind: 'state-digest', slot, layout: imageLayout, digest });
     } catch (err) {
       if (err !== saveAbortedError) logger.warn({ err, slot }, 'failed to compute a state digest');
-      respond({ kind: 'hashing', slot: 0 }); // Slot 0 means that hashing ended without a digest.
+      respond({ kind: 'hashing', slot: noSlot });
     }
   }
 }

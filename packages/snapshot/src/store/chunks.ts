@@ -13,17 +13,16 @@ import {
 const deflateLevel = 1;
 
 /**
- * Writes consecutive chunks, starting at number `first`. In `chunks`, each chunk is prefixed with
- * its length and checksum. Chunks have fixed offsets, so the space that compression saves becomes a
- * hole in the file.
+ * Writes consecutive chunks. In `chunks`, each chunk is prefixed with its length and checksum.
+ * Chunks have fixed offsets, so the space that compression saves becomes a hole in the file.
  */
 export async function writeChunks(
   file: OpenFile,
   offsets: ChunkOffsets,
-  first: number,
+  firstNumber: number,
   chunks: Uint8Array,
 ): Promise<void> {
-  const position = offsets.chunkOffset(first);
+  const position = offsets.chunkOffset(firstNumber);
   if (offsets.compression === 'none') return file.write([chunks], position);
   const strideBytes = chunkPrefixBytes + offsets.chunkBytes;
   const contents: Uint8Array[] = [];
@@ -31,7 +30,10 @@ export async function writeChunks(
     contents.push(chunks.subarray(offset + chunkPrefixBytes, offset + strideBytes));
   }
   for (const [i, stored] of (await Promise.all(contents.map(compress))).entries()) {
-    await file.write([encodeChunkPrefix(first + i, stored), stored], position + i * strideBytes);
+    await file.write(
+      [encodeChunkPrefix(firstNumber + i, stored), stored],
+      position + i * strideBytes,
+    );
   }
 }
 
@@ -42,16 +44,16 @@ async function compress(content: Uint8Array): Promise<Uint8Array> {
 }
 
 /**
- * Reads and verifies chunk `number`. `bytes` is the uncompressed length of the whole snapshot.
+ * Reads and verifies chunk `number`. `totalBytes` is the uncompressed length of the snapshot.
  * Returns undefined if the chunk is corrupt. Uses `reusableBuffer` if it has the right length.
  */
 export async function readChunk(
   file: OpenFile,
   offsets: ChunkOffsets,
-  { bytes, number }: { readonly number: number; readonly bytes: number },
+  { number, totalBytes }: { readonly number: number; readonly totalBytes: number },
   reusableBuffer?: Uint8Array,
 ): Promise<Uint8Array | undefined> {
-  const contentBytes = offsets.chunkLength(number, bytes) - chunkPrefixBytes;
+  const contentBytes = offsets.chunkLength(number, totalBytes) - chunkPrefixBytes;
   const prefix = new Uint8Array(chunkPrefixBytes);
   const buffer =
     reusableBuffer?.length === contentBytes ? reusableBuffer : allocateUninitialized(contentBytes);
@@ -73,7 +75,7 @@ async function decompress(stored: Uint8Array, bytes: number): Promise<Uint8Array
   try {
     const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
-    // Return a plain Uint8Array, whose `slice` copies. Copy the bytes if zlib pooled their memory.
+    // Convert the Buffer to a plain Uint8Array that does not share memory with other data.
     const ownsBuffer = content.buffer.byteLength === bytes;
     return ownsBuffer ? new Uint8Array(content.buffer) : new Uint8Array(content);
   } catch {

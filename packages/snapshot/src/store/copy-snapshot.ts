@@ -58,7 +58,8 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
   // A snapshot written by `restoreBackup` has an empty membership, and so no group ID to compare.
-  if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
+  const isEitherEmpty = a.number <= emptyMembership.number || b.number <= emptyMembership.number;
+  if (isEitherEmpty || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);
 }

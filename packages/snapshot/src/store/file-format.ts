@@ -8,15 +8,22 @@
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
  *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }.
  *                  `layout` is the version of the content's format.
- *        …      …  chunks, each: data length (4), CRC-32 of the 4-byte chunk number and data (4),
- *                  data. All but the last hold `chunkBytes` of content, and none is empty. In
- *                  version 2, a chunk is stored deflated if that makes it shorter. The saved space
- *                  is left as a sparse hole, so that compression does not change any offsets.
+ *        …      …  the chunks; see below
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
  *     end−8      4  CRC-32 of the whole header, including padding
  *     end−4      4  CRC-32 of the preceding 52 bytes
+ *
+ * Each chunk has this layout:
+ *
+ *        0      4  length of the data
+ *        4      4  CRC-32 of the 4-byte chunk number followed by the data
+ *        8      …  data
+ *
+ * All chunks but the last hold `chunkBytes` of content, and none is empty. In version 2, the data
+ * is deflated if that makes it shorter. A sparse hole then follows the data, so that compression
+ * does not change any offsets.
  *
  * The footer is written last, so a footer that matches the header shows that the file was written
  * completely. The chunk checksums detect later corruption.

@@ -4,7 +4,7 @@
  *   <slot>.snapshot         a committed snapshot; the slot is padded to 16 digits
  *   draft-<n>               a save in progress; deleted when the store opens
  *   copy-<slot>-<digest>    a partial download of a snapshot, in progress or resumable
- *   condemned               the last snapshot set aside as corrupt or as holding a diverged state
+ *   condemned               the last snapshot that was quarantined as corrupt or diverged
  *   lock.<n>                see @rsl/storage/directory-lock
  */
 import path from 'node:path';
@@ -32,4 +32,6 @@ export function parseCopyFileName(name: string): SnapshotKey {
   return { slot: Number(slot), digest };
 }
 
-export const quarantinePath = (directory: string): string => path.join(directory, 'condemned');
+export const quarantineFileName = 'condemned';
+export const quarantinePath = (directory: string): string =>
+  path.join(directory, quarantineFileName);

@@ -131,9 +131,8 @@ export class FileSnapshotStore implements SnapshotStore {
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
       try {
-        // A compressed snapshot is a sparse file. Report its length, not its allocated size: the
-        // next snapshot may not compress as well, and some file systems report too few allocated
-        // blocks just after a write.
+        // Report the file's length rather than its disk usage. Compression reduces only the disk
+        // usage, and the next snapshot may not compress as well.
         return { volume, newestBytes: await file.length() };
       } finally {
         await file.close();
@@ -203,12 +202,12 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#assertOpen();
     const { digest, slot } = meta;
     if (this.#committed.get(slot)?.digest !== digest) throw new SnapshotGoneError({ slot });
-    const name = committedPath(this.#directory, slot);
+    const filePath = committedPath(this.#directory, slot);
     this.#pendingOpens += 1;
-    return withStorageErrors(name, async () => {
-      const file = await this.#files.open(name, 'read');
+    return withStorageErrors(filePath, async () => {
+      const file = await this.#files.open(filePath, 'read');
       try {
-        return this.#createReader(name, file, await this.#readInfo(name, file), meta);
+        return this.#createReader(filePath, file, await this.#readInfo(filePath, file), meta);
       } catch (error) {
         await file.close();
         throw error;
@@ -218,26 +217,30 @@ export class FileSnapshotStore implements SnapshotStore {
 
   /** Creates a reader. Checks the digest again, in case the file changed after the store opened. */
   #createReader(
-    name: string,
+    filePath: string,
     file: OpenFile,
     info: SnapshotFileInfo | undefined,
     { digest }: SnapshotMeta,
   ): SnapshotReader {
     if (info?.meta.digest !== digest) {
-      throw new SnapshotCorruptError(name, 0, 'the file is not the snapshot that was committed');
+      throw new SnapshotCorruptError(
+        filePath,
+        0,
+        'the file is not the snapshot that was committed',
+      );
     }
     const onClosed = (): void => void this.#readers.delete(reader);
-    const reader = new FileSnapshotReader(name, info.meta, file, info.offsets, onClosed);
+    const reader = new FileSnapshotReader(filePath, info.meta, file, info.offsets, onClosed);
     this.#readers.add(reader);
     return reader;
   }
 
   /** Deletes the snapshots below `before`. Open readers can still read the unlinked files. */
-  async discard(before: Slot): Promise<void> {
+  async discardBefore(before: Slot): Promise<void> {
     this.#assertOpen();
     const slots = [...this.#committed.keys()].filter((slot) => slot < before);
     for (const slot of slots) this.#committed.delete(slot);
-    // Sync the directory only once, after the final deletion. Only that deletion is throttled.
+    // Sync the directory only once, after the final deletion.
     const last = slots.pop();
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {
@@ -251,16 +254,16 @@ export class FileSnapshotStore implements SnapshotStore {
    * the file, `#deleter` then frees the file's space gradually.
    */
   async #removeAndSync(slot: Slot): Promise<void> {
-    const name = committedPath(this.#directory, slot);
+    const filePath = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
     const isUnthrottled = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
     // If the file cannot be opened, it is deleted without throttling.
     let file = isUnthrottled
       ? undefined
-      : await this.#files.open(name, 'write').catch(() => undefined);
+      : await this.#files.open(filePath, 'write').catch(() => undefined);
     try {
-      await this.#files.remove(name);
+      await this.#files.remove(filePath);
       await this.#files.syncDirectory(this.#directory);
       if (file === undefined || this.#isClosed) return;
       this.#deleter.enqueue(file);
@@ -320,15 +323,15 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   /** Reads a file's metadata. Returns undefined if it is corrupt or contradicts the file name. */
-  async #readInfo(name: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
+  async #readInfo(filePath: string, file: OpenFile): Promise<SnapshotFileInfo | undefined> {
     const info = await readMetadata(file);
     if (info.header !== undefined) this.#checkGroup(info.header);
     if (!isReadable(info)) {
       // Do not quarantine a file in a newer format: the release that wrote it can still load it.
-      if (info.isNewerVersion === true) throw newerVersionError(name);
+      if (info.isNewerVersion === true) throw newerVersionError(filePath);
       return undefined;
     }
-    return committedPath(this.#directory, info.meta.slot) === name ? info : undefined;
+    return committedPath(this.#directory, info.meta.slot) === filePath ? info : undefined;
   }
 
   #checkGroup({ group }: SnapshotHeader): void {
@@ -346,9 +349,9 @@ export class FileSnapshotStore implements SnapshotStore {
     const directory = this.#directory;
     const target = committedPath(directory, descriptor.slot);
     const onCommitted = (meta: SnapshotMeta): void => void this.#committed.set(meta.slot, meta);
-    const isTargetNeeded = (): boolean =>
+    const mustKeepTarget = (): boolean =>
       this.#committed.has(descriptor.slot) || this.#writtenSlots.save === this.#writtenSlots.copy;
-    return { files: this.#files, file, target, directory, header, isTargetNeeded, onCommitted };
+    return { files: this.#files, file, target, directory, header, mustKeepTarget, onCommitted };
   }
 
   async #openWriter(
@@ -387,8 +390,8 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 }
 
-const newerVersionError = (name: string): StorageError => {
-  const problem = `${name} was written by a newer version; open it with that version`;
+const newerVersionError = (filePath: string): StorageError => {
+  const problem = `${filePath} was written by a newer version; open it with that version`;
   return new StorageError('RSL_WRONG_STORE', problem);
 };
 

@@ -136,7 +136,7 @@ export class FileSnapshotReader implements SnapshotReader {
     const spareBuffer = this.#spareBuffer;
     this.#spareBuffer = undefined;
     const content = await withStorageErrors(this.#path, () =>
-      readChunk(file, this.#offsets, { number: chunkNumber, bytes }, spareBuffer),
+      readChunk(file, this.#offsets, { number: chunkNumber, totalBytes: bytes }, spareBuffer),
     );
     if (content !== undefined) return content;
     const position = this.#offsets.chunkOffset(chunkNumber);

@@ -38,10 +38,10 @@ export interface SnapshotWriterOptions {
   /** Bypasses the page cache. */
   readonly isDirect?: boolean;
   /**
-   * True if a failed commit must not delete `target`, because the store already lists a snapshot
-   * there or another writer may be committing one.
+   * True if the store already lists a snapshot at `target`, or another writer may be committing one
+   * there. A failed commit must then not delete that file.
    */
-  readonly isTargetNeeded: () => boolean;
+  readonly mustKeepTarget: () => boolean;
   readonly onClosed: () => void;
   readonly onCommitted: (meta: SnapshotMeta) => void;
 }
@@ -143,13 +143,13 @@ export class FileSnapshotWriter implements SnapshotWriter {
    * would not know about a leftover file and would never free its space.
    */
   async #moveIntoPlace(): Promise<void> {
-    const { directory, file, files, isTargetNeeded, target } = this.#options;
+    const { directory, file, files, mustKeepTarget, target } = this.#options;
     try {
       await files.rename(file, target);
       await files.syncDirectory(directory);
     } catch (error) {
       await files.remove(file).catch(() => {});
-      if (!isTargetNeeded()) await files.remove(target).catch(() => {});
+      if (!mustKeepTarget()) await files.remove(target).catch(() => {});
       throw error;
     }
   }
@@ -216,8 +216,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
-      // Give Infinity as the snapshot's length, so that `readChunk` expects a full chunk.
-      const chunk = { number: this.#chunkCount, bytes: Infinity };
+      // Only a snapshot's last chunk may be short. With `Infinity`, no chunk counts as the last.
+      const chunk = { number: this.#chunkCount, totalBytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;
       const chunkEnd = this.#offsets.chunkOffset(this.#chunkCount + 1);

@@ -8,8 +8,7 @@ import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts
 export interface FileSnapshotsOptions {
   /**
    * The size of a chunk, the unit in which a file is checksummed and read: 512 bytes to 16 MiB.
-   * Defaults to 1 MiB. Existing snapshots stay readable if the size changes. With compression, up
-   * to four chunks, totaling at most 1 MiB, are compressed in parallel.
+   * Defaults to 1 MiB. Existing snapshots stay readable if the size changes.
    */
   readonly chunkBytes?: number;
   /**

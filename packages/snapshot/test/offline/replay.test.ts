@@ -209,7 +209,7 @@ describe('replay', () => {
     await expect(mismatched).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
   });
 
-  test('writes an initial state under a later slot, but never an earlier one', async () => {
+  test('an initial state can be given a higher slot number, but not a lower one', async () => {
     const states = execute();
     const { writeInitialState } = await runReplay();
     const target = { to: createTempDirectory(), group: createPortContext().group };

@@ -7,7 +7,7 @@ import type {
   DigestsMessage,
   SnapshotRequest,
   StateDigest,
-  SnapshotMessage,
+  PeerMessage,
 } from '../../src/messages.ts';
 import { membershipOf } from './test-cluster.ts';
 
@@ -17,7 +17,7 @@ const options = { digestWaitMs: 1_000, queryIntervalMs: 100 };
 class Fixture {
   readonly #out = new SnapshotOutbox();
   readonly #detector: DivergenceDetector;
-  sent: { to: ReplicaId; message: SnapshotMessage }[] = [];
+  sent: { to: ReplicaId; message: PeerMessage }[] = [];
   requests: SnapshotRequest[] = [];
   membership: Membership;
   readonly #peerDigests = new Map<ReplicaId, StateDigest[]>();
@@ -76,7 +76,7 @@ class Fixture {
   #collectEffects(): this {
     for (const effect of this.#out.drain() as Effect[]) {
       if (effect.kind === 'layer-send') {
-        this.sent.push({ to: effect.to, message: effect.message as SnapshotMessage });
+        this.sent.push({ to: effect.to, message: effect.message as PeerMessage });
       } else if (effect.kind === 'layer-request')
         this.requests.push(effect.request as SnapshotRequest);
     }

@@ -1,6 +1,6 @@
 /** Tests how a replica that has fallen behind its peers' logs fetches and installs a snapshot. */
 import { expect, test } from 'vitest';
-import type { SnapshotMessage } from '../../src/messages.ts';
+import type { PeerMessage } from '../../src/messages.ts';
 import { type FakeSnapshot, createFakeSnapshot } from './fake-snapshot-service.ts';
 import { type TestNode, TestCluster, type TestClusterOptions } from './test-cluster.ts';
 
@@ -438,7 +438,7 @@ test('a leader that does not save copies a follower’s snapshot without install
 
 test('a source replies with unavailable if it cannot read the snapshot', () => {
   const cluster = createLaggingCluster({ replicas: 3 });
-  const sent: SnapshotMessage[] = [];
+  const sent: PeerMessage[] = [];
   cluster.beforeSend = (node, _, message) => void (node.id === 2 && sent.push(message));
   cluster.runUntil(() => cluster.lagging.layer.fetchState === 'copying', 5_000);
   cluster.node(2).snapshotDisk.snapshots.clear();

@@ -16,10 +16,10 @@ function setUp(dispatchedThrough = 0) {
 test('a snapshot must cover the needed slot, and be ahead of the state to be installed', () => {
   const { target } = setUp(90);
   expect(target.isSatisfiedBy(metaAt(100))).toBe(false);
-  target.goal = { neededSlot: 95, purpose: 'state' };
+  target.goal = { neededSlot: 95, purpose: 'install' };
   expect(target.isSatisfiedBy(metaAt(94))).toBe(false);
   expect(target.isSatisfiedBy(metaAt(95))).toBe(true);
-  target.goal = { neededSlot: 80, purpose: 'state' };
+  target.goal = { neededSlot: 80, purpose: 'install' };
   expect(target.isSatisfiedBy(metaAt(90))).toBe(false);
   target.goal = { neededSlot: 80, purpose: 'store' };
   expect(target.isSatisfiedBy(metaAt(90))).toBe(true);
@@ -27,7 +27,7 @@ test('a snapshot must cover the needed slot, and be ahead of the state to be ins
 
 test('chooses the newest suitable snapshot of the best source', () => {
   const { sources, target } = setUp();
-  target.goal = { neededSlot: 10, purpose: 'state' };
+  target.goal = { neededSlot: 10, purpose: 'install' };
   expect(target.chooseOffer(sources, 0)).toBeUndefined();
   sources.onOffer(1, [metaAt(300)], true);
   sources.onOffer(2, [metaAt(200), metaAt(100), metaAt(5)], false);
@@ -36,7 +36,7 @@ test('chooses the newest suitable snapshot of the best source', () => {
 
 test('prefers a partially copied snapshot, and waits up to giveUpMs for an offer of it', () => {
   const { sources, target } = setUp();
-  target.goal = { neededSlot: 10, purpose: 'state' };
+  target.goal = { neededSlot: 10, purpose: 'install' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
   target.rememberPartialCopy(metaAt(100), 0);
   expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(100);
@@ -47,7 +47,7 @@ test('prefers a partially copied snapshot, and waits up to giveUpMs for an offer
 
 test('resetTimeout restarts the wait for a partially copied snapshot', () => {
   const { sources, target } = setUp();
-  target.goal = { neededSlot: 10, purpose: 'state' };
+  target.goal = { neededSlot: 10, purpose: 'install' };
   sources.onOffer(2, [metaAt(200)], false);
   target.rememberPartialCopy(metaAt(100), 0);
   target.resetTimeout();
@@ -58,7 +58,7 @@ test('resetTimeout restarts the wait for a partially copied snapshot', () => {
 
 test('does not wait for a partially copied snapshot that the state has passed', () => {
   const { sources, target } = setUp(150);
-  target.goal = { neededSlot: 151, purpose: 'state' };
+  target.goal = { neededSlot: 151, purpose: 'install' };
   sources.onOffer(2, [metaAt(200), metaAt(100)], false);
   target.rememberPartialCopy(metaAt(100), 0);
   expect(target.chooseOffer(sources, 0)?.meta.slot).toBe(200);

@@ -1,6 +1,6 @@
 /** Creates a `LayerContext` for protocol tests. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import { instantLinks } from '@rsl/core/internal';
+import { zeroDelayLinks } from '@rsl/core/internal';
 import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */
@@ -14,7 +14,7 @@ export const createLayerContext = (
   limits: defaultLimits,
   timings: defaultTimings,
   randomInt,
-  links: () => instantLinks,
+  links: () => zeroDelayLinks,
   logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),

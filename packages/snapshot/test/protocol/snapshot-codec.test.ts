@@ -9,7 +9,7 @@ import {
   snapshotCodec,
   messageCodes,
 } from '../../src/protocol/snapshot-codec.ts';
-import { snapshotChannel, type SnapshotMessage } from '../../src/messages.ts';
+import { snapshotChannel, type PeerMessage } from '../../src/messages.ts';
 import { propertyRuns } from './property-runs.ts';
 import { membershipOf, roundTrip } from './test-cluster.ts';
 
@@ -28,11 +28,11 @@ const meta: fc.Arbitrary<SnapshotMeta> = fc.record({
   bytes: fc.nat(),
   digest,
 });
-const messageArbitrary: fc.Arbitrary<SnapshotMessage> = fc.oneof(
+const messageArbitrary: fc.Arbitrary<PeerMessage> = fc.oneof(
   fc.record({
     kind: fc.constant('query' as const),
     neededSlot: slot,
-    purpose: fc.constantFrom('state' as const, 'store' as const),
+    purpose: fc.constantFrom('install' as const, 'store' as const),
   }),
   fc.record({
     kind: fc.constant('offer' as const),
@@ -62,7 +62,7 @@ const messageArbitrary: fc.Arbitrary<SnapshotMessage> = fc.oneof(
   }),
 );
 
-function frameOf(message: SnapshotMessage): Uint8Array {
+function frameOf(message: PeerMessage): Uint8Array {
   const out = new FrameWriter();
   out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
   snapshotCodec.write(message, out);
@@ -103,7 +103,7 @@ test('arbitrary fields in an intact frame decode to a message or cause a frame e
   const property = fc.property(fc.integer({ min: 1, max: 7 }), fields, (kind, bytes) => {
     const frame = buildFrame(kind, (out) => out.fields.raw(bytes));
     try {
-      const message = read(frame) as SnapshotMessage;
+      const message = read(frame) as PeerMessage;
       expect(messageCodes[message.kind]).toBe(kind);
     } catch (error) {
       expect(error).toBeInstanceOf(FrameError);
@@ -124,7 +124,7 @@ const sampleMeta: SnapshotMeta = {
   digest: 'ab'.repeat(32),
 };
 
-test.each<[string, SnapshotMessage]>([
+test.each<[string, PeerMessage]>([
   ['an empty chunk', chunkOf(0)],
   ['a chunk of more than 1 MiB', chunkOf(1024 * 1024 + 1)],
   [
@@ -137,10 +137,10 @@ test.each<[string, SnapshotMessage]>([
   expect(() => read(frameOf(message))).toThrow(FrameError);
 });
 
-function chunkOf(length: number): SnapshotMessage {
+function chunkOf(length: number): PeerMessage {
   return { kind: 'chunk', digest: sampleMeta.digest, offset: 0, bytes: new Uint8Array(length) };
 }
-function offerWith(overrides: Partial<SnapshotMeta>): SnapshotMessage {
+function offerWith(overrides: Partial<SnapshotMeta>): PeerMessage {
   return { kind: 'offer', isLeader: false, snapshots: [{ ...sampleMeta, ...overrides }] };
 }
 function membershipFrom(firstSlot: number): Membership {
@@ -163,15 +163,15 @@ test('an offer lists only the newest snapshots, and omits any with an oversized 
   expect(roundTrip(message)).toEqual({ ...message, snapshots: [sampleMeta] });
 
   const many = Array.from({ length: 20 }, (_, i) => ({ ...sampleMeta, slot: 100 - i }));
-  const listed = roundTrip({ ...message, snapshots: many }) as SnapshotMessage & { kind: 'offer' };
+  const listed = roundTrip({ ...message, snapshots: many }) as PeerMessage & { kind: 'offer' };
   expect(listed.snapshots).toEqual(many.slice(0, offeredSnapshotsMax));
 });
 
 test('only chunks use the bulk lane, so that they never delay votes', () => {
-  const messages: SnapshotMessage[] = [
+  const messages: PeerMessage[] = [
     chunkOf(1),
     offerWith({}),
-    { kind: 'query', neededSlot: 1, purpose: 'state' },
+    { kind: 'query', neededSlot: 1, purpose: 'install' },
   ];
   expect(messages.map((message) => snapshotCodec.laneOf(message))).toEqual([
     'bulk',

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { SnapshotDownload } from '../../src/protocol/snapshot-download.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';
 import { SourceSelector } from '../../src/protocol/source-selector.ts';
-import type { SnapshotRequest, SnapshotMessage } from '../../src/messages.ts';
+import type { SnapshotRequest, PeerMessage } from '../../src/messages.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { membershipOf } from './test-cluster.ts';
 
@@ -29,7 +29,7 @@ class Fixture {
   drainGets(): [to: number, offset: number][] {
     return this.#drainEffects().flatMap((effect) => {
       if (effect.kind !== 'layer-send') return [];
-      const message = effect.message as SnapshotMessage & { kind: 'get' };
+      const message = effect.message as PeerMessage & { kind: 'get' };
       return [[effect.to, message.offset] as [number, number]];
     });
   }
@@ -99,7 +99,7 @@ test('does not count time spent waiting for a slow store against the source', ()
   fixture.out.drain();
   fixture.advance(60_000);
   expect(fixture.drainGets()).toEqual([]);
-  expect(fixture.download.hasNoLiveSource(10_000, fixture.nowMs)).toBe(false);
+  expect(fixture.download.isStuck(10_000, fixture.nowMs)).toBe(false);
   fixture.download.onWritten(300, fixture.nowMs, fixture.out);
   expect(fixture.drainGets()).toEqual([
     [1, 300],
@@ -112,13 +112,13 @@ test('reports no live source after the timeout if the source is stalled or missi
   const fixture = new Fixture(1);
   fixture.advance(9_999);
   fixture.advance(0);
-  expect(fixture.download.hasNoLiveSource(10_000, 9_999)).toBe(false);
+  expect(fixture.download.isStuck(10_000, 9_999)).toBe(false);
   // The requests were just resent, so the source does not count as stalled yet.
-  expect(fixture.download.hasNoLiveSource(10_000, 10_000)).toBe(false);
-  expect(fixture.download.hasNoLiveSource(10_000, 12_000)).toBe(true);
+  expect(fixture.download.isStuck(10_000, 10_000)).toBe(false);
+  expect(fixture.download.isStuck(10_000, 12_000)).toBe(true);
   fixture.sources.removePeer(1);
   fixture.download.onSourceLost(1, 10_000, fixture.out);
-  expect(fixture.download.hasNoLiveSource(10_000, 10_000)).toBe(true);
+  expect(fixture.download.isStuck(10_000, 10_000)).toBe(true);
 });
 
 test('commits an empty snapshot without requesting a chunk', () => {

@@ -12,7 +12,7 @@ import {
   type SnapshotResponse,
   type SnapshotRequest,
   snapshotChannel,
-  type SnapshotMessage,
+  type PeerMessage,
 } from '../../src/messages.ts';
 import { createLayerContext } from './layer-context.ts';
 import { FakeProtocol } from './fake-protocol.ts';
@@ -59,7 +59,7 @@ class Fixture {
     return this.step({ kind: 'layer-response', channel: snapshotChannel, response });
   }
 
-  receive(from: number, message: SnapshotMessage): readonly Effect[] {
+  receive(from: number, message: PeerMessage): readonly Effect[] {
     return this.step({ kind: 'layer-message', channel: snapshotChannel, from, message });
   }
 
@@ -108,7 +108,7 @@ test('passes unrelated inputs and effects through unchanged', () => {
 
 test('does not pass snapshot messages or responses to the protocol', () => {
   const fixture = new Fixture();
-  fixture.receive(1, { kind: 'query', neededSlot: 1, purpose: 'state' });
+  fixture.receive(1, { kind: 'query', neededSlot: 1, purpose: 'install' });
   fixture.respond({ kind: 'snapshots', snapshots: [] });
   expect(fixture.inner.inputs).toEqual([]);
 });
@@ -120,7 +120,7 @@ test('queries members and connected peers, but never itself', () => {
     .reportBehind(11)
     .flatMap((effect) => (effect.kind === 'layer-send' ? effect.to : []));
   expect(queried.toSorted((a, b) => a - b)).toEqual([1, 2, 9]);
-  expect(fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'state' })).toEqual([]);
+  expect(fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'install' })).toEqual([]);
 });
 
 test('installs a suitable local snapshot without querying peers', () => {

@@ -8,7 +8,7 @@ import {
 } from '../../src/protocol/protocol-options.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';
 import { SnapshotServer } from '../../src/protocol/snapshot-server.ts';
-import type { SnapshotRequest, SnapshotMessage } from '../../src/messages.ts';
+import type { SnapshotRequest, PeerMessage } from '../../src/messages.ts';
 import { createFakeSnapshot } from './fake-snapshot-service.ts';
 import { membershipOf } from './test-cluster.ts';
 
@@ -20,7 +20,7 @@ const older = createFakeSnapshot(5, 1_000, membershipOf([1])).meta;
 class Fixture {
   readonly server: SnapshotServer;
   readonly #out = new SnapshotOutbox();
-  sent: { to: number; message: SnapshotMessage }[] = [];
+  sent: { to: number; message: PeerMessage }[] = [];
   requests: SnapshotRequest[] = [];
   nowMs = 0;
   executedThrough = 0;
@@ -34,7 +34,7 @@ class Fixture {
     this.server.onResponse({ kind: 'snapshots', snapshots }, this.nowMs, this.#out);
   }
 
-  receive(from: number, message: SnapshotMessage, isLeader = false): void {
+  receive(from: number, message: PeerMessage, isLeader = false): void {
     const local = { isLeader, executedThrough: this.executedThrough };
     this.server.onMessage(from, message, local, this.nowMs, this.#out);
     this.#collectEffects();
@@ -78,7 +78,7 @@ class Fixture {
   #collectEffects(): void {
     for (const effect of this.#out.drain() as Effect[]) {
       if (effect.kind === 'layer-send') {
-        this.sent.push({ to: effect.to, message: effect.message as SnapshotMessage });
+        this.sent.push({ to: effect.to, message: effect.message as PeerMessage });
       } else if (effect.kind === 'layer-request')
         this.requests.push(effect.request as SnapshotRequest);
     }
@@ -87,7 +87,7 @@ class Fixture {
 
 test('answers a query with the local snapshots and whether this replica is the leader', () => {
   const fixture = new Fixture();
-  fixture.receive(2, { kind: 'query', neededSlot: 1, purpose: 'state' }, true);
+  fixture.receive(2, { kind: 'query', neededSlot: 1, purpose: 'install' }, true);
   expect(fixture.sent).toEqual([
     { to: 2, message: { kind: 'offer', snapshots: [meta, older], isLeader: true } },
   ]);
@@ -97,15 +97,15 @@ test('requests a save once per giveUpMs if a peer needs an executed but unsaved 
   const giveUpMs = 20_000;
   const fixture = new Fixture({ giveUpMs });
   fixture.executedThrough = 40;
-  fixture.receive(2, { kind: 'query', neededSlot: 10, purpose: 'state' });
-  fixture.receive(2, { kind: 'query', neededSlot: 41, purpose: 'state' });
+  fixture.receive(2, { kind: 'query', neededSlot: 10, purpose: 'install' });
+  fixture.receive(2, { kind: 'query', neededSlot: 41, purpose: 'install' });
   fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'store' });
   expect(fixture.requests).toEqual([]);
   for (const peer of [2, 3])
-    fixture.receive(peer, { kind: 'query', neededSlot: 11, purpose: 'state' });
+    fixture.receive(peer, { kind: 'query', neededSlot: 11, purpose: 'install' });
   expect(fixture.requests).toEqual([{ kind: 'save-needed', neededSlot: 11 }]);
   fixture.advance(giveUpMs);
-  fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'state' });
+  fixture.receive(2, { kind: 'query', neededSlot: 11, purpose: 'install' });
   expect(fixture.requests).toHaveLength(2);
 });
 
@@ -191,7 +191,7 @@ test('still offers and serves a discarded snapshot that a peer is reading', () =
   fixture.setSnapshots(older);
   fixture.sent = [];
   fixture.receiveGet(2, 1_000);
-  fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'state' });
+  fixture.receive(3, { kind: 'query', neededSlot: 1, purpose: 'install' });
   expect(fixture.readIds).toEqual([1, 2]);
   expect(fixture.sent).toMatchObject([{ to: 3, message: { snapshots: [meta, older] } }]);
 });

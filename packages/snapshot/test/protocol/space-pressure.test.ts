@@ -2,7 +2,7 @@
 import { defaultLimits } from '@rsl/core';
 import type { Effect, Input } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { snapshotChannel, type SnapshotMessage } from '../../src/messages.ts';
+import { snapshotChannel, type PeerMessage } from '../../src/messages.ts';
 import type { SnapshotRequest, SnapshotResponse } from '../../src/messages.ts';
 import { resolveProtocolOptions } from '../../src/protocol/protocol-options.ts';
 import { SnapshotLayer } from '../../src/protocol/snapshot-layer.ts';
@@ -52,7 +52,7 @@ class Fixture {
     this.step({ kind: 'layer-response', channel: snapshotChannel, response });
   }
 
-  receive(message: SnapshotMessage): void {
+  receive(message: PeerMessage): void {
     this.step({ kind: 'layer-message', channel: snapshotChannel, from: 1, message });
   }
 
@@ -64,7 +64,10 @@ class Fixture {
   }
 
   get headroomMiB(): number {
-    return (this.#effects.findLast((effect) => effect.kind === 'leave-free')?.bytes ?? 0) / MiB;
+    return (
+      (this.#effects.findLast((effect) => effect.kind === 'leave-space-for-snapshots')?.bytes ??
+        0) / MiB
+    );
   }
 }
 
@@ -94,10 +97,10 @@ test('leaves room for a download, and saves nothing during it (S5)', () => {
 
 test('saveNow on a full replica lends the log half a reserve, until room is ample again', () => {
   const fixture = new Fixture();
-  fixture.respond({ kind: 'saved-on-request' });
+  fixture.respond({ kind: 'manual-save-done' });
   fixture.tick(0);
   expect(fixture.headroomMiB).toBe(51);
-  fixture.respond({ kind: 'saved-on-request' });
+  fixture.respond({ kind: 'manual-save-done' });
   for (const roomBytes of [0, 8 * MiB]) {
     fixture.tick(roomBytes);
     expect(fixture.headroomMiB).toBe(43);

@@ -11,7 +11,7 @@ import {
   type SnapshotResponse,
   type SnapshotRequest,
   snapshotChannel,
-  type SnapshotMessage,
+  type PeerMessage,
 } from '../../src/messages.ts';
 import { createLayerContext } from './layer-context.ts';
 import { FakeProtocol, type PeerLogs } from './fake-protocol.ts';
@@ -29,12 +29,12 @@ export const membershipOf = (ids: readonly ReplicaId[]): Membership => ({
 });
 
 /** Encodes and decodes a message, so that every message in a test exercises the codec. */
-export function roundTrip(message: SnapshotMessage): SnapshotMessage {
+export function roundTrip(message: PeerMessage): PeerMessage {
   const out = new FrameWriter();
   out.begin(snapshotChannel, snapshotCodec.kindOf(message), envelope);
   snapshotCodec.write(message, out);
   const frame = readFrame(new Uint8Array(Buffer.concat(out.end())));
-  return snapshotCodec.read(frame) as SnapshotMessage;
+  return snapshotCodec.read(frame) as PeerMessage;
 }
 
 interface Scheduled<T> {
@@ -45,7 +45,7 @@ interface Scheduled<T> {
 interface Packet {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
-  readonly message: SnapshotMessage;
+  readonly message: PeerMessage;
 }
 
 /** One replica: a fake protocol, the snapshot layer around it, and a fake application side. */
@@ -63,7 +63,7 @@ export class TestNode {
   /** The emitted effects, except for layer messages and layer requests. */
   effects: Effect[] = [];
   /** Every chunk request sent to a peer. */
-  chunkRequests: (SnapshotMessage & { kind: 'get' })[] = [];
+  chunkRequests: (PeerMessage & { kind: 'get' })[] = [];
 
   constructor(id: ReplicaId) {
     this.id = id;
@@ -170,7 +170,7 @@ export class TestCluster {
   /** Test hook: called after every step of a replica. */
   afterStep: ((node: TestNode) => void) | undefined;
   /** Test hook: called before every message is sent. */
-  beforeSend: ((node: TestNode, to: ReplicaId, message: SnapshotMessage) => void) | undefined;
+  beforeSend: ((node: TestNode, to: ReplicaId, message: PeerMessage) => void) | undefined;
 
   // ---- time
 
@@ -230,11 +230,11 @@ export class TestCluster {
       const atMs = Math.max(last, this.nowMs + this.#random.nextInt(node.requestDelayMsMax + 1));
       node.pendingRequests.push({ atMs, item: effect.request as SnapshotRequest });
     } else if (effect.kind === 'layer-send')
-      this.#send(node, effect.to, effect.message as SnapshotMessage);
+      this.#send(node, effect.to, effect.message as PeerMessage);
     else node.effects.push(effect);
   }
 
-  #send(node: TestNode, to: ReplicaId, message: SnapshotMessage): void {
+  #send(node: TestNode, to: ReplicaId, message: PeerMessage): void {
     this.beforeSend?.(node, to, message);
     if (message.kind === 'get') node.chunkRequests.push(message);
     if (!this.canReach(node.id, to)) return;

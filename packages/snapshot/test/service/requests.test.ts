@@ -309,7 +309,7 @@ describe('close', () => {
   });
 });
 
-/** A store whose `discard` and `quarantine` always fail. */
+/** A store whose `discardBefore` and `quarantine` always fail. */
 function undeletableStore(disk: MemorySnapshotDisk): Factory<SnapshotStore> {
   return {
     open: async (context) => {
@@ -317,7 +317,7 @@ function undeletableStore(disk: MemorySnapshotDisk): Factory<SnapshotStore> {
       const fail = async (): Promise<void> => {
         throw new Error('the disk is read-only');
       };
-      return Object.assign(store, { discard: fail, quarantine: fail });
+      return Object.assign(store, { discardBefore: fail, quarantine: fail });
     },
   };
 }

@@ -58,7 +58,7 @@ async function runWorkload(
   await store.quarantine(sampleMeta(9, 3_000));
   expected.may = new Map([...expected.must].filter(([slot]) => slot < 3));
   expected.must = new Map([...expected.must].filter(([slot]) => slot >= 3));
-  await store.discard(3);
+  await store.discardBefore(3);
   await store.close();
 }
 

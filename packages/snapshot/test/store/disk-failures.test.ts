@@ -145,7 +145,7 @@ test('discard deletes all older snapshots even if the directory fsync fails', as
   for (const slot of [1, 2, 3]) await (await store.create(descriptorOf(slot))).commit();
   const { syncDirectory } = fileSystem;
   fileSystem.syncDirectory = () => Promise.reject(systemError('EIO'));
-  await expect(store.discard(3)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  await expect(store.discardBefore(3)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   fileSystem.syncDirectory = syncDirectory;
   await store.close();
   const reopened = await openStore(fileSystem, '/data', options);

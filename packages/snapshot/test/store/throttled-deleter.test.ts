@@ -50,7 +50,7 @@ test.each([
   [0, ['sync']],
 ])('frees %i bytes per second, after the unlink is durable: %j', async (rate, expected) => {
   const { calls, waitForOpenFiles, store } = await setUp(rate);
-  await store.discard(2);
+  await store.discardBefore(2);
   await waitForOpenFiles(0);
   expect(calls).toEqual(expected);
 });
@@ -58,7 +58,7 @@ test.each([
 test('does not truncate a file whose unlink may not be durable', async () => {
   const { calls, files, waitForOpenFiles, store } = await setUp();
   files.syncDirectory = () => Promise.reject(Object.assign(new Error('EIO'), { code: 'EIO' }));
-  await expect(store.discard(2)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+  await expect(store.discardBefore(2)).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
   await waitForOpenFiles(0);
   expect(calls).toEqual([]);
 });
@@ -66,7 +66,7 @@ test('does not truncate a file whose unlink may not be durable', async () => {
 test('does not truncate a file that has an open reader', async () => {
   const { waitForOpenFiles, store } = await setUp();
   const reader = await store.open(oldest);
-  await store.discard(2);
+  await store.discardBefore(2);
   await waitForOpenFiles(0);
   expect(await reader.read(0, bytes)).toEqual(sampleBytes(bytes));
 });
@@ -76,7 +76,7 @@ test('does not truncate a file that is being opened', async () => {
   const open = files.open.bind(files);
   files.open = async (name, mode) => {
     const file = await open(name, mode);
-    if (mode === 'read') await store.discard(2).then(() => waitForOpenFiles(0));
+    if (mode === 'read') await store.discardBefore(2).then(() => waitForOpenFiles(0));
     return file;
   };
   const reader = await store.open(oldest);
@@ -88,14 +88,14 @@ test('does not truncate a file that has another hard link', async () => {
   const backup = join(createTempDirectory(), 'backup');
   linkSync(store.locationOf(oldest), backup);
   const before = readFileSync(backup);
-  await store.discard(2);
+  await store.discardBefore(2);
   await waitForOpenFiles(0);
   expect(readFileSync(backup)).toEqual(before);
 });
 
 test('at any rate, holds at most one deleted file open, and none after close', async () => {
   const { openFiles, waitForOpenFiles, store } = await setUp(1);
-  await store.discard(3);
+  await store.discardBefore(3);
   await waitForOpenFiles(1);
   await store.close();
   expect(openFiles.size).toBe(0);

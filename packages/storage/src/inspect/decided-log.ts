@@ -1,6 +1,7 @@
 /**
  * Reads a log's decided values in slot order, without modifying the log. A first scan locates the
  * values and a second scan streams them, so that only their locations have to stay in memory.
+ * Each scan visits one *write group* at a time: a list of records that were written together.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import { checkOptionNames, checkLogIsUsable, type OptionNames } from '@rsl/core/internal';
@@ -18,7 +19,7 @@ import type {
 /** The maximum total size of out-of-order values to buffer while waiting for an earlier slot. */
 const reorderBytesMax = 256 * 1024 * 1024;
 
-/** Options for `openDecidedLog`. */
+/** Options for reading the decided values of a log. */
 export interface DecidedLogOptions {
   /** The group to read. Required if the log holds several groups (else `RSL_INVALID_OPTION`). */
   readonly group?: string;
@@ -72,8 +73,7 @@ export async function scanValues(
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(log.location, stores, group);
-  // If this log was the source or target of a migration, check that it is the copy in use.
-  // Otherwise the other copy may have later slots, and a replica may be running on it.
+  // Refuse a stale or incomplete copy that a log migration has left behind.
   await checkLogIsUsable(store.migration);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
   while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;

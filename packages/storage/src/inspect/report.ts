@@ -27,8 +27,8 @@ export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
   /**
-   * The store ID in the segment's header. The log's ID may have changed since. Undefined if the
-   * header is unreadable or belongs to another segment.
+   * The store ID that the log had when this segment was started. Undefined if the segment's header
+   * is unreadable or belongs to another segment.
    */
   readonly store: StoreId | undefined;
   /** The file size. */
@@ -88,14 +88,11 @@ export interface InspectedStore {
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
   /**
-   * Upper bounds on the slots and ballots of votes that may have been lost. Recorded the last time
-   * that records were found missing from the end of the log.
+   * Set if records were ever lost from the end of the log: the highest slot and ballot that the
+   * lost votes could have had, as of the latest such loss.
    */
   readonly lostTail: VoteBounds | undefined;
-  /**
-   * The latest migration (a move of the log to another log store). The fields `store`, `position`
-   * and `lostTail` already take it into account.
-   */
+  /** The latest move of this log from one log store to another, if any. */
   readonly migration?: LogMigration;
 }
 
@@ -117,7 +114,7 @@ export interface LogReport {
   /** Describes the process that has the log open, if any. That process may be writing to it. */
   readonly usedBy: string | undefined;
   /**
-   * True if the machine stopped before the log was synced, or a sync failed. The stored records are
+   * True if the host went down before the log was synced, or a sync failed. The stored records are
    * valid, but votes may be missing, so opening the log fails with `RSL_LOG_UNSYNCED`.
    */
   readonly mayHaveLostWrites: boolean;
@@ -146,7 +143,10 @@ export interface InspectedValue {
   readonly ballot: Ballot | undefined;
   readonly bytes: number;
   readonly checksum: number;
-  /** The value, or undefined if its checksum fails. Valid only until `visit` finishes. */
+  /**
+   * The value, or undefined if its checksum fails. Valid only until the `visit` callback of
+   * `inspectLog` finishes.
+   */
   readonly value: Uint8Array | undefined;
 }
 
@@ -178,7 +178,7 @@ export interface InspectLogOptions {
    * first write group only repeats earlier metadata, so it is skipped except in the oldest segment.
    */
   readonly visit?: (group: InspectedWriteGroup) => void | Promise<void>;
-  /** Called as the segment files are read. A log with corrupt values is read twice. */
+  /** Called as the segment files are read. Starts over if corrupt values require a second scan. */
   readonly onProgress?: ((bytes: number, bytesTotal: number) => void) | undefined;
 }
 

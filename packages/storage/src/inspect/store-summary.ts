@@ -45,22 +45,21 @@ export class StoreSummary {
   }
 
   /**
-   * Applies a vote, or a decided value if `ballot` is undefined. `isLost` means that the value is
-   * corrupt. `relocated` means that compaction copied the record from an older segment.
-   *
-   * A relocated vote does not raise the promised ballot. Either the original record already raised
-   * it, or the vote was cast under an earlier store ID, whose promise no longer applies.
+   * Applies a vote, or a decided value if `ballot` is undefined. `relocated` means that compaction
+   * copied the record from an older segment.
    */
-  applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isLost: boolean): void {
+  applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isCorrupt: boolean): void {
     if (ballot === undefined) {
       this.#decidedCount += 1;
       this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     } else {
       this.#voteCount += 1;
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
+      // A relocated vote raised the promise when it was first written. It must not bring back a
+      // promise that `applyStoreId` has discarded since then.
       if (!relocated) this.#metadata.raisePromise(ballot);
     }
-    if (isLost) this.#losses.markLost(slot, ballot);
+    if (isCorrupt) this.#losses.markLost(slot, ballot);
     else this.#recordIntact(slot, ballot);
   }
 
@@ -71,7 +70,7 @@ export class StoreSummary {
   }
 
   /** Applies a record that compaction wrote in place of a corrupt vote or decided value. */
-  applyLostValue(slot: Slot, ballot: Ballot | undefined): void {
+  applyLostValuePlaceholder(slot: Slot, ballot: Ballot | undefined): void {
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
     this.#losses.markLost(slot, ballot);
@@ -109,7 +108,7 @@ export class StoreSummary {
 
   /** The slots with a corrupt value and no intact replacement later in the log. */
   get lostSlots(): Iterable<Slot> {
-    return this.#losses.damagedSlots(0).keys();
+    return this.#losses.damagedSlots(/* firstSlot */ 0).keys();
   }
 
   toReport(): InspectedStore {
@@ -146,7 +145,7 @@ export class StoreSummary {
       lostTail: this.lostTail,
       lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
-    // If the log was migrated, report the store ID and position by which peers know the replica.
+    // A log that was migrated from another log store keeps its old store ID and position count.
     return applyMigration(report, migration, start?.count ?? 0);
   }
 }

@@ -20,7 +20,7 @@ export interface StoreIdentity {
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** The random ID that identifies the owner as an acceptor, from this entry onward. */
+  /** The random ID under which the owner votes. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
   /**
@@ -38,6 +38,7 @@ export type SharedRecord =
   | { readonly kind: 'first-slot'; readonly slot: Slot }
   /** Written by compaction in place of a vote with a corrupt value. Keeps its slot and ballot. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
+  /** Written by compaction in place of a corrupt decided value. */
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 
 /** Votes up to this slot and ballot may be missing, because the log lost its newest records. */

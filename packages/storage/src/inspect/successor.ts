@@ -29,6 +29,6 @@ export function abandonedStoreError(directory: string, successor: Successor): St
     'RSL_WRONG_STORE',
     `${directory} was abandoned when its group lost its majority; its state through slot ${slot} ` +
       `continues as a new group in ${where} (digest ${digest.slice(0, 16)}…); start that group, ` +
-      'then add this replica to the new group, starting it with an empty directory',
+      'then give this replica an empty directory and add it as a new member',
   );
 }

@@ -9,8 +9,8 @@ import { TailVotes } from './tail-votes.ts';
 /** The log of a surviving member of a group that has permanently lost its majority. */
 export interface SurvivorLog extends DecidedLog {
   /**
-   * The last slot known to be decided. The slots after it, up to `decidedThrough`, are only assumed
-   * to be decided: this member's votes are the only evidence left of what a majority accepted.
+   * The last slot known to be decided. `decidedThrough` may be higher, because it also includes
+   * slots that are assumed to be decided only because this member voted in them.
    */
   readonly knownThrough: Slot;
   /**

@@ -36,13 +36,13 @@ export class TailVotes {
   }
 
   /**
-   * Returns the end of the unbroken run of usable values after `knownThrough`, the last slot known
-   * to be decided. A vote is unusable if its configuration ended before the vote's slot. The run
-   * also ends at a stop, unless the next configuration is known.
+   * Returns the end of the unbroken run of usable values after `decidedThrough`. A vote is unusable
+   * if its slot belongs to a later configuration than its ballot. The run also ends at a stop,
+   * unless the next configuration is known.
    */
-  findLastContiguousSlot(knownThrough: Slot): Slot {
-    let slot = knownThrough;
-    while (!this.#isStopWithoutSuccessor(slot) && this.#hasUsableValue(slot + 1)) slot += 1;
+  findLastContiguousSlot(decidedThrough: Slot): Slot {
+    let slot = decidedThrough;
+    while (!this.#isStopWithoutNextConfiguration(slot) && this.#hasUsableValue(slot + 1)) slot += 1;
     return slot;
   }
 
@@ -57,7 +57,7 @@ export class TailVotes {
     this.#values.set(slot, { ballot, isStop });
   }
 
-  #isStopWithoutSuccessor(slot: Slot): boolean {
+  #isStopWithoutNextConfiguration(slot: Slot): boolean {
     if (this.#values.get(slot)?.isStop !== true) return false;
     return !this.#configurations.some(({ firstSlot }) => firstSlot === slot + 1);
   }

@@ -22,7 +22,10 @@ export interface CertificateMatch {
    * are not listed are ignored. The certificate must also be signed by `ca`.
    */
   readonly subject?: string | readonly string[];
-  /** The SHA-256 fingerprint in hex, with or without colons. The certificate needs no CA. */
+  /**
+   * The SHA-256 fingerprint in hex, with or without colons. A certificate with this fingerprint is
+   * trusted even if `ca` did not sign it.
+   */
   readonly fingerprint?: string | readonly string[];
 }
 
@@ -96,7 +99,7 @@ export interface TlsOptions {
   readonly mode?: TlsMode | undefined;
   /**
    * Whether a listener refuses clients that present no certificate. Set it to false to let clients
-   * log in with only a password. Defaults to true, except in `startNode` with `users`.
+   * log in with only a password. Defaults to true, or to false if you pass `users` to `startNode`.
    */
   readonly requiresClientCertificate?: boolean | undefined;
   /** Logs an hourly warning once `cert` or a CA is this close to expiry. Defaults to 30 days. */

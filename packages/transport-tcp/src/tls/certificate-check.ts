@@ -37,6 +37,7 @@ export function describeInvalidity(
   nowMs: number,
 ): string | undefined {
   const { validFrom, validTo } = certificate;
+  // An unparsable date is NaN, which makes the certificate invalid in both comparisons.
   if (!(nowMs < expiryOf(certificate))) return `expired at ${validTo}`;
   return nowMs >= Date.parse(validFrom) ? undefined : `is not valid before ${validFrom}`;
 }
@@ -50,7 +51,7 @@ export function checkChain(
   // On Deno, require X.509 version 3. With an older certificate, Deno completes the handshake even
   // if the other end lacks the private key.
   if ('deno' in process.versions && ![certificate, ...intermediates].every(isVersion3)) {
-    const problem = 'or a CA of it is older than X.509 version 3, which Deno cannot verify';
+    const problem = 'or one of its CAs is older than X.509 version 3, which Deno cannot verify';
     return {
       reason: 'certificate-untrusted',
       detail: `${name} ${problem}; reissue it as version 3`,
@@ -61,9 +62,9 @@ export function checkChain(
     return { reason: 'certificate-expired', detail: `${name} ${invalidity}` };
   const expiresAtMs = findChainExpiry(certificate, intermediates, authorities);
   if (opensslError === undefined && nowMs < expiresAtMs)
-    return { identities: findIdentities(certificate, rules, 'signed'), expiresAtMs };
+    return { identities: findIdentities(certificate, rules, 'ca-signed'), expiresAtMs };
   // A certificate that the rules list by fingerprint (a pinned certificate) needs no CA.
-  const pinned = findIdentities(certificate, rules, 'unsigned');
+  const pinned = findIdentities(certificate, rules, 'fingerprint-only');
   if (pinned.length > 0) return { identities: pinned, expiresAtMs: expiryOf(certificate) };
   if (Number.isFinite(expiresAtMs) && expiresAtMs <= nowMs) {
     const detail = `a CA of ${name} expired at ${new Date(expiresAtMs).toISOString()}`;
@@ -83,7 +84,8 @@ function isVersion3({ raw }: X509Certificate): boolean {
   // A header is a tag byte and a length byte. A length byte of 0x80 + n adds n more bytes.
   const skipHeader = (at: number): number => at + 2 + Math.max(0, raw.readUInt8(at + 1) - 0x80);
   const versionAt = skipHeader(skipHeader(0));
-  return raw.toString('hex', versionAt, versionAt + 5) === 'a003020102';
+  const version3Field = 'a003020102'; // Field header a003, integer header 0201, value 02.
+  return raw.toString('hex', versionAt, versionAt + 5) === version3Field;
 }
 
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>

@@ -74,7 +74,9 @@ export class TlsContext {
   }
 
   /**
-   * Checks the other end's certificate after the handshake, which began with `handshakeSettings`.
+   * Checks the other end's certificate after the handshake. `handshakeSettings` are the settings
+   * from when the handshake began; a reload may have replaced them since.
+   *
    * Resolves even if the certificate is refused. To learn the result, the caller must call one of
    * the session's `check…` methods, such as `checkConnection`.
    */
@@ -108,16 +110,14 @@ export class TlsContext {
   checkOwnIdentity(group: string, id: number): void {
     const { hasAuthorizeHook, rules } = this.#settings;
     const result = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
-    // Skip the check if the settings list the members' certificates but omit this member.
+    // If our settings list only other members' certificates, there is no rule to check ours by.
     const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
     if (result === undefined || isUnlisted === true) return;
-    // A result has a `reason` only if the certificate was refused.
-    if (!('reason' in result) && (hasAuthorizeHook || hasMember(result.identities, group, id)))
-      return;
-    const problem =
-      'reason' in result
-        ? result.detail
-        : `its certificate identifies ${describeIdentities(result.identities)}`;
+    const isRefused = 'reason' in result;
+    if (!isRefused && (hasAuthorizeHook || hasMember(result.identities, group, id))) return;
+    const problem = isRefused
+      ? result.detail
+      : `its certificate identifies ${describeIdentities(result.identities)}`;
     const member = describeIdentity({ kind: 'member', group, id });
     const message = `peers will refuse this replica as ${member}: ${problem}`;
     this.#environment.logger.error({ event: 'tls-own-certificate', group }, message);
@@ -190,7 +190,9 @@ export class TlsContext {
     await this.#evaluate(session);
     const after = new Set(session.identities.map(describeIdentity));
     const lost = before.find((identity) => !after.has(identity));
-    const problem = session.isClient ? session.checkClientConnection() : session.checkConnection();
+    const problem = session.isClient
+      ? session.checkClientIgnoringGroup()
+      : session.checkConnection();
     if (problem !== undefined) this.#close(session, problem);
     else if (lost !== undefined) {
       const detail = `its certificate no longer identifies ${lost}`;

@@ -12,6 +12,7 @@ export interface TlsDial {
   readonly remote: string;
   /** The group that the other end must be a member of. Undefined allows any group. */
   readonly group: string | undefined;
+  /** Node's socket option for reading into a reusable buffer. */
   readonly onread?: OnReadOpts;
   /** Whether to send the other end the reason if we refuse its certificate. */
   readonly sendsRefusalReason: boolean;
@@ -39,7 +40,8 @@ export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
   );
   const refuse = (problem: TlsProblem): void => {
     tls.report('refused', remote, problem);
-    socket.end(dial.sendsRefusalReason ? encodeNotice(problem.reason) : '').resume();
+    socket.end(dial.sendsRefusalReason ? encodeNotice(problem.reason) : '');
+    socket.resume(); // Discard incoming data until the socket closes.
     setTimeout(() => socket.destroy(), lingerMs).unref();
     // A failure of the user's `authorize` hook may be temporary. Report it as a closed connection
     // instead of a TLS error, so that a client retries.
@@ -66,7 +68,7 @@ export function explainTlsError(error: NodeJS.ErrnoException): Error {
   // Deno reports an invalid handshake signature as UNABLE_TO_VERIFY_LEAF_SIGNATURE.
   if (!code.startsWith('ERR_SSL_') && code !== 'UNABLE_TO_VERIFY_LEAF_SIGNATURE') return error;
   const description = plaintextReplyCodes.test(code)
-    ? 'it answered the TLS handshake in plaintext; set the tls option there too'
+    ? 'the other end answered the TLS handshake in plaintext; set the tls option on both ends'
     : `TLS failed (${code})`;
   return new DialError('tls', description, { cause: error });
 }

@@ -6,7 +6,7 @@ import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
 /** A plaintext socket, or a TLS socket after its handshake. It is not emitting `data` yet. */
-export type SecuredSocket = Socket & { readonly security: TlsSession };
+export type ReadySocket = Socket & { readonly security: TlsSession };
 
 export interface HandshakeLimits {
   readonly handshakesMax: number;
@@ -17,10 +17,10 @@ export interface HandshakeLimits {
 
 interface PendingHandshake {
   readonly socket: Socket;
-  readonly remoteAddress: string | undefined;
-  readonly remote: string;
+  readonly remoteAddress: string | undefined; // The IP address alone.
+  readonly remote: string; // Describes the other end in log messages.
   readonly acceptedAtMs: number;
-  readonly onSecured: (socket: SecuredSocket, waitedMs: number) => void;
+  readonly onReady: (socket: ReadySocket, waitedMs: number) => void;
   /** `silent` until the first byte arrives. `verifying` while the certificate is checked. */
   stage: 'silent' | 'handshake' | 'verifying';
   /** The raw socket at first, and the TLS socket once the handshake has started. */
@@ -48,11 +48,11 @@ export class TlsHandshakes {
   }
 
   /**
-   * Runs the handshake on `socket`, and calls `onSecured` unless it fails. `onSecured` also
+   * Runs the handshake on `socket`, and calls `onReady` unless it fails. `onReady` also
    * receives plaintext connections and connections whose certificate was refused. The caller must
    * check `security`, and can then send a refusal in its own protocol.
    */
-  add(socket: Socket, remote: string, onSecured: PendingHandshake['onSecured']): void {
+  add(socket: Socket, remote: string, onReady: PendingHandshake['onReady']): void {
     const { remoteAddress } = socket;
     const acceptedAtMs = this.#limits.time.nowMs;
     const stream = socket;
@@ -62,7 +62,7 @@ export class TlsHandshakes {
       remoteAddress,
       remote,
       acceptedAtMs,
-      onSecured,
+      onReady,
       stage: 'silent',
     };
     this.#pending.add(entry);
@@ -93,7 +93,7 @@ export class TlsHandshakes {
     if (bytes === null) return void socket.destroy(); // The other end has closed.
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
-    // Wait a tick: the stream cannot flow until Node notices that the `readable` listener is gone.
+    // Defer, because the stream cannot flow until Node notices that it has no `readable` listener.
     else process.nextTick(() => this.#handOffPlaintext(entry));
   }
 
@@ -147,7 +147,7 @@ export class TlsHandshakes {
   #handOff(entry: PendingHandshake, security: TlsSession): void {
     if (!this.#pending.delete(entry) || entry.stream.destroyed) return;
     const waitedMs = this.#limits.time.nowMs - entry.acceptedAtMs;
-    entry.onSecured(Object.assign(entry.stream, { security }), waitedMs);
+    entry.onReady(Object.assign(entry.stream, { security }), waitedMs);
   }
 
   #evict(): void {

@@ -18,8 +18,8 @@ export interface IdentityRule {
 }
 
 /**
- * The rules for members and for clients. If a kind has a list of rules, even an empty one,
- * certificate URIs of that kind are ignored.
+ * The rules from the options `members` and `clients`. If `members` is set, even with no entries,
+ * `rsl:member` URIs are ignored. Likewise, `clients` disables `rsl:client` URIs.
  */
 export type IdentityRules = Readonly<
   Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
@@ -38,9 +38,9 @@ export const isMemberId = (value: unknown): value is number =>
 export function findIdentities(
   certificate: X509Certificate,
   rules: IdentityRules,
-  trust: 'signed' | 'unsigned',
+  trust: 'ca-signed' | 'fingerprint-only',
 ): TlsIdentity[] {
-  const isSigned = trust === 'signed';
+  const isSigned = trust === 'ca-signed';
   const subject = isSigned ? parseSubject(certificate.subject ?? '', '\n') : undefined;
   const uriIdentities = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
   // If a certificate has only client URIs, never match it to a member by subject. Its subject holds
@@ -126,6 +126,9 @@ export function isIdentity(value: unknown): value is TlsIdentity {
   return kind === 'client' && hasName && (role === undefined || isRole(role));
 }
 
+const isValidInGroup = (identity: TlsIdentity, group: string): boolean =>
+  identity.group === undefined || identity.group === group;
+
 /** True if `identities` includes member `id` of `group`. An omitted argument matches any value. */
 export const hasMember = (
   identities: readonly TlsIdentity[],
@@ -135,7 +138,7 @@ export const hasMember = (
   identities.some(
     (identity) =>
       identity.kind === 'member' &&
-      (group === undefined || (identity.group ?? group) === group) &&
+      (group === undefined || isValidInGroup(identity, group)) &&
       (id === undefined || identity.id === id),
   );
 
@@ -145,7 +148,7 @@ export function findClient(
   group: string,
 ): ClientIdentity | undefined {
   for (const identity of identities) {
-    if (identity.kind === 'client' && (identity.group ?? group) === group)
+    if (identity.kind === 'client' && isValidInGroup(identity, group))
       return { name: identity.name, role: identity.role };
   }
   return undefined;

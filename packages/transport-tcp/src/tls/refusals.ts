@@ -25,9 +25,9 @@ export const describeTlsRefusal = (reason: TlsRefusalReason): string =>
   refusalReasons[reason].description;
 
 /**
- * Encodes the notice that the connecting end sends, in place of its first message, when it refuses
- * the listener's certificate: 'RSL' and the reason code. The notice is needed because Node cannot
- * send a TLS alert after the TLS handshake has completed.
+ * Encodes a refusal notice: 'RSL' followed by the reason code. If the connecting end refuses the
+ * listener's certificate, it sends this notice instead of its first message. It cannot use a TLS
+ * alert, because Node cannot send one after the TLS handshake has completed.
  */
 export const encodeNotice = (reason: TlsRefusalReason): Uint8Array =>
   Buffer.from([...Buffer.from('RSL'), refusalReasons[reason].code]);

@@ -21,7 +21,8 @@ const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
  */
 export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
   if (protocol !== 'unknown') return undefined;
-  // A TLS record starts with its type and the major version 3, which may not have arrived yet.
+  // A TLS record starts with its type and the major version, 3. If only one byte has arrived,
+  // decide by the type alone.
   const [type, majorVersion = 3] = peek(inbound);
   if (type !== tlsFirstByte || majorVersion !== 3) return undefined;
   const detail = 'it uses TLS, but this port does not; set the tls option here too';
@@ -46,7 +47,7 @@ export function screenTlsPort(
     if (notice !== undefined) {
       const detail = describeTlsRefusal(notice);
       tls.report('refused by', inbound.remote, { reason: notice, detail });
-      return { reason: 'refused-our-certificate', isLogged: true, reply: new Uint8Array(0) };
+      return { reason: 'refused-our-certificate', isAlreadyLogged: true, reply: new Uint8Array(0) };
     }
     const reason = session.checkConnection()?.reason;
     const text = reason === undefined ? 'not an RSL handshake' : describeTlsRefusal(reason);
@@ -54,9 +55,12 @@ export function screenTlsPort(
   }
   session.isClient = protocol === 'client';
   const checkClient = () =>
-    clientGroup === '' ? session.checkClientConnection() : session.checkClient(clientGroup);
+    clientGroup === '' ? session.checkClientIgnoringGroup() : session.checkClient(clientGroup);
   const problem = session.isClient ? checkClient() : session.checkMember();
   if (problem === undefined) return undefined;
   tls.report('refused', inbound.remote, problem);
-  return { ...(session.isClient ? refuseClient : refusePeer)(problem.reason), isLogged: true };
+  return {
+    ...(session.isClient ? refuseClient : refusePeer)(problem.reason),
+    isAlreadyLogged: true,
+  };
 }

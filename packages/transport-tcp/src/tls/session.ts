@@ -1,6 +1,6 @@
 /**
- * Records and checks the identity of a connection's other end. When the `tls` option is set, every
- * connection has a session, even if it uses plaintext.
+ * Records and checks the identity of a connection's other end. When the `tls` option is set, even a
+ * plaintext connection has a `TlsSession`.
  */
 import type { ClientIdentity } from '@rsl/core';
 import type { SocketSecurity } from '@rsl/peering';
@@ -20,7 +20,7 @@ export interface TlsHandshake {
 }
 
 export class TlsSession implements SocketSecurity {
-  readonly remote: string;
+  readonly remote: string; // The address of the other end.
   /** Undefined if the connection is in plaintext. */
   readonly handshake: TlsHandshake | undefined;
   /** Set if the certificate of the other end was refused. */
@@ -82,13 +82,13 @@ export class TlsSession implements SocketSecurity {
   /** Checks that the other end may connect as a client of `group`. */
   checkClient(group: string): TlsProblem | undefined {
     if (this.handshake?.chain === undefined || this.problem !== undefined)
-      return this.checkClientConnection();
+      return this.checkClientIgnoringGroup();
     if (this.clientOf(group) !== undefined) return undefined;
     return this.#wrongCertificate(`a client of ${describeGroup(group)}`);
   }
 
   /** The part of `checkClient` that does not depend on the group. */
-  checkClientConnection(): TlsProblem | undefined {
+  checkClientIgnoringGroup(): TlsProblem | undefined {
     const lacksCertificate = this.isEncrypted && this.handshake?.chain === undefined;
     if (lacksCertificate && this.#owner.settings.requiresClientCertificate) return noCertificate;
     return this.checkConnection();

@@ -34,7 +34,7 @@ export interface TlsSettings extends Trust {
 }
 
 /** Who uses the options. A member listens, so it needs a certificate. A client only dials. */
-export type TlsUser = 'member' | 'client';
+export type MemberOrClient = 'member' | 'client';
 
 const optionNames: OptionNames<TlsOptions> = {
   key: true,
@@ -63,7 +63,11 @@ export function checkTlsOptionNames(options: unknown): void {
 }
 
 /** Validates the options, or throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
-export function parseTlsOptions(options: TlsOptions, user: TlsUser, nowMs: number): TlsSettings {
+export function parseTlsOptions(
+  options: TlsOptions,
+  user: MemberOrClient,
+  nowMs: number,
+): TlsSettings {
   checkTlsOptionNames(options);
   const { authorize, expiryWarningMs = defaultExpiryWarningMs, mode = 'tls-only' } = options;
   const { requiresClientCertificate = true } = options;
@@ -92,7 +96,7 @@ export function parseTlsOptions(options: TlsOptions, user: TlsUser, nowMs: numbe
 
 function parseCredentials(
   { cert, key, passphrase }: TlsOptions,
-  user: TlsUser,
+  user: MemberOrClient,
   nowMs: number,
 ): Pick<TlsSettings, 'chain' | 'key'> {
   if (user === 'client' && key === undefined && cert === undefined)
@@ -102,7 +106,7 @@ function parseCredentials(
   for (const [index, certificate] of chain.entries()) {
     const name = `the certificate ${nameOf(certificate)}`;
     const invalidity = describeInvalidity(certificate, nowMs);
-    check(invalidity === undefined, 'cert', `${name} ${invalidity}; renew it, or set the clock`);
+    check(invalidity === undefined, 'cert', `${name} ${invalidity}; renew it, or fix the clock`);
     const isMatch = index > 0 || certificate.checkPrivateKey(privateKey);
     check(isMatch, 'key', `does not belong to ${name}, which is the first in tls.cert`);
   }
@@ -222,7 +226,7 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
   const after = checkOwnChain(next, nowMs);
   if (before === undefined || after === undefined || 'reason' in before) return;
   if ('reason' in after) {
-    const advice = 'trust the CA or fingerprint of a certificate for as long as it is in use';
+    const advice = 'keep trusting the CA or fingerprint of every certificate in use';
     const problem = `peers would refuse this member, because ${after.detail}; ${advice}`;
     throw new InvalidOptionError('tls.cert', problem);
   }

@@ -17,14 +17,14 @@ import { SecurityOptions } from '../security-options.ts';
 import { systemClock } from '../system-clock.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
-import { type SecuredSocket, TlsHandshakes } from './handshakes.ts';
+import { type ReadySocket, TlsHandshakes } from './handshakes.ts';
 import { hasMember } from './identity.ts';
 import { describeTlsRefusal } from './refusals.ts';
 
 /** Options for {@link tlsAcceptor}. */
 export interface TlsAcceptorOptions {
   readonly tls: TlsOptions;
-  /** The group that client certificates must be valid in. */
+  /** The name of the group. A client's certificate must identify it as a client of this group. */
   readonly group: string;
   /**
    * This member's ID. If set, the acceptor checks that peers would accept `tls.cert` for this ID,
@@ -34,8 +34,8 @@ export interface TlsAcceptorOptions {
   /** Defaults to a logger that writes warnings to stderr. */
   readonly logger?: Logger;
   /**
-   * Maximum pending handshakes. The same limit applies separately to refused connections that have
-   * not closed yet. Defaults to 1024.
+   * The maximum number of pending handshakes, and also the maximum number of refused connections
+   * that are still closing. Defaults to 1024.
    */
   readonly handshakesMax?: number;
   /** Time allowed from `accept` to the end of the handshake. Defaults to 5000. */
@@ -71,6 +71,9 @@ export interface TlsAcceptor extends TlsControl {
   close(): void;
 }
 
+/** How long a refused client has to read the reply before its socket is destroyed. */
+const refusalLingerMs = 4 * lingerMs;
+
 const acceptorRanges = {
   handshakesMax: { ...peeringRanges.handshakesMax, default: 1_024 },
   handshakeTimeoutMs: peeringRanges.handshakeTimeoutMs,
@@ -92,14 +95,14 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
   const timer = setInterval(() => {
     for (const part of [time, tls, handshakes]) part.tick();
   }, tickMs).unref();
-  const refuse = (socket: SecuredSocket, reply: string): void => {
+  const refuse = (socket: ReadySocket, reply: string): void => {
     if (refused.size >= limits.handshakesMax) return void socket.destroy();
     refused.add(socket);
     socket.once('close', () => refused.delete(socket));
     // Drain the input. Closing with unread data would reset the connection and could lose the
     // reply.
     socket.resume().end(reply);
-    setTimeout(() => socket.destroy(), 4 * lingerMs).unref();
+    setTimeout(() => socket.destroy(), refusalLingerMs).unref();
   };
   return {
     ...security.control,

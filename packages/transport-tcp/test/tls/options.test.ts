@@ -96,7 +96,7 @@ test('finds no identity inside another name, or in a malformed one', async () =>
     isServer: true,
   });
   const rules = { member: undefined, client: undefined };
-  expect(findIdentities(new X509Certificate(cert), rules, 'signed')).toEqual([
+  expect(findIdentities(new X509Certificate(cert), rules, 'ca-signed')).toEqual([
     { kind: 'member', group: '*', id: 6 },
     { kind: 'member', group: "it's", id: 7 },
   ]);
@@ -116,6 +116,6 @@ test.each([
   const subjects = [parseSubject(wanted, ',') ?? expect.unreachable()];
   const member = [{ identity: { kind: 'member', id: 1 } as const, subjects, fingerprints: [] }];
   const certificate = { subject } as X509Certificate;
-  const identities = findIdentities(certificate, { member, client: undefined }, 'signed');
+  const identities = findIdentities(certificate, { member, client: undefined }, 'ca-signed');
   expect(identities.length > 0).toBe(isMatch);
 });

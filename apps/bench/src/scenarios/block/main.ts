@@ -37,7 +37,8 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
     new ChildRpc<BlockingReplicas>('blocking-replicas', { setup, nodeFlags: [] });
   const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
-    const first = await MultiProcessGroup.create('blocked', folder, processes, 1);
+    const bootstrapId = 1;
+    const first = await MultiProcessGroup.create('blocked', folder, processes, bootstrapId);
     // Peak throughput is measured on the leader, before the second group exists.
     const leader = first.rpc(await first.waitForLeader());
     const commandsPerSecond = await leader.measureThroughput(first.name, loadMs);

@@ -2,6 +2,7 @@
  * The measurements of `rsl-bench efficiency`. Most compare RSL with a reference, such as Redis, by
  * running the two alternately.
  */
+import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { measureBaseline } from '../../baseline/baseline.ts';
 import { measureExternalProgram } from '../../compare.ts';
@@ -39,7 +40,7 @@ const workloadOf = ({ small }: Settings, changes: Partial<Workload>): Workload =
   replicas: 3,
   transport: 'tcp',
   host: '127.0.0.1',
-  processes: 'each',
+  processes: 'each', // One process per replica.
   store: 'file',
   assumesPmem: false,
   isolation: 'inline',
@@ -62,7 +63,7 @@ async function repeat<T>(count: number, measure: () => Promise<T>): Promise<T[]>
 
 /** Starts and warms up a group, then calls `use`. The load runs only during calls to `measure`. */
 function withGroup<T>(workload: Workload, use: (measure: MeasureRun) => Promise<T>): Promise<T> {
-  return withTempDir(undefined, async (directory) => {
+  return withTempDir(tmpdir(), async (directory) => {
     const group = new LocalGroup(workload);
     try {
       await group.start(directory);
@@ -115,7 +116,7 @@ async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
   const workload = workloadOf(settings, {});
   const samples = await withGroup(workload, (measure) =>
     repeat(settings.rounds, async () => {
-      const baseline = await withTempDir(undefined, (path) => measureBaseline(workload, path));
+      const baseline = await withTempDir(tmpdir(), (path) => measureBaseline(workload, path));
       const { commandsPerSecond } = await measure();
       return [commandsPerSecond, computeStats(baseline).commandsPerSecond] as const;
     }),
@@ -124,11 +125,11 @@ async function compareWithBaseline(settings: Settings): Promise<Figure[]> {
 }
 
 async function compareSessions(settings: Settings): Promise<Figure[]> {
-  const samples = await withGroup(workloadOf(settings, {}), (measureOne) =>
-    withGroup(workloadOf(settings, { sessions: 128 }), (measureMany) =>
+  const samples = await withGroup(workloadOf(settings, {}), (measureOneSession) =>
+    withGroup(workloadOf(settings, { sessions: 128 }), (measureManySessions) =>
       repeat(settings.rounds, async () => {
-        const { commandsPerSecond } = await measureMany();
-        return [commandsPerSecond, (await measureOne()).commandsPerSecond] as const;
+        const { commandsPerSecond } = await measureManySessions();
+        return [commandsPerSecond, (await measureOneSession()).commandsPerSecond] as const;
       }),
     ),
   );

@@ -39,12 +39,13 @@ const limits = [
   { name: 'write', perCommand: 8.4, perMs: 0.5 },
   { name: 'pwrite', perCommand: 3.2, perMs: 0.02 },
 ] as const;
+const roundCount = 3;
 const commandCount = 2_000;
 const load = ['-t', 'set', '-c', '1', '-d', '64', '-n', String(commandCount)];
 
 export async function run(): Promise<Verdict> {
   const rounds = await withServers(async (servers, signal) =>
-    countSystemCalls(servers, await servers.startReplicas(), 3, signal),
+    countSystemCalls(servers, await servers.startReplicas(), roundCount, signal),
   );
   console.table(rounds);
   const excesses = findExceededLimits(rounds);

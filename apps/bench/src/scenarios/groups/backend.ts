@@ -58,13 +58,15 @@ async function openMemoryBackend(): Promise<GroupBackend> {
   };
 }
 
-/** Opens one `Runtime` per replica ID. Its replicas share one TCP transport and one log. */
+/**
+ * Opens one `Runtime` per replica ID. The replicas in a runtime share a TCP transport and a log.
+ */
 async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(
     ids.map((id): Promise<Runtime> => {
-      const log = sharedFileLog(join(folder, String(id))).group();
-      return openRuntime({ transport: tcp('127.0.0.1:0'), log });
+      const logFactory = sharedFileLog(join(folder, String(id))).group();
+      return openRuntime({ transport: tcp('127.0.0.1:0'), log: logFactory });
     }),
   );
   const members = runtimes.map(({ address }, i) => ({ id: i + 1, addresses: { tcp: address } }));

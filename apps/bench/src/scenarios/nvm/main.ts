@@ -77,7 +77,7 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
 function measureNative(program: string, memoryFolder: string, bytes: number): AppendLatency {
   const file = join(memoryFolder, 'native');
   writeFileSync(file, '');
-  truncateSync(file, 65 * MiB); // Slightly more than the C++ program's 64 MiB ring buffer.
+  truncateSync(file, 65 * MiB); // Room for the log's metadata and its 64 MiB ring buffer.
   const output = execFileSync(program, [file, `${bytes}`, `${commitCount}`]).toString();
   return JSON.parse(output) as AppendLatency;
 }

@@ -12,8 +12,10 @@ import {
   withServers,
 } from './servers.ts';
 
-/** The number of INCRs to send: a multiple of 64, as redis-benchmark sends only full pipelines. */
-const incrCount = 64_000;
+const pipelineDepth = 64;
+const pipelineArgs = ['-P', String(pipelineDepth)];
+/** The number of INCRs to send. redis-benchmark sends only full pipelines. */
+const incrCount = 1_000 * pipelineDepth;
 const perSecondMin = 200_000;
 /** The minimum throughput of rsl-server relative to redis-server. */
 const ratioMin = 0.3;
@@ -29,7 +31,7 @@ async function measure(
 ): Promise<Verdict> {
   const rounds = small ? 1 : 5;
   const requests = small ? 64_000 : 1_000_000;
-  const args = ['-t', 'set', '-P', '64', '-d', '64', '-r', '100000', '-n', String(requests)];
+  const args = ['-t', 'set', ...pipelineArgs, '-d', '64', '-r', '100000', '-n', String(requests)];
   const redisPort = await servers.startRedis();
   const ports = await servers.startReplicas();
   const results: { rsl: number; redis: number }[] = [];
@@ -51,7 +53,7 @@ async function measure(
 
 /** Checks that every replica reflects every write. Uses INCR, as a lost SET is hard to detect. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
-  const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
+  const args = ['-t', 'incr', ...pipelineArgs, '-n', String(incrCount)];
   await redisBenchmark(await waitForLeaderPort(ports), args, signal);
   // Without `-r`, redis-benchmark leaves the placeholder in the key name as it is.
   const counters = await Promise.all(

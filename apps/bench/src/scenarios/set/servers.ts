@@ -55,14 +55,19 @@ export class ServerProcesses {
   /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of ID. */
   async startReplicas(): Promise<number[]> {
     const ports = await findFreePorts(3);
-    const [peers, sessions] = [await findFreeAddresses(3), await findFreeAddresses(3)];
-    const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessions[i]}`).join(',');
+    const peers = await findFreeAddresses(3);
+    const sessionAddresses = await findFreeAddresses(3);
+    const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessionAddresses[i]}`).join(',');
     const startArgs = [serverProgramPath(), 'start'];
     await Promise.all(
       ports.map((port, i) => {
         const args = [...startArgs, '--id', String(i + 1), '--members', members];
         args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
-        args.push('--session-listen', sessions[i] as string, ...(i === 0 ? ['--bootstrap'] : []));
+        args.push(
+          '--session-listen',
+          sessionAddresses[i] as string,
+          ...(i === 0 ? ['--bootstrap'] : []),
+        );
         return this.#start(process.execPath, args, '"event":"ready"');
       }),
     );
@@ -124,5 +129,6 @@ export async function redisBenchmark(
   if (/error/i.test(stdout) || rows.length !== 1) {
     throw new Error(`redis-benchmark failed on port ${port}: ${stdout}`);
   }
-  return Math.round(Number(rows[0]?.split(',')[1]?.replaceAll('"', '')));
+  const quotedRate = rows[0]?.split(',')[1]; // A row starts like "SET","81234.50".
+  return Math.round(Number(quotedRate?.replaceAll('"', '')));
 }

@@ -9,15 +9,17 @@ import {
 
 const opcodes = { fill: 1, patch: 2 } as const;
 const keyBytes = 4;
+/** Every command starts with an opcode and a key. */
+const headerBytes = 1 + keyBytes;
 const chunkBytes = 64 * 1024;
 const emptyResult = new Uint8Array(0);
 
 /** Encodes a command that creates `count` values under consecutive keys, starting at `from`. */
 export function encodeFill(from: number, count: number): Uint8Array {
-  const command = Buffer.alloc(9);
+  const command = Buffer.alloc(headerBytes + 4);
   command.writeUInt8(opcodes.fill, 0);
   command.writeUInt32LE(from, 1);
-  command.writeUInt32LE(count, 5);
+  command.writeUInt32LE(count, headerBytes);
   return new Uint8Array(command);
 }
 
@@ -50,8 +52,8 @@ export class LargeStateMachine implements StateMachine {
       const pos = batch.start(i);
       const key = bytes.readUInt32LE(pos + 1);
       if (bytes[pos] === opcodes.patch)
-        this.#store.patch(key, bytes.subarray(pos + 5, batch.end(i)));
-      else this.#fill(key, bytes.readUInt32LE(pos + 5));
+        this.#store.patch(key, bytes.subarray(pos + headerBytes, batch.end(i)));
+      else this.#fill(key, bytes.readUInt32LE(pos + headerBytes));
       results.push(emptyResult);
     }
   }
@@ -66,17 +68,17 @@ export class LargeStateMachine implements StateMachine {
     const loadEntry = (bytes: Buffer, pos: number): void => {
       this.#store.patch(bytes.readUInt32LE(pos), bytes.subarray(pos + keyBytes, pos + entryBytes));
     };
-    // Holds the first entry of each chunk, which may have started in an earlier chunk.
-    const partial = Buffer.alloc(entryBytes);
-    let partialBytes = 0;
+    // The first entry of a chunk may have started in an earlier chunk.
+    const firstEntry = Buffer.alloc(entryBytes);
+    let filledBytes = 0;
     for await (const chunk of chunks) {
       const bytes = bufferOf(chunk);
-      let pos = bytes.copy(partial, partialBytes);
-      partialBytes += pos;
-      if (partialBytes < entryBytes) continue;
-      loadEntry(partial, 0);
+      let pos = bytes.copy(firstEntry, filledBytes);
+      filledBytes += pos;
+      if (filledBytes < entryBytes) continue;
+      loadEntry(firstEntry, 0);
       for (; pos + entryBytes <= bytes.length; pos += entryBytes) loadEntry(bytes, pos);
-      partialBytes = bytes.copy(partial, 0, pos);
+      filledBytes = bytes.copy(firstEntry, 0, pos);
     }
   }
 

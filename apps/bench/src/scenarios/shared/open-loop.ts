@@ -32,15 +32,16 @@ class PhaseRecorder {
   }
 
   get stats(): PhaseStats {
-    const ms = (percent: number): number => roundTo(this.latencyUs.percentile(percent) / 1_000, 1);
+    const percentileMs = (percent: number): number =>
+      roundTo(this.latencyUs.percentile(percent) / 1_000, 1);
     return {
       ms: Math.round(this.#durationMs),
       offered: this.offered,
       errors: this.errors,
       acknowledgedPerSecond: Math.round((1_000 * this.acknowledged) / this.#durationMs),
-      p50Ms: ms(50),
-      p99Ms: ms(99),
-      p999Ms: ms(99.9),
+      p50Ms: percentileMs(50),
+      p99Ms: percentileMs(99),
+      p999Ms: percentileMs(99.9),
       maxMs: roundTo(this.latencyUs.max / 1_000, 1),
       eventLoopDelayMsMax: roundTo(this.#eventLoopDelay.max / 1e6, 1),
     };

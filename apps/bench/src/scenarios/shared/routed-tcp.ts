@@ -1,5 +1,5 @@
 /** A TCP transport that dials some peers through proxies instead of at their own addresses. */
-import { workerModuleOf } from '@rsl/core/internal';
+import { resolveWorkerModule } from '@rsl/core/internal';
 import type { Factory, ProcessContext } from '@rsl/core';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
 
@@ -10,9 +10,9 @@ export interface RoutedTcpOptions {
 }
 
 /** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
-const entryPoint = workerModuleOf('./routed-tcp.js', import.meta.url).href;
+const entryPoint = resolveWorkerModule('./routed-tcp.js', import.meta.url).href;
 
-/** Returns a transport factory. A worker thread can recreate it from its `remote` field. */
+/** Returns a transport factory. The `remote` field tells a worker thread how to recreate it. */
 export function routedTcp(options: RoutedTcpOptions): Factory<TcpTransport, ProcessContext> {
   return {
     open: async (context) => addRoutes(await tcp(options.listen).open(context), options.routes),

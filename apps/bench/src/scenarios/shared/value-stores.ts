@@ -12,10 +12,7 @@ export interface ValueStore {
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/**
- * Stores each value as a string. With 1 GiB of strings, garbage collection costs more than saving a
- * snapshot does.
- */
+/** Stores each value as a string, on the garbage-collected heap. */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -104,8 +101,8 @@ class PagedStore implements ValueStore {
 
   #assignCell(key: number, existing: number | undefined): number {
     // Give a new key a cell that has never been used, because its value must start as all zeros.
-    const cell =
-      (existing === undefined ? undefined : this.#freeCells.pop()) ?? this.#allocateCell();
+    const reusedCell = existing === undefined ? undefined : this.#freeCells.pop();
+    const cell = reusedCell ?? this.#allocateCell();
     if (existing !== undefined) {
       this.#copy(existing, this.#pageOf(cell), this.#startOf(cell));
       this.#viewOnlyCells.push(existing);

@@ -58,8 +58,7 @@ export class ProxiedCluster {
   /** The bytes that the follower has received from replica `id`. */
   bytesReceivedFrom(id: number): number {
     const { toFollower, toSource } = this.#pairs.get(id) as ProxyPair;
-    // `upstream` counts the bytes sent by the side that dialed, and `downstream` those sent back.
-    return toSource.bytes.downstream + toFollower.bytes.upstream;
+    return toSource.bytes.fromTarget + toFollower.bytes.toTarget;
   }
 
   get bytesReceived(): number {

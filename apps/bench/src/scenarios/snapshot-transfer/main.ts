@@ -1,7 +1,8 @@
 /**
  * `rsl-bench snapshot-transfer`: measures how fast a follower catches up from a snapshot, relative
- * to the raw network bandwidth. During the transfer the group is under load, the follower's
- * connections are reset, and the replica that sends the snapshot (the source) is killed.
+ * to the raw network bandwidth. Either of the other two replicas (the *sources*) can send the
+ * snapshot. During the transfer the group is under load, the follower's connections are reset, and
+ * the source that is sending is killed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,16 +39,14 @@ const slowdownMax = 3;
  * per value, and for loaded chunks that have not yet been garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
+/** How long to run commands in order to push older slots out of the leader's cache. */
 const cacheEvictionLoadMs = 1_000;
 /** The follower has caught up once it is within this many slots of the surviving source. */
 const lagSlotsMax = 200;
 /** How often to check the follower's progress. More frequent polling would slow it down. */
 const pollIntervalMs = 50;
 
-/**
- * Runs the scenario in a child process. The child starts with a larger V8 heap, which the TCP
- * proxies between the replicas need.
- */
+/** Runs the scenario in a child process, so that it gets the V8 flags that `ChildRpc` sets. */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {

@@ -6,8 +6,8 @@ export class CountingProxy {
   readonly address: string;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** The bytes forwarded from clients to the target (`upstream`), and back (`downstream`). */
-  bytes = { upstream: 0, downstream: 0 };
+  /** The bytes forwarded in each direction. */
+  bytes = { toTarget: 0, fromTarget: 0 };
 
   private constructor(server: Server, target: string) {
     this.#server = server;
@@ -35,8 +35,8 @@ export class CountingProxy {
   #connectUpstream(client: Socket, target: string): void {
     const [host = '', port] = target.split(':');
     const upstream = connect({ host, port: Number(port), noDelay: true });
-    this.#forward(client, upstream, (bytes) => (this.bytes.upstream += bytes));
-    this.#forward(upstream, client, (bytes) => (this.bytes.downstream += bytes));
+    this.#forward(client, upstream, (bytes) => (this.bytes.toTarget += bytes));
+    this.#forward(upstream, client, (bytes) => (this.bytes.fromTarget += bytes));
   }
 
   #forward(from: Socket, to: Socket, countBytes: (bytes: number) => void): void {

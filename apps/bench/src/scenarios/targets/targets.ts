@@ -28,8 +28,8 @@ export const atLeast = (metric: string, value: number, min: number): TargetResul
 const throughputAtLeast = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
   atLeast('commands/s', commandsPerSecond, min);
 
-// Latency targets use the median over all runs. The summary's own latencies come from the run with
-// the median throughput, which is an arbitrary run if the rate is fixed.
+// Latency targets use the median over all runs, because the summary's `p50Us` and `p99Us` describe
+// only one run.
 
 function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
   const p99Ms = median(runs.map(({ p99Us }) => p99Us)) / 1_000;
@@ -69,6 +69,7 @@ export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
     options: `--reads linearizable ${inMemory}`,
     evaluate: (summary) => [throughputAtLeast(summary, 1_000_000)],
   },
+  // Reads that wait until the replica has executed at least a given slot.
   'at-least': {
     options: `--reads at-least ${inMemory}`,
     evaluate: (summary) => [throughputAtLeast(summary, 1_500_000)],

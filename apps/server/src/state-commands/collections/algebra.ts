@@ -28,7 +28,7 @@ export interface Combination {
   /** An intersection stops at this many members. */
   limit: number;
   /** True if the reply includes the scores (WITHSCORES). */
-  hasScores: boolean;
+  withScores: boolean;
 }
 
 /** `value` is `true` for a member of a plain set. */

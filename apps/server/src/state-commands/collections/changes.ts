@@ -3,11 +3,12 @@ import type { Collection, Entry, ReadonlyEntry } from '../../state/entry.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { itemBytesByType, withHeapOverhead } from '../../state/memory-model.ts';
 import type { Work } from '../../state/work.ts';
-import { checkItemLimit, checkKeyLimit, collectionOf } from '../values.ts';
+import { checkItemLimit, checkRoomForKeys, collectionOf } from '../values.ts';
 import { stepsTo } from './plan.ts';
 
-/** A command's cost is measured in steps. Storing this many bytes of member names costs one. */
+/** Storing this many bytes of text adds one step to a command's estimated cost. */
 const storedBytesPerStep = 16;
+const noExpiry = 0;
 
 /** Returns a writable entry with room for `count` more items. Creates the key if it is missing. */
 export function openForAdding(
@@ -19,7 +20,7 @@ export function openForAdding(
   const current = keyspace.find(key);
   checkItemLimit((collectionOf(current, Type)?.size ?? 0) + count);
   if (current !== undefined) return keyspace.makeWritable(current);
-  checkKeyLimit(keyspace, 1);
+  checkRoomForKeys(keyspace, 1);
   return keyspace.put(key, new Type());
 }
 
@@ -62,7 +63,7 @@ export function estimateStore(
   count: number,
   textBytes: number,
 ): void {
-  const stepsPerItem = type === 'set' ? stepsTo.changeTable : stepsTo.changeTree;
+  const stepsPerItem = type === 'set' ? stepsTo.changeHashTable : stepsTo.changeTree;
   work.itemSteps += count * stepsPerItem + Math.floor(textBytes / storedBytesPerStep);
   work.growthBytes += count * itemBytesByType[type] + withHeapOverhead(textBytes);
 }
@@ -73,8 +74,8 @@ export function store(keyspace: Keyspace, result: Entry, event: string): number 
   const { size, type } = result.value as Collection;
   const current = keyspace.find(key);
   if (size > 0) {
-    if (current === undefined) checkKeyLimit(keyspace, 1);
-    keyspace.adopt(key, result, 0); // 0 means no expiry.
+    if (current === undefined) checkRoomForKeys(keyspace, 1);
+    keyspace.adopt(key, result, noExpiry);
     keyspace.notify(type, event, key);
   } else if (current !== undefined) {
     keyspace.remove(current);

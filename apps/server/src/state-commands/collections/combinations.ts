@@ -12,21 +12,18 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { tryChargeIteration, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeForEstimating, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface CommandForm {
   readonly type: 'set' | 'zset';
   readonly operation: Operation;
   /** Whether the command returns the members, stores them, or returns their number. */
-  readonly output: 'members' | 'store' | 'card';
+  readonly output: 'members' | 'store' | 'count';
 }
 
 const emptySet = new SetValue();
-/**
- * The cost of parsing an argument, in steps (the unit of a command's work limit). It allows for the
- * slow case of a `WEIGHTS` value in hexadecimal, which is parsed with bigints.
- */
+/** The worst-case cost of parsing an argument, in steps (the unit of a command's work limit). */
 const stepsPerArgument = 16;
 /** Hashing this many bytes of member names costs one step. */
 const hashedBytesPerStep = 32;
@@ -41,7 +38,7 @@ function lookUp(keyspace: Keyspace, keys: string[], { operation, type }: Command
       type === 'zset' && entry?.value instanceof SortedSet ? entry.value : setOf(entry);
     return { members: members ?? emptySet, textBytes: entry?.itemTextBytes ?? 0, weight: 1 };
   });
-  return { operation, operands, aggregate: 'SUM', limit: Infinity, hasScores: false };
+  return { operation, operands, aggregate: 'SUM', limit: Infinity, withScores: false };
 }
 
 /** Parses `LIMIT n`, starting at argument `first`. The last LIMIT wins, and 0 means unlimited. */
@@ -55,8 +52,9 @@ function parseLimit(args: Args, first: number): number {
 }
 
 function parseSets(keyspace: Keyspace, args: Args, form: CommandForm): Combination {
-  const words = args.texts(form.output === 'members' ? 0 : 1);
-  if (form.output !== 'card') return lookUp(keyspace, words, form);
+  const firstKey = form.output === 'members' ? 0 : 1; // Skips `destination` or `numkeys`.
+  const words = args.texts(firstKey);
+  if (form.output !== 'count') return lookUp(keyspace, words, form);
   const keyCount = requireAtLeast(1, args.text(0), 'ERR numkeys should be greater than 0');
   if (keyCount > words.length) {
     throw new CommandError("ERR Number of keys can't be greater than number of args");
@@ -76,14 +74,14 @@ function parseSortedSets(keyspace: Keyspace, args: Args, form: CommandForm): Com
   const firstOption = firstKey + keyCount;
   if (firstOption > args.count) throw new CommandError(syntaxError);
   const combination = lookUp(keyspace, args.texts(firstKey).slice(0, keyCount), form);
-  if (form.output === 'card') return { ...combination, limit: parseLimit(args, firstOption) };
+  if (form.output === 'count') return { ...combination, limit: parseLimit(args, firstOption) };
   const isWeighted = form.operation !== 'diff';
   for (let i = firstOption; i < args.count; i++) {
     if (isWeighted && args.is(i, 'WEIGHTS') && i + keyCount < args.count) {
       for (const operand of combination.operands) operand.weight = parseWeight(args.text(++i));
     } else if (isWeighted && args.is(i, 'AGGREGATE')) {
       combination.aggregate = parseAggregate(args, ++i);
-    } else if (form.output === 'members' && args.is(i, 'WITHSCORES')) combination.hasScores = true;
+    } else if (form.output === 'members' && args.is(i, 'WITHSCORES')) combination.withScores = true;
     else throw new CommandError(syntaxError);
   }
   return combination;
@@ -105,20 +103,20 @@ function parseAggregate(args: Args, index: number): Combination['aggregate'] {
  * Adds the command's worst-case cost to `work`. A union visits the members of all operands. The
  * other operations visit those of the first operand, and look each one up in the other operands.
  */
-function estimate(work: Work, { hasScores, operands }: Combination, form: CommandForm): void {
+function estimate(work: Work, { withScores, operands }: Combination, form: CommandForm): void {
   const isUnion = form.operation === 'union';
   const visited = isUnion ? operands : operands.slice(0, 1);
   const count = visited.reduce((sum, { members }) => sum + members.size, 0);
   const textBytes = visited.reduce((sum, operand) => sum + operand.textBytes, 0);
   const textSteps = Math.floor(textBytes / hashedBytesPerStep);
   work.itemSteps += isUnion
-    ? count * stepsTo.changeTable + textSteps
+    ? count * stepsTo.changeHashTable + textSteps
     : (count * stepsTo.lookUp + textSteps) * operands.length;
   if (form.output === 'store') estimateStore(work, form.type, count, textBytes);
   if (form.output !== 'members') return;
   work.itemSteps += form.type === 'set' ? count : count * stepsTo.sort + textSteps;
-  if (hasScores) work.itemSteps += count * stepsTo.formatScore;
-  work.replyBytes += textBytes + count * (framingBytes + (hasScores ? scoreReplyBytes : 0));
+  if (withScores) work.itemSteps += count * stepsTo.formatScore;
+  work.replyBytes += textBytes + count * (framingBytes + (withScores ? scoreReplyBytes : 0));
 }
 
 export function planCombination(
@@ -134,18 +132,18 @@ export function planCombination(
     if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
     return {
       estimate(work) {
-        if (type === 'zset') tryChargeIteration(work, args.count * stepsPerArgument);
+        if (type === 'zset') tryChargeForEstimating(work, args.count * stepsPerArgument);
         estimate(work, combination, form);
       },
       execute(reply) {
         const items = combine(combination);
-        if (output === 'card') reply.integer(items.length);
+        if (output === 'count') reply.integer(items.length);
         else if (output === 'store') {
           const result = (type === 'set' ? createSetEntry : createSortedEntry)(args.text(0), items);
           reply.integer(store(keyspace, result, commandNameOf(form)));
         } else if (type === 'zset') {
           items.sort(compareScored);
-          writeMembers(reply, items, combination.hasScores ? 'scores' : 'names');
+          writeMembers(reply, items, combination.withScores ? 'with-scores' : 'names');
         } else {
           reply.set(items.length);
           for (const { member } of items) reply.bulk(member);

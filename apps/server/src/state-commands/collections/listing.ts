@@ -11,10 +11,18 @@ import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
-import { tryChargeIteration, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
+import {
+  tryChargeForEstimating,
+  type Planner,
+  replyOnly,
+  scoreReplyBytes,
+  stepsTo,
+} from './plan.ts';
 
 /** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
+const stepsPerIntegerScore = 2;
+const stepsPerScannedItem = 2;
 
 /** Adds to `work` the cost of returning the hash value or score at `position`. */
 export function estimateValue(work: Work, items: Collection, position: number): void {
@@ -25,7 +33,7 @@ export function estimateValue(work: Work, items: Collection, position: number): 
 }
 
 export function estimateScore(work: Work, score: number): void {
-  work.itemSteps += Number.isSafeInteger(score) ? 2 : stepsTo.formatScore;
+  work.itemSteps += Number.isSafeInteger(score) ? stepsPerIntegerScore : stepsTo.formatScore;
   work.replyBytes += scoreReplyBytes;
 }
 
@@ -36,7 +44,7 @@ export function positionsFrom(first: number, count: number): number[] {
 }
 
 /** Plans a command that replies with one string per item, such as HKEYS or HVALS. */
-export const planStringPerItem =
+export const planListAll =
   <Items extends Collection>(
     Type: new () => Items,
     textAt: (items: Items, position: number) => string,
@@ -45,7 +53,7 @@ export const planStringPerItem =
     const items = collectionOf(keyspace.find(args.text(0)), Type) ?? new Type();
     return {
       estimate(work) {
-        if (!tryChargeIteration(work, items.size)) return;
+        if (!tryChargeForEstimating(work, items.size)) return;
         for (let i = 0; i < items.size; i++) work.addString(textAt(items, i));
       },
       execute(reply) {
@@ -68,14 +76,14 @@ export const planScan =
     if (entry === undefined || items === undefined) {
       return replyOnly((reply) => writePage(reply, 0, new Type(), []));
     }
-    const { count, pattern } = parseScanOptions(args, 2);
+    const { count, pattern } = parseScanOptions(args, 'collection');
     // As in Redis, a small collection is returned whole and in order.
     const isSmall = items.size <= smallItemsMax && entry.itemTextBytes <= smallTextBytesMax;
     const end = cursor === 0 ? items.size : Math.min(cursor, items.size);
     const first = isSmall ? 0 : Math.max(0, end - count);
     return {
       estimate(work) {
-        if (!tryChargeIteration(work, 2 * (end - first))) return;
+        if (!tryChargeForEstimating(work, stepsPerScannedItem * (end - first))) return;
         let nameBytes = 0;
         for (let i = first; i < end; i++) {
           nameBytes += items.nameAt(i).length;

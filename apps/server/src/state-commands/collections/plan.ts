@@ -12,7 +12,7 @@ import { CommandError, type StateCommand } from '../command.ts';
 export const stepsTo = {
   pickRandom: 6,
   lookUp: 3,
-  changeTable: 6,
+  changeHashTable: 6,
   walkTree: 3,
   changeTree: 30,
   sort: 10,
@@ -32,27 +32,26 @@ export interface Plan {
 export type Planner = (keyspace: Keyspace, args: Args) => Plan;
 
 /** Builds a command's `estimate` and `execute` from a planner. A rejected command costs nothing. */
-export const planned = (plan: Planner): Pick<StateCommand, 'estimate' | 'execute'> => ({
+export const planned = (planner: Planner): Pick<StateCommand, 'estimate' | 'execute'> => ({
   estimate(keyspace, args, work) {
     try {
-      plan(keyspace, args).estimate(work);
+      planner(keyspace, args).estimate(work);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
     }
   },
-  execute: (keyspace, args, reply) => plan(keyspace, args).execute(reply),
+  execute: (keyspace, args, reply) => planner(keyspace, args).execute(reply),
 });
 
 export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, execute });
 
 /**
- * Call this before an estimate loops over items. Adds the loop's `steps` to `work`, and returns
- * false if they exceed the work limit; the estimate must then skip the loop. Otherwise, also adds
- * them to `estimationSteps`, which are charged even if the command is later refused.
+ * Call this before an estimate loops over items, with the cost of that loop. Returns false if the
+ * cost puts the command over its work limit. The estimate must then skip the loop.
  */
-export function tryChargeIteration(work: Work, steps: number): boolean {
+export function tryChargeForEstimating(work: Work, steps: number): boolean {
   work.itemSteps += steps;
   if (work.stepsLeft < 0) return false;
-  work.estimationSteps += steps;
+  work.estimationSteps += steps; // These steps are charged even if the command is later refused.
   return true;
 }

@@ -11,7 +11,7 @@ import { formatDouble } from '../parsing/floats.ts';
 import { collectionOf, requireInteger, setOf } from '../values.ts';
 import { removeItems } from './changes.ts';
 import { estimateValue, positionsFrom } from './listing.ts';
-import { tryChargeIteration, type Planner, replyOnly, stepsTo } from './plan.ts';
+import { tryChargeForEstimating, type Planner, replyOnly, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
@@ -61,8 +61,8 @@ export const planRandom =
       return replyOnly((reply) => (hasCount ? reply.array(0) : reply.null()));
     return {
       estimate(work) {
-        if (!tryChargeIteration(work, Math.abs(Math.min(count, items.size)) * stepsTo.pickRandom))
-          return;
+        const pickCount = count < 0 ? -count : Math.min(count, items.size);
+        if (!tryChargeForEstimating(work, pickCount * stepsTo.pickRandom)) return;
         // A copy of the generator predicts the choices of `execute` without changing the state.
         for (const position of draw(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
@@ -93,10 +93,10 @@ export const planRandomPop: Planner = (keyspace, args) => {
     draw(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      if (!tryChargeIteration(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
+      if (!tryChargeForEstimating(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
-        work.itemSteps += stepsTo.changeTable + Math.floor(member.length / bytesPerStep);
+        work.itemSteps += stepsTo.changeHashTable + Math.floor(member.length / bytesPerStep);
       }
     },
     execute(reply) {

@@ -19,6 +19,10 @@ type Side = 'min' | 'max';
 /** Resolves one end of a range to a rank: inclusive for the minimum, exclusive for the maximum. */
 type Bound = (members: SortedSet) => number;
 
+/** Whether a bound lies just after its value, like both bounds of (3, 7], or just before it. */
+const liesAfterValue = (side: Side, isExclusive: boolean): boolean =>
+  side === 'min' ? isExclusive : !isExclusive;
+
 function parseRank(text: string, side: Side): Bound {
   const rank = Number(requireInteger(text));
   return ({ size }) =>
@@ -27,14 +31,13 @@ function parseRank(text: string, side: Side): Bound {
 
 function parseScore(text: string, side: Side): Bound {
   const isExclusive = text.startsWith('(');
-  // Parse a bound more leniently than a score. It may be empty or start with spaces, its value may
-  // be out of range, and anything after a NUL is ignored.
+  // A bound may be empty (meaning 0), start with spaces, or overflow a double. Anything after a NUL
+  // is ignored.
   const [digits = ''] = text.slice(isExclusive ? 1 : 0).split('\0', 1);
   const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
   const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);
   if (Number.isNaN(score)) throw new CommandError('ERR min or max is not a float');
-  // An exclusive minimum or an inclusive maximum lies after all members that have this score.
-  const member = isExclusive === (side === 'min') ? afterAllMembers : '';
+  const member = liesAfterValue(side, isExclusive) ? afterAllMembers : '';
   return (members) => members.rankOf({ member, score });
 }
 
@@ -45,9 +48,8 @@ function parseName(text: string, side: Side): Bound {
   if (!isExclusive && !text.startsWith('[')) {
     throw new CommandError('ERR min or max not valid string range item');
   }
-  // An exclusive minimum or an inclusive maximum lies just after the name. Appending a NUL gives
-  // the next possible name.
-  const name = text.slice(1) + (isExclusive === (side === 'min') ? '\0' : '');
+  // Appending a NUL gives the next possible name.
+  const name = text.slice(1) + (liesAfterValue(side, isExclusive) ? '\0' : '');
   return (members) => members.rankOfName(name);
 }
 

@@ -11,7 +11,7 @@ import { formatDouble } from '../parsing/floats.ts';
 import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
-import { tryChargeIteration, type Planner, stepsTo } from './plan.ts';
+import { tryChargeForEstimating, type Planner, stepsTo } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
 
 /** A range of the sorted set `members`: `count` items, starting at rank `first`. */
@@ -32,10 +32,11 @@ const noMembers = new SortedSet();
 
 /** Parses the options. `keyIndex` locates the source key: 1 for ZRANGESTORE, and 0 otherwise. */
 function parseOptions(args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
+  const isRangeStore = keyIndex === 1;
   let { isReversed, kind } = implied;
-  let [hasScores, offset, limit] = [false, 0, -1];
+  let [withScores, offset, limit] = [false, 0, -1];
   for (let i = keyIndex + 3; i < args.count; i++) {
-    if (keyIndex === 0 && args.is(i, 'WITHSCORES')) hasScores = true;
+    if (!isRangeStore && args.is(i, 'WITHSCORES')) withScores = true;
     else if (args.is(i, 'LIMIT') && i + 2 < args.count) {
       offset = Number(requireInteger(args.text(++i)));
       limit = Number(requireInteger(args.text(++i)));
@@ -50,27 +51,28 @@ function parseOptions(args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
       `${syntaxError}, LIMIT is only supported in combination with either BYSCORE or BYLEX`,
     );
   }
-  if (kind === 'lex' && hasScores) {
+  if (kind === 'lex' && withScores) {
     throw new CommandError(`${syntaxError}, WITHSCORES not supported in combination with BYLEX`);
   }
-  return { kind, isReversed: isReversed === true, hasScores, offset, limit };
+  return { kind, isReversed: isReversed === true, withScores, offset, limit };
 }
 
 function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: ImpliedOptions) {
-  const { hasScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, implied);
+  const { withScores, isReversed, kind, limit, offset } = parseOptions(args, keyIndex, implied);
   const [from, to] = [args.text(keyIndex + 1), args.text(keyIndex + 2)];
   // A reversed BYSCORE or BYLEX range is given with its maximum first.
   const findRanks =
     isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
   const members = sortedSetOf(keyspace.find(args.text(keyIndex))) ?? noMembers;
   let { count, first } = findRanks(members);
-  // Apply LIMIT. In a reversed range, the offset and the ranks count from the highest item.
+  // Apply LIMIT. In a reversed range, the offset and the ranks count from the highest item: of the
+  // ranks 0 to 9, `LIMIT 2 3` selects 2 to 4, or 5 to 7 if reversed.
   if (kind !== 'rank') {
     const remaining = offset < 0 ? 0 : Math.max(0, count - offset);
     count = limit < 0 ? remaining : Math.min(limit, remaining);
     first += isReversed ? remaining - count : offset;
   } else if (isReversed) first = members.size - first - count;
-  return { members, first, count, kind, isReversed, hasScores };
+  return { members, first, count, kind, isReversed, withScores };
 }
 
 export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
@@ -81,7 +83,7 @@ export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
  * exceeds the work limit.
  */
 export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
-  tryChargeIteration(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+  tryChargeForEstimating(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);
@@ -91,14 +93,14 @@ const textBytesOf = (items: readonly ScoredMember[]): number =>
  * - `names`: only the members.
  * - `pairs`: a nested [member, score] array for each item.
  * - `flat`: members and scores, alternating.
- * - `scores`: `pairs` in RESP3, and `flat` in RESP2.
+ * - `with-scores`: `pairs` in RESP3, and `flat` in RESP2.
  */
 export function writeMembers(
   reply: ReplySink,
   items: readonly ScoredMember[],
-  shape: 'names' | 'scores' | 'pairs' | 'flat',
+  shape: 'names' | 'with-scores' | 'pairs' | 'flat',
 ): void {
-  const isNested = shape === 'pairs' || (shape === 'scores' && reply.version === 3);
+  const isNested = shape === 'pairs' || (shape === 'with-scores' && reply.version === 3);
   reply.array(items.length * (isNested || shape === 'names' ? 1 : 2));
   for (const { member, score } of items) {
     if (isNested) reply.array(2);
@@ -108,7 +110,7 @@ export function writeMembers(
 }
 
 export function createSortedEntry(key: string, items: readonly ScoredMember[]): Entry {
-  const entry = new Entry(key, new SortedSet(), 0);
+  const entry = new Entry(key, new SortedSet(), /* generation */ 0);
   for (const { member, score } of items) entry.setScore(member, score);
   return entry;
 }
@@ -116,25 +118,29 @@ export function createSortedEntry(key: string, items: readonly ScoredMember[]): 
 export const planRange =
   (implied: ImpliedOptions): Planner =>
   (keyspace, args) => {
-    const selection = select(keyspace, args, 0, implied);
-    const { hasScores, isReversed, kind } = selection;
+    const selection = select(keyspace, args, /* keyIndex */ 0, implied);
+    const { withScores, isReversed, kind } = selection;
     return {
       estimate(work) {
         work.itemSteps += searchSteps[kind];
         for (const { member, score } of itemsForEstimate(work, selection)) {
           work.addString(member);
-          if (hasScores) estimateScore(work, score);
+          if (withScores) estimateScore(work, score);
         }
       },
       execute(reply) {
         const items = itemsOf(selection);
-        writeMembers(reply, isReversed ? items.reverse() : items, hasScores ? 'scores' : 'names');
+        writeMembers(
+          reply,
+          isReversed ? items.reverse() : items,
+          withScores ? 'with-scores' : 'names',
+        );
       },
     };
   };
 
 export const planRangeStore: Planner = (keyspace, args) => {
-  const selection = select(keyspace, args, 1, {});
+  const selection = select(keyspace, args, /* keyIndex */ 1, {});
   return {
     estimate(work) {
       work.itemSteps += searchSteps[selection.kind];
@@ -153,7 +159,7 @@ export const planRangeCount =
     estimate(work) {
       work.itemSteps += searchSteps[kind];
     },
-    execute: (reply) => reply.integer(select(keyspace, args, 0, { kind }).count),
+    execute: (reply) => reply.integer(select(keyspace, args, /* keyIndex */ 0, { kind }).count),
   });
 
 export function estimateRemoval(work: Work, selection: Selection): void {
@@ -180,7 +186,7 @@ export function removeRange(
 export const planRangeRemoval =
   (kind: RangeKind): Planner =>
   (keyspace, args) => {
-    const selection = select(keyspace, args, 0, { kind });
+    const selection = select(keyspace, args, /* keyIndex */ 0, { kind });
     return {
       estimate(work) {
         work.itemSteps += searchSteps[kind];

@@ -60,7 +60,8 @@ export const addScores =
     if (options.has('XX') && keyspace.find(key) === undefined) {
       return isIncrement ? reply.null() : reply.integer(0);
     }
-    const entry = openForAdding(keyspace, key, SortedSet, options.has('XX') ? 0 : items.length);
+    const newMembersMax = options.has('XX') ? 0 : items.length;
+    const entry = openForAdding(keyspace, key, SortedSet, newMembersMax);
     let [added, changed] = [0, 0];
     let score: number | undefined;
     for (const item of items) {

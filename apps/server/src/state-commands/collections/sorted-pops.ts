@@ -3,7 +3,7 @@ import type { ListEnd } from '../../state/entry.ts';
 import { notPositive, syntaxError } from '../../state/error-messages.ts';
 import type { Keyspace } from '../../state/keyspace.ts';
 import { CommandError } from '../command.ts';
-import { findFirst, type PopRequest, requireAtLeast } from '../lists/requests.ts';
+import { findFirstExisting, type PopRequest, requireAtLeast } from '../lists/requests.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { sortedSetOf } from '../values.ts';
 import { estimateScore } from './listing.ts';
@@ -13,16 +13,16 @@ import { estimateRemoval, itemsOf, removeRange, itemsForEstimate, writeMembers }
 /**
  * The format of the reply:
  * - `flat`: `[member, score]`, for ZPOPMIN or ZPOPMAX without a count.
- * - `scores`: as with WITHSCORES, for ZPOPMIN or ZPOPMAX with a count.
+ * - `with-scores`: as with WITHSCORES, for ZPOPMIN or ZPOPMAX with a count.
  * - `key-and-pairs`: `[key, [[member, score], …]]`, for ZMPOP or BZMPOP.
- * - `key-and-item`: `[key, member, score]`, for BZPOPMIN or BZPOPMAX.
+ * - `key-member-score`: `[key, member, score]`, for BZPOPMIN or BZPOPMAX.
  */
-type ReplyShape = 'flat' | 'scores' | 'key-and-pairs' | 'key-and-item';
+type ReplyShape = 'flat' | 'with-scores' | 'key-and-pairs' | 'key-member-score';
 
 export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: ReplyShape): Plan {
-  const entry = findFirst(keyspace, request.keys);
+  const entry = findFirstExisting(keyspace, request.keys);
   const members = sortedSetOf(entry);
-  const replyIncludesKey = shape === 'key-and-pairs' || shape === 'key-and-item';
+  const replyIncludesKey = shape === 'key-and-pairs' || shape === 'key-member-score';
   if (entry === undefined || members === undefined) {
     return replyOnly((reply) => (replyIncludesKey ? reply.nullArray() : reply.array(0)));
   }
@@ -54,11 +54,12 @@ export function planSortedPop(keyspace: Keyspace, request: PopRequest, shape: Re
   };
 }
 
-export const planPopFrom =
+export const sortedPopPlanner =
   (end: ListEnd): Planner =>
   (keyspace, args) => {
     if (args.count > 2) throw new CommandError(syntaxError);
+    // As in Redis, a count of 0 is allowed, although the error says "must be positive".
     const count = args.count === 2 ? requireAtLeast(0, args.text(1), notPositive) : 1;
     const request = { keys: [args.text(0)], end, count };
-    return planSortedPop(keyspace, request, args.count === 2 ? 'scores' : 'flat');
+    return planSortedPop(keyspace, request, args.count === 2 ? 'with-scores' : 'flat');
   };

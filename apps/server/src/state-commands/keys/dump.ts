@@ -13,11 +13,11 @@ import { syntaxError } from '../../state/error-messages.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
 import { computeExpireAtMs } from '../parsing/expiry-time.ts';
-import { checkKeyLimit, requireInteger } from '../values.ts';
+import { checkRoomForKeys, requireInteger } from '../values.ts';
 import { deleteKey } from './delete.ts';
 import { ignoreCommandErrors } from './estimates.ts';
 import {
-  badData,
+  badDataMessage,
   estimateCreationSteps,
   createEntry,
   overheadBytesOf,
@@ -29,6 +29,7 @@ import {
 /** The last byte is the version of the format. */
 const signature = 'RSL\x01';
 const checksumBytes = 4;
+const payloadIndex = 2; // RESTORE key ttl payload
 /** The cost of encoding one string, in steps (units of work). */
 const stepsPerString = 5;
 /** The estimated overhead per string, for its length prefix or the digits of a sorted-set score. */
@@ -68,7 +69,7 @@ export function encodePayload(type: string, strings: readonly string[]): string 
 
 export const estimateRestore = ignoreCommandErrors((_, args, work) =>
   readPayload(args, (type, count) => {
-    work.itemSteps += estimateCreationSteps(type, count, args.length(2));
+    work.itemSteps += estimateCreationSteps(type, count, args.length(payloadIndex));
     work.growthBytes += overheadBytesOf(type, count);
   }),
 );
@@ -76,7 +77,7 @@ export const estimateRestore = ignoreCommandErrors((_, args, work) =>
 export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const options = parseOptions(args);
   const key = args.text(0);
-  if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+  if (keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
   else if (!options.has('REPLACE')) {
     throw new CommandError('BUSYKEY Target key name already exists.');
   }
@@ -87,7 +88,7 @@ export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   const expireAtMs = time === 0 ? 0 : computeExpireAtMs(keyspace, time, format, 'restore');
   if (expireAtMs !== 0 && expireAtMs <= keyspace.timeMs) deleteKey(keyspace, key);
   else {
-    keyspace.adoptAsNew(key, source, expireAtMs);
+    keyspace.adoptAsNewKey(key, source, expireAtMs);
     keyspace.notify('generic', 'restore', key);
   }
   reply.simple('OK');
@@ -95,7 +96,7 @@ export function restore(keyspace: Keyspace, args: Args, reply: ReplySink): void 
 
 /** Checks the signature and the checksum, and calls `read` with a cursor at the first string. */
 function readPayload<T>(args: Args, read: (type: string, count: number, cursor: Cursor) => T): T {
-  const bytes = args.bytes.subarray(args.start(2), args.end(2));
+  const bytes = args.bytes.subarray(args.start(payloadIndex), args.end(payloadIndex));
   const end = bytes.length - checksumBytes;
   const hasSignature = bytes.toString('latin1', 0, signature.length) === signature;
   if (!hasSignature || crc32(bytes.subarray(0, end)) !== bytes.readUInt32LE(end)) {
@@ -104,30 +105,29 @@ function readPayload<T>(args: Args, read: (type: string, count: number, cursor: 
   try {
     const cursor = new Cursor().reset(bytes, signature.length, end);
     const [type, count] = [cursor.readString(), cursor.readVarint()];
-    if (count === 0 || count > end - cursor.offset) throw new CommandError(badData);
+    if (count === 0 || count > end - cursor.offset) throw new CommandError(badDataMessage);
     return read(type, count, cursor);
   } catch (error) {
-    throw error instanceof MalformedError ? new CommandError(badData) : error;
+    throw error instanceof MalformedError ? new CommandError(badDataMessage) : error;
   }
 }
 
 function readEntry(type: string, count: number, cursor: Cursor): Entry {
   const strings = Array.from({ length: count }, () => cursor.readString());
-  if (cursor.offset < cursor.end) throw new CommandError(badData);
+  if (cursor.offset < cursor.end) throw new CommandError(badDataMessage);
   return createEntry(type, strings);
 }
 
 /** Parses RESTORE's options. IDLETIME and FREQ have no effect, because keys are never evicted. */
 function parseOptions(args: Args): Set<string> {
   const options = new Set<string>();
-  for (let i = 3; i < args.count; i++) {
+  for (let i = payloadIndex + 1; i < args.count; i++) {
     const option = args.text(i).toUpperCase();
     options.add(option);
     if (option === 'REPLACE' || option === 'ABSTTL') continue;
-    // The only other options are FREQ and IDLETIME, which exclude each other and take a value.
-    const isAllowed =
-      option === 'FREQ' ? !options.has('IDLETIME') : option === 'IDLETIME' && !options.has('FREQ');
-    if (!isAllowed || ++i === args.count) throw new CommandError(syntaxError);
+    const isKnown = option === 'FREQ' || option === 'IDLETIME';
+    const hasConflict = options.has('FREQ') && options.has('IDLETIME');
+    if (!isKnown || hasConflict || ++i === args.count) throw new CommandError(syntaxError);
     const value = requireInteger(args.text(i));
     if (option === 'FREQ' && (value < 0 || value > 255)) {
       throw new CommandError('ERR Invalid FREQ value, must be >= 0 and <= 255');

@@ -11,7 +11,7 @@ import { stateLimits } from '../../state/state-limits.ts';
 import { CommandError } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
 
-export const badData = 'ERR Bad data format';
+export const badDataMessage = 'ERR Bad data format';
 
 interface CollectionType {
   readonly stringsPerItem: 1 | 2;
@@ -46,7 +46,7 @@ const collectionTypes = new Map(
       create: () => new SortedSet(),
       add(entry, member, text) {
         const score = parseDouble(text);
-        if (score === undefined) throw new CommandError(badData);
+        if (score === undefined) throw new CommandError(badDataMessage);
         entry.setScore(member, score);
       },
     },
@@ -60,6 +60,7 @@ const collectionTypes = new Map(
   }),
 );
 
+const stringValueSteps = 3;
 const hashedBytesPerStep = 32;
 
 export function typeOf({ value }: ReadonlyEntry): string {
@@ -95,7 +96,7 @@ export function estimateCreationSteps(
   stringCount: number,
   textBytes: number,
 ): number {
-  const { itemSteps = 3, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
+  const { itemSteps = stringValueSteps, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
   return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / hashedBytesPerStep);
 }
 
@@ -105,20 +106,22 @@ export function overheadBytesOf(type: string, stringCount: number): number {
   return Math.ceil(stringCount / stringsPerItem) * itemBytes;
 }
 
+const entryWithoutKey = (value: Value): Entry => new Entry('', value, 0);
+
 /** Builds an entry for `Keyspace.adopt`. Throws CommandError if `strings` is invalid for `type`. */
 export function createEntry(type: string, strings: readonly string[]): Entry {
   const [text = ''] = strings;
   if (type === 'string' && strings.length === 1 && text.length <= stateLimits.stringBytesMax) {
-    // Make a flat copy, because after APPEND, V8 may store the original as many fragments.
-    return new Entry('', Buffer.from(text, 'latin1').toString('latin1'), 0);
+    // Copy the text into one piece, because V8 may store a string built by APPEND as fragments.
+    return entryWithoutKey(Buffer.from(text, 'latin1').toString('latin1'));
   }
   const collection = collectionTypes.get(type);
-  if (collection === undefined) throw new CommandError(badData);
-  const entry = new Entry('', collection.create(), 0);
+  if (collection === undefined) throw new CommandError(badDataMessage);
+  const entry = entryWithoutKey(collection.create());
   for (let i = 0; i < strings.length; i += collection.stringsPerItem) {
     collection.add(entry, strings[i] as string, strings[i + 1] ?? '');
   }
   // The counts differ if an item is repeated or incomplete.
-  if (stringCountOf(entry) !== strings.length) throw new CommandError(badData);
+  if (stringCountOf(entry) !== strings.length) throw new CommandError(badDataMessage);
   return entry;
 }

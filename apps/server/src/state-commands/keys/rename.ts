@@ -5,13 +5,15 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import { syntaxError } from '../../state/error-messages.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
-import { checkKeyLimit, requireInteger } from '../values.ts';
+import { checkRoomForKeys, requireInteger } from '../values.ts';
 import { estimateCreationSteps, createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
 
 const sameKeyError = 'ERR source and destination objects are the same';
 
 export function estimateRename(_: Keyspace, args: Args, work: Work): void {
-  work.growthBytes += Math.max(0, args.length(1) - args.length(0));
+  const oldKeyBytes = args.length(0);
+  const newKeyBytes = args.length(1);
+  work.growthBytes += Math.max(0, newKeyBytes - oldKeyBytes);
 }
 
 /** Returns true if the key got a new name. */
@@ -23,7 +25,7 @@ export function rename(keyspace: Keyspace, args: Args, ifTaken: 'replace' | 'ski
   // Copy the value if a snapshot in progress needs it, so writes to the new key cannot alter it.
   const source = keyspace.makeWritable(existing);
   keyspace.remove(source);
-  keyspace.adoptAsNew(to, source, source.expireAtMs);
+  keyspace.adoptAsNewKey(to, source, source.expireAtMs);
   keyspace.notify('generic', 'rename_from', from);
   keyspace.notify('generic', 'rename_to', to);
   return true;
@@ -50,8 +52,8 @@ export function copy(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const source = keyspace.find(from);
   const isTaken = keyspace.find(to) !== undefined;
   if (source === undefined || (isTaken && !replaces)) return reply.integer(0);
-  if (!isTaken) checkKeyLimit(keyspace, 1);
-  keyspace.adoptAsNew(to, createEntry(typeOf(source), stringsOf(source)), source.expireAtMs);
+  if (!isTaken) checkRoomForKeys(keyspace, 1);
+  keyspace.adoptAsNewKey(to, createEntry(typeOf(source), stringsOf(source)), source.expireAtMs);
   keyspace.notify('generic', 'copy_to', to);
   reply.integer(1);
 }

@@ -56,9 +56,9 @@ const wholeTable = ({ size }: Keyspace, args: Args): Page => ({
 function findPage(keyspace: Keyspace, args: Args, stepsAvailable: number): Page {
   // Cursor 0 begins a new scan, at the highest index.
   const end = Math.min(parseScanCursor(args.text(0)) || Infinity, keyspace.size);
-  const { count, pattern, type } = parseScanOptions(args, 1);
+  const { count, pattern, type } = parseScanOptions(args, 'keyspace');
   const countMax = Math.min(count, end, Math.floor(pageStepsMax / stepsPerKey));
-  // If the number of keys already puts the command over budget, skip measuring their lengths.
+  // If the command is already sure to exceed its budget, do not spend time reading the keys.
   if (countMax * stepsPerKey > stepsAvailable) return { start: end - countMax, end, pattern, type };
   let start = end;
   for (let steps = 0; start > end - countMax && steps < pageStepsMax; ) {
@@ -110,7 +110,8 @@ export function randomKey(keyspace: Keyspace, _: Args, reply: ReplySink): void {
 }
 
 /**
- * Picks a random entry. If every attempt hits an expired key, returns the first unexpired entry.
+ * Picks a random entry, skipping expired keys. After `randomDrawsMax` failed draws, searches the
+ * table from the start instead. Gives up once it has skipped more than `skippedMax` keys.
  */
 function drawEntry(
   keyspace: Keyspace,

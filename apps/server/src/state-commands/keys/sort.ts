@@ -8,7 +8,7 @@ import { memoryModel, withHeapOverhead } from '../../state/memory-model.ts';
 import { bytesPerStep, type Work } from '../../state/work.ts';
 import { CommandError, type StateCommand } from '../command.ts';
 import { parseDouble } from '../parsing/floats.ts';
-import { checkKeyLimit, hashOf, requireInteger } from '../values.ts';
+import { checkRoomForKeys, hashOf, requireInteger } from '../values.ts';
 import { deleteKey } from './delete.ts';
 import { ignoreCommandErrors } from './estimates.ts';
 import { createEntry, stringCountOf, stringsOf, typeOf } from './items.ts';
@@ -32,6 +32,8 @@ interface SortRequest {
 // Work is estimated in *steps*. One step is about the cost of replying with one short list item.
 const stepsPerLookup = 6;
 const lookedUpBytesPerStep = 16;
+
+const noExpiry = 0;
 
 export function createSort(kind: 'read' | 'write'): Pick<StateCommand, 'estimate' | 'execute'> {
   return {
@@ -111,6 +113,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   work.itemSteps += Math.floor((bytesMaxOf(byPattern, size) * comparisonsPerItem) / bytesPerStep);
   const count = Math.min(request.count, items.length);
   for (const pattern of getPatterns) {
+    // Add 1, because a write with zero `growthBytes` would skip the out-of-memory check.
     const bytes =
       withHeapOverhead(bytesMaxOf(pattern, count)) + count * memoryModel.listItemBytes + 1;
     if (request.destination === undefined) work.replyBytes += bytes;
@@ -142,17 +145,17 @@ function store(keyspace: Keyspace, key: string, values: readonly (string | undef
     deleteKey(keyspace, key);
     return;
   }
-  if (keyspace.find(key) === undefined) checkKeyLimit(keyspace, 1);
+  if (keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
   const items = values.map((value) => value ?? '');
-  keyspace.adopt(key, createEntry('list', items), 0);
+  keyspace.adopt(key, createEntry('list', items), noExpiry);
   keyspace.notify('list', 'sortstore', key);
 }
 
 function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRequest): string[] {
   const rows = items.map((item) => {
     const weight = lookUp(keyspace, request.byPattern, item);
-    // Rows sort by `rank`, then by `text`. With ALPHA, `rank` only puts missing weights first. In a
-    // numeric sort, `text` only breaks ties.
+    // An item's weight is the value that it is sorted by. ALPHA puts missing weights first, and
+    // compares the others as text. A numeric sort breaks ties by comparing the items themselves.
     return request.isAlpha
       ? { item, rank: weight === undefined ? 0 : 1, text: weight ?? '' }
       : { item, rank: parseWeight(weight ?? ''), text: item };
@@ -164,7 +167,7 @@ function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRe
 
 const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Parses a numeric sort key. It may be empty (zero), start with whitespace, or end at a NUL. */
+/** Parses a numeric weight. It may be empty (zero), start with whitespace, or end at a NUL. */
 function parseWeight(weight: string): number {
   const [text = ''] = weight.split('\0', 1);
   const value = text === '' ? 0 : parseDouble(text.replace(/^[ \t-\r]+/, ''));

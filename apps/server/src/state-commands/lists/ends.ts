@@ -8,8 +8,8 @@ import type { Keyspace } from '../../state/keyspace.ts';
 import { List } from '../../state/list.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
-import { checkItemLimit, checkKeyLimit, listOf } from '../values.ts';
-import { findFirst, type PopRequest } from './requests.ts';
+import { checkItemLimit, checkRoomForKeys, listOf } from '../values.ts';
+import { findFirstExisting, type PopRequest } from './requests.ts';
 
 const pushEvents = { left: 'lpush', right: 'rpush' } as const;
 const popEvents = { left: 'lpop', right: 'rpop' } as const;
@@ -34,7 +34,7 @@ function openForPush(keyspace: Keyspace, key: string, newItems: number): Entry {
   const current = keyspace.find(key);
   checkItemLimit((listOf(current)?.length ?? 0) + newItems);
   if (current !== undefined) return keyspace.makeWritable(current);
-  checkKeyLimit(keyspace, 1);
+  checkRoomForKeys(keyspace, 1);
   return keyspace.put(key, new List());
 }
 
@@ -50,13 +50,14 @@ export function finishChange(keyspace: Keyspace, entry: Entry, event: string): v
 export function parsePop(args: Args, end: ListEnd): PopRequest {
   if (args.count > 2) throw new CommandError(formatWrongArity(popEvents[end]));
   const count = args.count === 2 ? parseInteger(args.text(1)) : 1;
+  // A count of 0 is allowed, although the error says "must be positive".
   if (count === undefined || count < 0) throw new CommandError(notPositive);
   return { keys: [args.text(0)], end, count: Number(count) };
 }
 
 /** Adds the estimated cost of the pop to `work`, without changing the list. */
 export function estimatePop(keyspace: Keyspace, request: PopRequest, work: Work): void {
-  const items = findFirst(keyspace, request.keys)?.value;
+  const items = findFirstExisting(keyspace, request.keys)?.value;
   if (!(items instanceof List)) return;
   const count = Math.min(request.count, items.length);
   work.addListItems(items, request.end === 'left' ? 0 : items.length - count, count);
@@ -66,7 +67,7 @@ export function estimatePop(keyspace: Keyspace, request: PopRequest, work: Work)
 export function pop(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySink): void {
   const request = parsePop(args, end);
   const hasCount = args.count === 2;
-  const current = findFirst(keyspace, request.keys);
+  const current = findFirstExisting(keyspace, request.keys);
   const count = Math.min(request.count, listOf(current)?.length ?? 0);
   if (current === undefined) return hasCount ? reply.nullArray() : reply.null();
   if (hasCount) reply.array(count);
@@ -80,7 +81,7 @@ export function popFirst(
   shape: 'item' | 'array',
   reply: ReplySink,
 ): void {
-  const current = findFirst(keyspace, request.keys);
+  const current = findFirstExisting(keyspace, request.keys);
   const count = Math.min(request.count, listOf(current)?.length ?? 0);
   if (current === undefined) return reply.nullArray();
   reply.array(2);
@@ -125,7 +126,7 @@ function parseEnd(args: Args, index: number): ListEnd {
 }
 
 export function move(keyspace: Keyspace, request: MoveRequest, reply: ReplySink): void {
-  const current = findFirst(keyspace, request.keys);
+  const current = findFirstExisting(keyspace, request.keys);
   if (current === undefined || listOf(current) === undefined) return reply.null();
   const isRotation = current.key === request.destination;
   const destination = openForPush(keyspace, request.destination, isRotation ? 0 : 1);

@@ -9,7 +9,7 @@ import { CommandError } from '../command.ts';
 import { listOf, requireInteger } from '../values.ts';
 import { finishChange } from './ends.ts';
 
-/** The cost of LSET in steps (units of work), including a possible copy of one block of items. */
+/** The cost of LSET in steps (units of work). */
 const lsetSteps = 8;
 
 /** `from` and `to` are inclusive, and count from the end if they are negative. */

@@ -16,7 +16,10 @@ export interface PopRequest {
 }
 
 /** Returns the entry of the first key that exists. */
-export function findFirst(keyspace: Keyspace, keys: readonly string[]): ReadonlyEntry | undefined {
+export function findFirstExisting(
+  keyspace: Keyspace,
+  keys: readonly string[],
+): ReadonlyEntry | undefined {
   for (const key of keys) {
     const entry = keyspace.find(key);
     if (entry !== undefined) return entry;
@@ -31,15 +34,16 @@ export function parseMultiPop(
   [left, right]: readonly [string, string] = ['LEFT', 'RIGHT'],
 ): PopRequest {
   const keyCount = requireAtLeast(1, args.text(first), 'ERR numkeys should be greater than 0');
-  const endIndex = first + 1 + keyCount;
-  if (!args.is(endIndex, left) && !args.is(endIndex, right)) throw new CommandError(syntaxError);
-  const hasCount = args.is(endIndex + 1, 'COUNT') && endIndex + 2 < args.count;
+  const directionIndex = first + 1 + keyCount;
+  if (!args.is(directionIndex, left) && !args.is(directionIndex, right))
+    throw new CommandError(syntaxError);
+  const hasCount = args.is(directionIndex + 1, 'COUNT') && directionIndex + 2 < args.count;
   const count = hasCount
-    ? requireAtLeast(1, args.text(endIndex + 2), 'ERR count should be greater than 0')
+    ? requireAtLeast(1, args.text(directionIndex + 2), 'ERR count should be greater than 0')
     : 1;
-  if (args.count > endIndex + (hasCount ? 3 : 1)) throw new CommandError(syntaxError);
+  if (args.count > directionIndex + (hasCount ? 3 : 1)) throw new CommandError(syntaxError);
   const keys = args.texts(first + 1).slice(0, keyCount);
-  return { keys, end: args.is(endIndex, left) ? 'left' : 'right', count };
+  return { keys, end: args.is(directionIndex, left) ? 'left' : 'right', count };
 }
 
 export function requireAtLeast(min: number, text: string, message: string): number {

@@ -59,9 +59,9 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     work.itemSteps += steps;
     return indexes;
   }
-  // The search ran out of budget, so its real cost is unknown. Assume a full scan, but cap that
-  // guess at `workLimits.stepsMax`. A higher guess would reject the command as too costly, although
-  // it might succeed once the server is idle.
+  // The search ran out of budget, so its real cost is unknown. Assume a full scan, but no more than
+  // `workLimits.stepsMax`. Above that limit, the client would be told that the command is too
+  // costly, even though a retry might succeed.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
   work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));

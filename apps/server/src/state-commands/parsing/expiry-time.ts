@@ -1,7 +1,7 @@
 /**
- * Converts the time arguments of commands to expiry times on the clock `Keyspace.timeMs`. That
- * clock never goes back, so after an operator sets the group's time back, it stays `timeOffsetMs`
- * ahead of Unix time.
+ * Converts the time arguments of commands to expiry times on the clock `Keyspace.timeMs`, which
+ * never goes back. If an operator sets the group's time back by 5 s, this clock runs 5 s ahead of
+ * the group's time from then on, and `timeOffsetMs` is 5,000.
  */
 import { formatInvalidExpiry } from '../../state/error-messages.ts';
 import type { Integer } from '../../state/integers.ts';
@@ -34,7 +34,8 @@ export function computeExpireAtMs(
   const originMs = format === 'EX' || format === 'PX' ? timeMs : timeOffsetMs;
   if (typeof time === 'bigint') {
     const ms = time * BigInt(unitMs);
-    if (ms < -(2n ** 63n) || ms + BigInt(originMs - timeOffsetMs) >= 2n ** 63n) {
+    const originUnixMs = originMs - timeOffsetMs;
+    if (ms < -(2n ** 63n) || ms + BigInt(originUnixMs) >= 2n ** 63n) {
       throw new CommandError(formatInvalidExpiry(command));
     }
   }

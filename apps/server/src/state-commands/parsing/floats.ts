@@ -12,7 +12,7 @@ interface Finite {
   readonly exponent: number;
 }
 
-/** A parsed long double. Infinity has no sign here, because adding either infinity is an error. */
+/** A parsed long double. Infinity needs no sign, because `addLongDoubles` rejects it anyway. */
 export type LongDouble = Finite | 'infinite';
 
 /** Each format holds multiples of 2^`exponentMin` with a magnitude below 2^`exponentMax`. */
@@ -134,7 +134,8 @@ function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigin
  */
 function magnitudeOf({ significand, exponent }: Finite): number {
   if (significand === 0n) return 0;
-  // The leading 1 of a normal significand carries into the exponent field, completing its bias.
+  // The addition may carry into the exponent field, on purpose. For 1.0 = 2^52 × 2^-52, the shift
+  // puts 1022 in that field, and adding 2^52 raises it to the correct 1023.
   const bits = (BigInt(exponent - double.exponentMin) << 52n) + abs(significand);
   return new Float64Array(BigUint64Array.of(bits).buffer)[0] as number;
 }
@@ -143,9 +144,9 @@ function magnitudeOf({ significand, exponent }: Finite): number {
 function roundTo17Digits(value: number): string {
   const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
   const decimals = 17 - Number(tie?.[2]);
-  // An 18th digit of 5 is a true tie only if the value has at most `decimals` decimal places. A
-  // double has as many decimal places as binary places, so check the binary places instead. The
-  // limit of 31 keeps the shift from overflowing.
+  // The 18th digit may be a 5 only because of rounding. In a true tie, such as 1000000000000000.25,
+  // no digits follow the 5. That is the case if value × 2^decimals is an integer. The limit of 31
+  // keeps the shift from overflowing; a true tie has at most 25 decimals.
   const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
   return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }

@@ -21,15 +21,16 @@ export function parseScanCursor(text: string): number {
   return Number(BigInt.asUintN(64, BigInt(text)));
 }
 
-/** Parses the options, starting at argument `first`: 1 for SCAN, or 2 for a command with a key. */
-export function parseScanOptions(args: Args, first: 1 | 2): ScanOptions {
+/** Parses the options that follow the cursor. Only a scan of the keyspace accepts TYPE. */
+export function parseScanOptions(args: Args, scope: 'keyspace' | 'collection'): ScanOptions {
+  const cursorIndex = scope === 'keyspace' ? 0 : 1;
   const options: ScanOptions = { count: 10, pattern: undefined, type: undefined };
-  for (let i = first; i < args.count; i += 2) {
+  for (let i = cursorIndex + 1; i < args.count; i += 2) {
     if (i + 1 === args.count) throw new CommandError(syntaxError);
     const value = args.text(i + 1);
     if (args.is(i, 'COUNT')) options.count = Number(requireInteger(value));
     else if (args.is(i, 'MATCH')) options.pattern = value === '*' ? undefined : value;
-    else if (args.is(i, 'TYPE') && first === 1) options.type = value.toLowerCase();
+    else if (args.is(i, 'TYPE') && scope === 'keyspace') options.type = value.toLowerCase();
     else throw new CommandError(syntaxError);
     if (options.count < 1) throw new CommandError(syntaxError);
   }

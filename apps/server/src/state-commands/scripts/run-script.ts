@@ -33,11 +33,13 @@ const knownFlags = new Set([
   'allow-cross-slot-keys',
 ]);
 const shebangLengthMax = 256;
+/** Passed in place of the random seed, to compile a script without running it. */
+const compileOnly = '';
 
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
   const calls = new ScriptCalls(keyspace, () => undefined, []);
-  const result = runAndCharge(keyspace, [parseSource(source).body, ''], 0, calls);
+  const result = runAndCharge(keyspace, [parseSource(source).body, compileOnly], 0, calls);
   if (result instanceof ScriptAbort) throw abortError(result);
 }
 
@@ -58,8 +60,8 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   scripts.recordRun(sha, { source, lastSteps: stepsBefore - scripts.stepsLeft });
   if (calls.exception !== undefined) throw calls.exception;
   if (result instanceof ScriptAbort) throw abortError(result);
-  // Estimate the reply's size. `result` has the form [type name, value, type name, value, ...]. The
-  // type names are counted in place of the RESP framing, which is about as long.
+  // `result` has the form [type name, value, type name, value, ...]. Its total length is about the
+  // size of the encoded reply.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
   const [kind, text = '', , line] = result;
   if (kind === 'thrownText' || kind === 'thrownReply') {
@@ -70,7 +72,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
     writeValue(reply, result[i] ?? '', result[i + 1] ?? '');
 }
 
-/** Runs Lua. `words` ends with the source and a random seed. An empty seed means compile only. */
+/** Runs Lua. `words` ends with the source and then either a random seed or `compileOnly`. */
 function runAndCharge(
   { scripts }: Keyspace,
   words: readonly string[],

@@ -12,7 +12,7 @@ export type FindCommand = (name: string) => StateCommand | undefined;
 
 /**
  * The fixed cost of each call, argument and error, in steps (the unit of a script's work limit).
- * These costs are added to each command's own estimate, which ignores the number of arguments.
+ * These costs are added to each command's own estimate.
  */
 const costs = { call: 30, argument: 6, error: 60 } as const;
 
@@ -95,8 +95,7 @@ export class ScriptCalls implements ScriptHost {
     const engine = LuaEngine.shared;
     work.reset(engine.stepsLeft);
     if (command.flags.includes('denyoom')) work.growthBytes = growthBytesMaxOf(command, args);
-    // 'arguments' means that the command's cost depends only on its arguments.
-    if (command.estimate !== 'arguments') command.estimate(this.#keyspace, args, work);
+    if (command.estimate !== 'argument-size-only') command.estimate(this.#keyspace, args, work);
     engine.spend(work.steps);
     if (work.growthBytes === 0) return;
     const { memoryLimits, usedBytes } = this.#keyspace;

@@ -60,8 +60,9 @@ function parseOptions(args: Args): { flags: Set<string>; matchLengthMin: number 
   for (let i = 2; i < args.count; i++) {
     const option = args.text(i).toUpperCase();
     if (['LEN', 'IDX', 'WITHMATCHLEN'].includes(option)) flags.add(option);
-    else if (option !== 'MINMATCHLEN' || ++i === args.count) throw new CommandError(syntaxError);
-    else matchLengthMin = Number(requireInteger(args.text(i)));
+    else if (option === 'MINMATCHLEN' && i + 1 < args.count)
+      matchLengthMin = Number(requireInteger(args.text(++i)));
+    else throw new CommandError(syntaxError);
   }
   if (flags.has('LEN') && flags.has('IDX')) {
     throw new CommandError('ERR If you want both the length and indexes, please just use IDX.');

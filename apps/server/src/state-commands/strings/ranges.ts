@@ -8,9 +8,9 @@ import { withHeapOverhead } from '../../state/memory-model.ts';
 import { stateLimits } from '../../state/state-limits.ts';
 import type { Work } from '../../state/work.ts';
 import { CommandError } from '../command.ts';
-import { checkKeyLimit, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
+import { checkRoomForKeys, requireInteger, stringOf, stringOrEmpty } from '../values.ts';
 
-/** A command's cost is measured in steps. Copying this many bytes costs one step. */
+/** A command's cost is measured in steps. Copying this many bytes of a value costs one step. */
 const copiedBytesPerStep = 256;
 
 export function estimateGetRange(keyspace: Keyspace, args: Args, work: Work): void {
@@ -34,7 +34,7 @@ export function getRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
  * index before the start of the string selects the first byte.
  */
 function resolveRange(first: number, last: number, length: number): [start: number, end: number] {
-  if (first < 0 && first > last) return [0, 0];
+  if (first < 0 && first > last) return [0, 0]; // A reversed range, such as -1 to -5.
   const resolve = (index: number): number => (index < 0 ? Math.max(0, length + index) : index);
   return [resolve(first), Math.min(length, resolve(last) + 1)];
 }
@@ -42,7 +42,8 @@ function resolveRange(first: number, last: number, length: number): [start: numb
 export function estimateSetRange(keyspace: Keyspace, args: Args, work: Work): void {
   const offset = Number(parseInteger(args.text(1)) ?? -1);
   const end = offset + args.length(2);
-  if (offset < 0 || end === offset || end > stateLimits.stringBytesMax) return;
+  const writesNothing = end === offset;
+  if (offset < 0 || writesNothing || end > stateLimits.stringBytesMax) return;
   const { length } = stringOrEmpty(keyspace, args.text(0));
   // `setRange` makes three passes over the value: it allocates a buffer, fills it, and decodes it.
   work.itemSteps += Math.floor((3 * Math.max(length, end)) / copiedBytesPerStep);
@@ -59,7 +60,7 @@ export function setRange(keyspace: Keyspace, args: Args, reply: ReplySink): void
   if (args.length(2) === 0) return reply.integer(oldValue.length);
   const length = Math.max(oldValue.length, offset + args.length(2));
   if (length > stateLimits.stringBytesMax) throw new CommandError(stringTooLong);
-  if (existing === undefined) checkKeyLimit(keyspace, 1);
+  if (existing === undefined) checkRoomForKeys(keyspace, 1);
   // Build the value in a buffer. Concatenating string slices would keep the old value in memory.
   const bytes = Buffer.alloc(length);
   bytes.write(oldValue, 'latin1');

@@ -1,17 +1,20 @@
 /** The storage of hashes, sets and sorted sets: a dense array of items with unique names. */
 import { indexKeyOf, NameIndex } from './name-index.ts';
 
-/** A hash with at most this many fields keeps them in order, and can be scanned in one call. */
+/** Up to this size, a hash keeps its fields in order when one is removed. */
 export const smallItemsMax = 128;
 
 /** The array is split into shards of 2^`shardBits` items, which are the unit of copy-on-write. */
 const shardBits = 10;
 const itemsPerShard = 1 << shardBits;
 /**
- * Each item occupies three array cells: its name, its value and its key in `#index`. The key of a
- * very long name is a SHA-256 digest, which would be costly to recompute when the item moves.
+ * Each item occupies three array cells: its name, its value and `indexKeyOf(name)`. The last is
+ * stored because computing it for a very long name takes a SHA-256 digest.
  */
 const cellsPerItem = 3;
+const nameCell = 0;
+const valueCell = 1;
+const indexKeyCell = 2;
 
 interface Shard {
   /** Only the table with this generation may change the shard in place. Later tables copy it. */
@@ -38,44 +41,44 @@ export abstract class ItemTable<Value> {
   }
 
   has(name: string): boolean {
-    return this.#names().get(indexKeyOf(name)) !== undefined;
+    return this.#requireIndex().get(indexKeyOf(name)) !== undefined;
   }
 
   get(name: string): Value | undefined {
-    const position = this.#names().get(indexKeyOf(name));
+    const position = this.#requireIndex().get(indexKeyOf(name));
     return position === undefined ? undefined : this.valueAt(position);
   }
 
   nameAt(position: number): string {
-    return this.#cell(position, 0) as string;
+    return this.#cell(position, nameCell) as string;
   }
 
   valueAt(position: number): Value {
-    return this.#cell(position, 1) as Value;
+    return this.#cell(position, valueCell) as Value;
   }
 
   /** Sets an item and returns its previous value, if any. An existing item keeps its position. */
   put(name: string, value: Value): Value | undefined {
     const key = indexKeyOf(name);
-    const position = this.#names().get(key);
+    const position = this.#requireIndex().get(key);
     if (position === undefined) {
-      this.#names().add(key, this.#size);
+      this.#requireIndex().add(key, this.#size);
       this.#writableCells(this.#size++).push(name, value, key);
       return undefined;
     }
     const previous = this.valueAt(position);
-    this.#writableCells(position)[offsetOf(position) + 1] = value;
+    this.#writableCells(position)[offsetOf(position) + valueCell] = value;
     return previous;
   }
 
   /** Returns the value of the removed item, if any. */
   remove(name: string): Value | undefined {
     const key = indexKeyOf(name);
-    const position = this.#names().get(key);
+    const position = this.#requireIndex().get(key);
     if (position === undefined) return undefined;
     const value = this.valueAt(position);
     const last = --this.#size;
-    this.#names().delete(key);
+    this.#requireIndex().delete(key);
     if (this.type === 'hash' && last < smallItemsMax) {
       for (let i = position; i < last; i++) this.#move(i + 1, i);
     } else if (position < last) this.#move(last, position);
@@ -99,7 +102,7 @@ export abstract class ItemTable<Value> {
     return clone;
   }
 
-  #names(): NameIndex {
+  #requireIndex(): NameIndex {
     if (this.#index !== undefined) return this.#index;
     throw new Error('the collection has been replaced; use the entry that makeWritable returned');
   }
@@ -111,7 +114,7 @@ export abstract class ItemTable<Value> {
   #move(from: number, to: number): void {
     const cells = this.#writableCells(to);
     for (let i = 0; i < cellsPerItem; i++) cells[offsetOf(to) + i] = this.#cell(from, i);
-    this.#names().replace(this.#cell(to, 2) as string, to);
+    this.#requireIndex().replace(this.#cell(to, indexKeyCell) as string, to);
   }
 
   #writableCells(position: number): unknown[] {

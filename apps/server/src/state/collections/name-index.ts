@@ -52,10 +52,14 @@ export class NameIndex<Value = number> {
 
   /** Adds a key, which must not be present. */
   add(key: string, value: Value): void {
-    // If `#primary.set` leaves the size unchanged, the key has reused its tombstone.
     const { size } = this.#primary;
-    if (size >= this.#primarySizeMax) (this.#overflow ??= new SnapshotMap()).set(key, value);
-    else if (this.#primary.set(key, value).size === size) this.#tombstones?.keys.set(key, key);
+    if (size >= this.#primarySizeMax) {
+      (this.#overflow ??= new SnapshotMap()).set(key, value);
+      return;
+    }
+    this.#primary.set(key, value);
+    const hasReusedTombstone = this.#primary.size === size;
+    if (hasReusedTombstone) this.#tombstones?.keys.set(key, key);
   }
 
   /** Replaces the value of a key, which must be present. */

@@ -2,8 +2,8 @@
  * A sorted set: a table of members, and a tree that orders them by score and then by name.
  *
  * The tree comes from functional-red-black-tree, which finds an item's rank, or the item at a rank,
- * in O(log n). The tree is immutable, so sharing it with a snapshot save costs nothing. The tree's
- * shape differs after a snapshot is loaded, so no result may depend on that shape.
+ * in O(log n). The tree is immutable, so a snapshot need not copy it. The tree's shape differs
+ * after a snapshot is loaded, so no result may depend on that shape.
  */
 import createTree from 'functional-red-black-tree';
 import { ItemTable } from './item-table.ts';
@@ -53,9 +53,9 @@ export class SortedSet extends ItemTable<ScoredMember> {
   }
 
   /**
-   * Returns the number of members whose names sort before `name`. This is meaningful only if rank
-   * order is also name order, as when all scores are equal. Even a meaningless result must be the
-   * same on all replicas, so this method bisects the ranks instead of descending the tree.
+   * Returns the number of members whose names sort before `name`, assuming that all scores are
+   * equal. If scores differ, the result is arbitrary, but must still be the same on all replicas.
+   * This method therefore does a binary search by rank, which does not depend on the tree's shape.
    */
   rankOfName(name: string): number {
     let [low, high] = [0, this.size];

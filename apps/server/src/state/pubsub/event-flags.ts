@@ -4,9 +4,9 @@
 const letters = 'g$lshzxetdnKEm';
 const bitOf = (letter: string): number => 1 << letters.indexOf(letter);
 /** The bits that the shorthand `A` sets: those of all `letters` before `n`. */
-const allClasses = bitOf('n') - 1;
+const shorthandFlags = bitOf('n') - 1;
 
-export const classFlags = {
+export const eventClassFlags = {
   generic: bitOf('g'),
   string: bitOf('$'),
   list: bitOf('l'),
@@ -24,12 +24,13 @@ export function parseEventFlags(text: string): number | undefined {
   let flags = 0;
   for (const letter of text) {
     if (letter !== 'A' && !letters.includes(letter)) return undefined;
-    flags |= letter === 'A' ? allClasses : bitOf(letter);
+    flags |= letter === 'A' ? shorthandFlags : bitOf(letter);
   }
   return flags;
 }
 
 export function formatEventFlags(flags: number): string {
-  if ((flags & allClasses) === allClasses) return `A${formatEventFlags(flags & ~allClasses)}`;
+  if ((flags & shorthandFlags) === shorthandFlags)
+    return `A${formatEventFlags(flags & ~shorthandFlags)}`;
   return letters.replace(/./g, (letter) => ((flags & bitOf(letter)) === 0 ? '' : letter));
 }

@@ -1,6 +1,6 @@
 /** The replicated state of pub/sub, and the listener that receives published messages. */
 import { type Cursor, MalformedError } from '../../encoding.ts';
-import { channelFlags, classFlags } from './event-flags.ts';
+import { channelFlags, eventClassFlags } from './event-flags.ts';
 import {
   isTopicId,
   SubscriptionCounts,
@@ -16,7 +16,7 @@ export interface PubSubListener {
    * Called once a server's update to its subscriber counts has been applied. `token` identifies
    * that server's registration, and `sequence` is the number of the update.
    */
-  onRegistered(token: string, sequence: number): void;
+  onCountsUpdated(token: string, sequence: number): void;
   /** A snapshot has replaced the state, so the messages of some slots were never reported. */
   onSnapshotLoaded(): void;
 }
@@ -31,9 +31,9 @@ export class PubSubState {
   eventFlags = 0;
   readonly counts = new SubscriptionCounts();
 
-  notify(eventClass: keyof typeof classFlags, event: string, key: string): void {
+  notify(eventClass: keyof typeof eventClassFlags, event: string, key: string): void {
     const { eventFlags } = this;
-    if (eventFlags === 0 || (eventFlags & classFlags[eventClass]) === 0) return;
+    if (eventFlags === 0 || (eventFlags & eventClassFlags[eventClass]) === 0) return;
     if ((eventFlags & channelFlags.keyspace) !== 0) {
       this.listener?.onMessage(topicKinds.channel, `__keyspace@0__:${key}`, event);
     }
@@ -55,7 +55,7 @@ export class PubSubState {
   }
 
   /** Reads the rest of a snapshot record. Returns false if `kind` does not belong to pub/sub. */
-  readRecord(kind: number, cursor: Cursor): boolean {
+  tryReadRecord(kind: number, cursor: Cursor): boolean {
     if (kind === recordKinds.eventFlags) this.eventFlags = cursor.readVarint();
     else if (kind === recordKinds.registration) this.#readRegistration(cursor);
     else return false;

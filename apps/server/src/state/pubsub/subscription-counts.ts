@@ -6,7 +6,7 @@
  */
 import { globSteps, matchesGlob } from '../../glob.ts';
 
-/** A *topic* is a channel, a pattern or a shard channel. */
+/** A *topic* is a channel (SUBSCRIBE), a pattern (PSUBSCRIBE) or a shard channel (SSUBSCRIBE). */
 export const topicKinds = { channel: 'c', pattern: 'p', shard: 's' } as const;
 export type TopicKind = (typeof topicKinds)[keyof typeof topicKinds];
 /** The kind of a topic, followed by its name. */
@@ -33,11 +33,14 @@ export const subscriptionLimits = {
 } as const;
 
 /**
- * Returns how much a topic counts toward `weightMax`. For a channel, that is roughly its size in
- * memory. A pattern weighs more, because every message must be matched against it.
+ * Returns how much a topic counts toward `weightMax`. A channel weighs roughly its size in memory:
+ * 256 plus the length of its name. A pattern weighs 4,096 plus 256 per byte, because every message
+ * must be matched against it.
  */
-export const weightOf = (id: TopicId): number =>
-  kindOfTopic(id) === topicKinds.pattern ? 256 * (id.length + 15) : id.length + 255;
+export const weightOf = (id: TopicId): number => {
+  const nameBytes = id.length - 1;
+  return kindOfTopic(id) === topicKinds.pattern ? 4_096 + 256 * nameBytes : 256 + nameBytes;
+};
 
 export interface Registration {
   /** A random string that the server replaces when it restarts or drops all its subscribers. */
@@ -118,8 +121,8 @@ export class SubscriptionCounts {
     this.nameBytes[kind] += topicsAdded * name.length;
     if (kind !== topicKinds.pattern) return;
     this.#patternSubscriptions += count - previous;
-    this.#matchSteps.fixed += topicsAdded * globSteps(name, 1, 0);
-    this.#matchSteps.per16Bytes += topicsAdded * globSteps(name, 0, 16);
+    this.#matchSteps.fixed += topicsAdded * fixedSteps(name);
+    this.#matchSteps.per16Bytes += topicsAdded * stepsPer16Bytes(name);
   }
 
   /** Renews the budget for matching, and drops the registrations that have expired. */
@@ -146,3 +149,11 @@ function putCount<Key>(counts: Map<Key, number>, key: Key, count: number): numbe
   else counts.set(key, count);
   return counts.size - size;
 }
+
+/** The part of the cost of matching `pattern` that does not depend on the channel name. */
+const fixedSteps = (pattern: string): number =>
+  globSteps(pattern, /* textCount */ 1, /* textBytes */ 0);
+
+/** The extra cost of matching `pattern` for every 16 bytes in the channel name. */
+const stepsPer16Bytes = (pattern: string): number =>
+  globSteps(pattern, /* textCount */ 0, /* textBytes */ 16);

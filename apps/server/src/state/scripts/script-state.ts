@@ -12,8 +12,8 @@ export const scriptLimits = {
   /** The work limit of one script, or of all scripts in a transaction together. */
   stepsMax: 400_000,
   /**
-   * A run of at most this many steps is *cheap*. Cheap runs are charged to a separate budget of
-   * `cheapBurstStepsMax` steps. Once that budget is used up, they are charged like other runs.
+   * A run of at most this many steps is *cheap*. Cheap runs are counted separately, and delay other
+   * scripts only once their recent total would exceed `cheapBurstStepsMax`.
    */
   cheapStepsMax: 10_000,
   cheapBurstStepsMax: 1_000_000,
@@ -24,9 +24,9 @@ export const scriptLimits = {
 } as const;
 
 /**
- * A script may start only if the meter is at or below its threshold, which depends on the cost of
- * its previous run (`unknown` if it has not run). One run adds less to the meter than the gap
- * between two thresholds, so `costly` scripts alone cannot block the other kinds.
+ * The highest meter reading at which a script may start, by the cost of the script's previous run
+ * (`unknown` if it has not run). Costly scripts alone cannot block the other kinds: one that starts
+ * at 300,000 and uses all 400,000 steps leaves the meter at 700,000.
  */
 const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;
@@ -142,7 +142,7 @@ export class ScriptState {
   }
 
   /** Reads the rest of a snapshot record. Returns false if `kind` does not belong to scripting. */
-  readRecord(kind: number, cursor: Cursor): boolean {
+  tryReadRecord(kind: number, cursor: Cursor): boolean {
     if (kind === recordKinds.meter) {
       this.#meter.steps = cursor.readVarint();
       this.#meter.cheapSteps = cursor.readVarint();

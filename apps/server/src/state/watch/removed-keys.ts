@@ -6,7 +6,7 @@ import type { Cursor } from '../../encoding.ts';
 
 /** At least this many of the last removed keys are remembered, and at most twice as many. */
 export const rememberedKeysMin = 16_384;
-/** Only this many bytes at each end of a key are hashed, so that long keys are cheap to expire. */
+/** Only this many bytes at each end of a key are hashed, to bound the cost of a long key. */
 const hashedBytesPerEnd = 512;
 
 /**
@@ -28,7 +28,7 @@ export class RemovedKeys {
     this.#newer = new Map();
   }
 
-  /** Records the removal of unspecified keys, whose versions were at most `versionMax`. */
+  /** Records that keys with versions up to `versionMax` were removed, but not which keys. */
   addUnknownKeys(versionMax: number): void {
     this.#forgottenVersionMax = Math.max(this.#forgottenVersionMax, versionMax);
   }

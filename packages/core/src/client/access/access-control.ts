@@ -69,8 +69,8 @@ export class AccessControl {
   ): Principal | Promise<Principal> {
     const { identity, remote } = connection;
     if (!this.isRequiredFor(connection)) {
-      // Without authentication, every client is an admin. Still record its unverified name as the
-      // session owner, so that it keeps its session if the group restarts with a users file.
+      // Without authentication, every client is an admin. If the client gave a user name, that user
+      // owns its sessions, so that they stay usable if authentication is turned on later.
       return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
     }
     if (auth !== undefined && this.#users !== undefined) {
@@ -105,14 +105,18 @@ export class AccessControl {
     }
     const { hosts, suppressed } = interval;
     const host = remote.replace(/:\d+$/, '');
-    interval.suppressed += 1;
-    if (hosts.has(host) || hosts.size >= loggedHostsMax) return;
+    if (hosts.has(host) || hosts.size >= loggedHostsMax) {
+      interval.suppressed += 1;
+      return;
+    }
     hosts.add(host);
     interval.suppressed = 0;
     this.#logger.warn({ event, remote, ...fields, suppressed }, refusalMessages[event]);
   }
 }
 
+const ownerIdLength = 22;
+
 /** Returns a session owner ID. The name is hashed because certificate names can have any length. */
 const ownerOf = (kind: 'certificate' | 'user', name: string): string =>
-  createHash('sha256').update(`${kind}:${name}`).digest('base64url').slice(0, 22);
+  createHash('sha256').update(`${kind}:${name}`).digest('base64url').slice(0, ownerIdLength);

@@ -19,7 +19,7 @@ const keysOf = ({ host, username }: QueuedCheck): readonly [string, string] => [
 
 export class CheckQueue<Check extends QueuedCheck> {
   readonly #lengthMax: number;
-  /** The waiting checks in order of arrival, each mapped to its two keys in the count maps. */
+  /** The waiting checks in order of arrival, each with its cached `keysOf(check)`. */
   readonly #waiting = new Map<Check, readonly [string, string]>();
   readonly #waitingCounts = new Map<string, number>();
   readonly #failureCounts = new Map<string, number>();
@@ -64,8 +64,10 @@ export class CheckQueue<Check extends QueuedCheck> {
     let found: { check: Check; hostLoad: number; userLoad: number } | undefined;
     for (const [check, [hostKey, userKey]] of this.#waiting) {
       const [hostLoad, userLoad] = [this.#loadOf(hostKey), this.#loadOf(userKey)];
-      const order = found && (hostLoad - found.hostLoad || userLoad - found.userLoad);
-      if (order === undefined || (rank === 'best' ? order <= 0 : order > 0))
+      const isBetter: boolean =
+        found !== undefined &&
+        (hostLoad === found.hostLoad ? userLoad <= found.userLoad : hostLoad < found.hostLoad);
+      if (found === undefined || (rank === 'best' ? isBetter : !isBetter))
         found = { check, hostLoad, userLoad };
     }
     if (found !== undefined) this.remove(found.check);

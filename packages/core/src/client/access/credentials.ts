@@ -32,12 +32,8 @@ export function checkCredentials(addresses: readonly string[], options: Credenti
   if (typeof allowPlaintext !== 'boolean')
     throw new InvalidOptionError('allowPlaintext', 'expected true or false');
   if (auth === undefined) return;
-  if (
-    typeof auth !== 'object' ||
-    Object.keys(auth ?? {})
-      .sort()
-      .join() !== 'password,username'
-  )
+  const isObject = typeof auth === 'object' && auth !== null;
+  if (!isObject || Object.keys(auth).sort().join() !== 'password,username')
     throw new InvalidOptionError('auth', 'expected { username, password }');
   if (typeof auth.username !== 'string' || !isValidUsername(auth.username))
     throw new InvalidOptionError('auth.username', `expected ${usernameRule}`);

@@ -1,6 +1,6 @@
 /**
- * Runs scrypt on one worker thread that the whole process shares. Node's asynchronous `scrypt`
- * runs on libuv's thread pool, where a flood of passwords would delay file I/O.
+ * Runs scrypt on one worker thread that the whole process shares. Node's asynchronous `scrypt` runs
+ * on libuv's thread pool, where a flood of login attempts would delay file I/O.
  */
 import { Worker } from 'node:worker_threads';
 import { OverloadedError } from '../../errors/errors.ts';

@@ -27,7 +27,7 @@ export interface User {
 
 /** Options for `Users.authenticate`. */
 export interface AuthenticateOptions {
-  /** The client's `host:port`. Hosts that send many wrong passwords get a lower priority. */
+  /** The client's `host:port`. Hosts that send many wrong passwords wait longer for a check. */
   readonly remote?: string;
   /** Abandons the check, for example when the connection closes. */
   readonly signal?: AbortSignal;
@@ -132,8 +132,9 @@ class UserTable implements Users {
     if (!isValidUsername(username) || !isValidPassword(bytes)) throw wrongPasswordError();
     const digest = this.#digestOf(username, bytes);
     const entry = this.#entries.get(username);
-    // For an unknown user, compare with arbitrary bytes, so that the timing is the same.
-    const isAccepted = timingSafeEqual(digest, entry?.acceptedDigest ?? this.#digestKey);
+    // Run the comparison even for an unknown user, so that the timing is the same.
+    const decoyDigest = this.#digestKey; // Any bytes of the right length would do.
+    const isAccepted = timingSafeEqual(digest, entry?.acceptedDigest ?? decoyDigest);
     if (isAccepted && entry !== undefined) return entry.user;
     const existing = this.#checks.get(digest.toString('hex'));
     const host = remote.replace(/:\d+$/, '');

@@ -2,8 +2,9 @@
  * Access control between the transport and the rest of the engine. Sorts each connected peer into
  * classes such as `member` (see `PeerClass`), and gives the transport the list of peers to admit.
  * - A *guest* is a peer that is not on that list. It is limited to small frames.
- * - A *reader* may read the log. Other components see a peer as connected only if it is a reader.
- * - A *trusted* peer (`sourceClasses`) may report what was decided.
+ * - An *authorized* peer (`logReaderClasses`) may read the log. Other components see a peer as
+ *   connected only if it is authorized.
+ * - A *trusted* peer (`trustedSourceClasses`) may report what was decided.
  * - A *seed* is a peer to contact while this replica has no group or cannot reach its group.
  *
  * An untrusted peer makes a *claim* by sending a frame from a configuration that this replica does
@@ -21,8 +22,8 @@ import { type Membership, noGroup, type ReplicaId, type StoreId } from '../../pa
 import {
   type ExtraPeer,
   type PeerClass,
-  readerClasses,
-  sourceClasses,
+  logReaderClasses,
+  trustedSourceClasses,
 } from '../../paxos/peer-class.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -43,8 +44,8 @@ export interface AdmissionOptions {
   readonly timings: Timings;
   executedThrough(): Slot;
   setPeers(peers: readonly PeerAddress[]): void;
-  /** Called when a peer is added to or removed from `connectedReaders`. */
-  onReaderConnection(peer: PeerIdentity, up: boolean): void;
+  /** Called when a peer is added to or removed from `connectedAuthorizedPeers`. */
+  onAuthorizedPeerChange(peer: PeerIdentity, up: boolean): void;
   onAlarms(alarms: readonly Alarm[]): void;
 }
 
@@ -53,7 +54,7 @@ interface Connection {
   classes: ReadonlySet<PeerClass>;
 }
 
-/** A claim expires unless it is repeated within this time. A real member would keep sending. */
+/** A claim expires unless it is repeated within this time. */
 const claimTtlMs = 5_000;
 /** A claim raises an alarm only after trusted peers have had this long to confirm it. */
 const claimAlarmDelayMs = 1_000;
@@ -67,7 +68,7 @@ export class Admission {
   readonly #sentRefusals: SentRefusals;
   readonly #receivedRefusals: ReceivedRefusals;
   /** The connected peers that may read the log. */
-  readonly connectedReaders = new Map<ReplicaId, PeerIdentity>();
+  readonly connectedAuthorizedPeers = new Map<ReplicaId, PeerIdentity>();
   /** Trusted peers that have sent frames from a later configuration than this replica knows of. */
   readonly #peersAhead = new Set<ReplicaId>();
   /** The current claim: the peer that last made it, and when it was first and last made. */
@@ -101,11 +102,11 @@ export class Admission {
   }
 
   /**
-   * Returns the classes of a peer. A disconnected member is still classified as a member, so that
-   * sends to it reach the transport and fail there. The failure makes the transport emit `drain`
-   * when the member reconnects.
+   * Returns the classes of a peer. A disconnected member still counts as a member, so that the
+   * engine tries to send to it. Without a failed send, the transport would not emit `drain` when
+   * the member reconnects.
    */
-  classesOf(id: ReplicaId): ReadonlySet<PeerClass> {
+  peerClassesOf(id: ReplicaId): ReadonlySet<PeerClass> {
     const connection = this.#connections.get(id);
     if (connection !== undefined) return connection.classes;
     const member = this.#tracker.membership.members.find((other) => other.id === id);
@@ -123,16 +124,16 @@ export class Admission {
   }
 
   /** Returns the reason that `peer` recently gave for not admitting this replica, if any. */
-  refusalBy(peer: ReplicaId): RefusalReason | undefined {
+  refusalReceivedFrom(peer: ReplicaId): RefusalReason | undefined {
     return this.#receivedRefusals.reasonOf(peer);
   }
 
   /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
-  get hasClaim(): boolean {
+  get isClaimedByUnknownGroup(): boolean {
     return this.#claim !== undefined;
   }
 
-  // ---- class changes, which reach the transport and `connectedReaders` only in `flush`
+  // ---- class changes, which reach the transport and `connectedAuthorizedPeers` only in `flush`
 
   setMembership(membership: Membership): void {
     this.#tracker.setMembership(membership);
@@ -154,8 +155,8 @@ export class Admission {
   }
 
   /** Called once all members of configuration `number` have caught up. */
-  onHandedOver(number: number): void {
-    this.#tracker.onHandedOver(number);
+  onReconfigurationComplete(number: number): void {
+    this.#tracker.onReconfigurationComplete(number);
     this.#reclassify();
   }
 
@@ -166,14 +167,15 @@ export class Admission {
   }
 
   /**
-   * Applies pending class changes to the transport's peer list and to `connectedReaders`. Changes
-   * are applied together, so that a peer that moves from one class to another stays connected.
+   * Applies pending class changes to the transport's peer list and to `connectedAuthorizedPeers`.
+   * Changes are applied together, so that a peer that moves from one class to another stays
+   * connected.
    */
   flush(): void {
     if (!this.#needsFlush) return;
     this.#needsFlush = false;
     this.#updatePeerList();
-    for (const id of this.#connections.keys()) this.#updateReader(id);
+    for (const id of this.#connections.keys()) this.#updateAuthorizedPeer(id);
   }
 
   #updatePeerList(): void {
@@ -189,16 +191,17 @@ export class Admission {
     this.#options.setPeers(peers);
   }
 
-  #updateReader(id: ReplicaId): void {
+  #updateAuthorizedPeer(id: ReplicaId): void {
     const connection = this.#connections.get(id);
-    const reader = this.connectedReaders.get(id);
-    const isReader = connection !== undefined && isAllowed(readerClasses, connection.classes);
-    if (isReader && reader !== connection.peer) {
-      this.connectedReaders.set(id, connection.peer);
-      this.#options.onReaderConnection(connection.peer, true);
-    } else if (!isReader && reader !== undefined) {
-      this.connectedReaders.delete(id);
-      this.#options.onReaderConnection(reader, false);
+    const previous = this.connectedAuthorizedPeers.get(id);
+    const isAuthorized =
+      connection !== undefined && isAllowed(logReaderClasses, connection.classes);
+    if (isAuthorized && previous !== connection.peer) {
+      this.connectedAuthorizedPeers.set(id, connection.peer);
+      this.#options.onAuthorizedPeerChange(connection.peer, true);
+    } else if (!isAuthorized && previous !== undefined) {
+      this.connectedAuthorizedPeers.delete(id);
+      this.#options.onAuthorizedPeerChange(previous, false);
     }
   }
 
@@ -213,7 +216,7 @@ export class Admission {
       this.#sentRefusals.onDisconnected(id);
       this.#receivedRefusals.onDisconnected(id);
     }
-    this.#updateReader(id);
+    this.#updateAuthorizedPeer(id);
     // Some peers are on the peer list only while they are connected: former members, and every peer
     // if this replica has neither a group nor seeds. For other peers, the list does not change.
     if (!classes.has('former') && !this.#tracker.trustsAnyPeer) return;
@@ -241,15 +244,15 @@ export class Admission {
     const { latestNumber, membership } = this.#tracker;
     if (envelope.configuration <= latestNumber || envelope.group === noGroup) return;
     if (membership.number > 0 && envelope.group !== membership.group) return;
-    if (isAllowed(sourceClasses, classes)) return void this.#peersAhead.add(from);
+    if (isAllowed(trustedSourceClasses, classes)) return void this.#peersAhead.add(from);
     if (classes.has('seed')) return;
     const atMs = this.#context.clock.nowMs();
     this.#claim = { peer: from, sinceMs: this.#claim?.sinceMs ?? atMs, atMs };
   }
 
-  /** Tells a connected peer why it is not admitted. Does nothing if the peer is a reader. */
+  /** Tells a connected peer why it is not admitted. Does nothing if the peer is authorized. */
   #refuse(from: ReplicaId, classes: ReadonlySet<PeerClass>, { group }: Envelope): void {
-    if (isAllowed(readerClasses, classes) || !this.#connections.has(from)) return;
+    if (isAllowed(logReaderClasses, classes) || !this.#connections.has(from)) return;
     const { membership, latestNumber } = this.#tracker;
     let reason: RefusalReason = latestNumber === 1 ? 'not-first-member' : 'not-member';
     if (classes.has('former')) reason = 'removed';
@@ -266,8 +269,8 @@ export class Admission {
       case 'not-admitted':
         return this.#onRefused(from, message.reason);
       case 'status-request':
-        // Peers send this only to readers, so the sender no longer refuses this replica.
-        if (isAllowed(sourceClasses, this.classesOfSender(from)))
+        // A replica polls only the peers that it has authorized, so the sender has admitted us.
+        if (isAllowed(trustedSourceClasses, this.classesOfSender(from)))
           return this.#receivedRefusals.onAdmitted(from.id);
         return this.#receivedRefusals.forget(from.id);
       case 'reconfiguration-complete':
@@ -279,8 +282,11 @@ export class Admission {
   }
 
   #onRefused(from: PeerIdentity, reason: RefusalReason): void {
-    const isTrusted = isAllowed([...sourceClasses, 'seed'], this.classesOfSender(from));
-    if (!this.#connections.has(from.id) || !(isTrusted || reason === 'other-group')) return;
+    const isTrustedOrSeed = isAllowed(
+      [...trustedSourceClasses, 'seed'],
+      this.classesOfSender(from),
+    );
+    if (!this.#connections.has(from.id) || !(isTrustedOrSeed || reason === 'other-group')) return;
     this.#receivedRefusals.onRefused(from.id, reason, this.#context.clock.nowMs());
   }
 
@@ -293,7 +299,8 @@ export class Admission {
     this.#receivedRefusals.onAdmitted(from);
     this.#tracker.onReported(membership);
     if (this.#tracker.latestNumber > latestNumber) this.#claim = undefined;
-    if (kind === 'reconfiguration-complete') this.#tracker.onHandedOver(membership.number);
+    if (kind === 'reconfiguration-complete')
+      this.#tracker.onReconfigurationComplete(membership.number);
     this.#reclassify();
     this.flush();
   }
@@ -325,7 +332,7 @@ export class Admission {
   close(): void {
     this.#needsFlush = false;
     this.#connections.clear();
-    this.connectedReaders.clear();
+    this.connectedAuthorizedPeers.clear();
   }
 
   /** True if this replica still lacks slots from before the current configuration. */
@@ -339,22 +346,22 @@ export class Admission {
   /**
    * Marks this replica as cut off once it has been out of contact with its group for an election
    * timeout. The replica is in contact if it is a voter that knows a leader, or if it is connected
-   * to a quorum. A quorum is enough because, if the membership has changed, the quorum will learn
-   * the new configuration and report it.
+   * to a quorum. In either case, it would hear of a membership change.
    */
   #checkContact(nowMs: number): void {
     const tracker = this.#tracker;
     if (tracker.membership.number === 0) return;
     const view = this.#context.protocol()?.view;
-    const membersInContact = [...this.connectedReaders.keys()].filter(
-      (id) => this.classesOf(id).has('member') && this.refusalBy(id) === undefined,
+    const membersInContact = [...this.connectedAuthorizedPeers.keys()].filter(
+      (id) => this.peerClassesOf(id).has('member') && this.refusalReceivedFrom(id) === undefined,
     );
     if (tracker.classify(this.#context.self).has('member'))
       membersInContact.push(this.#context.self.id);
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
     if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
-      // The group is reachable, so stop treating its current members as seeds.
+      // Stop trusting the current members as seeds. Otherwise a member that is removed later would
+      // still be trusted, just because `peers` lists it.
       if (view?.leader !== undefined) tracker.supersedeSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;
     const outOfContactMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);

@@ -1,12 +1,7 @@
 /**
- * Defines which classes of peers may send and receive each core message. `PeerClass` describes all
- * classes. The less obvious names are:
- *
- * - `readers`: the classes that may read the log.
- * - `sources`: the classes that are trusted to report what was decided.
- * - `new-store`: a peer with a member's ID but a different log, as after a disk loss.
- * - `predecessor`: a removed member, while this replica lacks slots from before the removal.
- * - `seed`: a peer to contact while this replica has no group or cannot reach it.
+ * Defines which classes of peers may send and receive each core message. See `PeerClass` for the
+ * classes. Two lists of classes recur: `readers` may read the log, and `sources` are trusted to
+ * report what was decided.
  *
  * Any message that this table does not allow is dropped. Layers (protocol plug-ins) declare the
  * rules for their own messages in their `LayerCodec`.
@@ -17,12 +12,12 @@ import {
   type MessageAccess,
   type PeerClass,
   type PeerClasses,
-  readerClasses as readers,
-  sourceClasses as sources,
+  logReaderClasses as readers,
+  trustedSourceClasses as sources,
 } from '../../paxos/peer-class.ts';
 
 const members: PeerClasses = ['member'];
-/** Peers that may forward commands. Excludes joining peers, which may never become members. */
+/** Peers that may forward commands. Excludes joining peers, because joining can still fail. */
 const writers: PeerClasses = ['member', 'new-store', 'leaving'];
 const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
@@ -74,8 +69,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'status-request': { from: readers, to: readers },
   'status-reply': { from: readers, to: readers },
 
-  // Rollback detection, which checks that a log was not replaced by an older copy. Non-members can
-  // safely take part: a peer reports only on its own log, and only voters' replies count.
+  // Rollback detection: a peer asks whether its log was replaced by an older copy. It is safe to
+  // let non-members ask, because a peer can ask only about its own log.
   'store-version': { from: known, to: known },
   'store-version-reply': { from: members, to: known },
 
@@ -86,13 +81,13 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'bootstrap-request': { from: [...readers, 'seed'], to: ['seed'] },
   'bootstrap-accepted': { from: ['seed'], to: [...readers, 'seed'] },
   'bootstrap-refused': { from: ['seed'], to: [...readers, 'seed'] },
-  // A refusal from a `new-store` peer is ignored unless its reason is `other-group`.
   'not-admitted': { from: [...sources, 'seed', 'new-store'], to: anyone },
 };
 
 /**
- * The peers that may send a consensus message from another configuration. Such a message takes
- * effect only if this replica enters that configuration and finds the sender among its members.
+ * The peers that may send a consensus message while their configuration differs from this
+ * replica's. The message takes effect only if this replica later enters the sender's configuration
+ * and finds the sender among its members.
  */
 export const crossConfigSenders: PeerClasses = [...readers, 'former'];
 
@@ -100,7 +95,7 @@ export const crossConfigSenders: PeerClasses = [...readers, 'former'];
  * True if the frame header must omit the group and configuration, because the message may go to an
  * unknown peer.
  */
-export const isAnonymous = (kind: EngineMessageKind): boolean =>
+export const mustHideGroup = (kind: EngineMessageKind): boolean =>
   kind === 'discover' || kind === 'not-admitted';
 
 export function isAllowed(allowed: PeerClasses, classes: ReadonlySet<PeerClass>): boolean {

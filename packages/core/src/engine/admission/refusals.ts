@@ -17,13 +17,13 @@ const refusalTtlMs = 10_000;
 const membersAddHint = 'members.add (rsl-server: members add)';
 
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
-  // Used instead of `not-member` while the group is still in its first configuration.
+  // The group is still in its first configuration, and the peer is not a member of it.
   'not-first-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
   'not-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
   'other-group':
-    'it claims that two groups have the same name; check the addresses and data of both',
+    'it claims to be in another group with the same name; check the addresses and data of both',
   removed: 'it was removed from the group; stop it, or add it again',
-  'not-listed': 'this replica has no group yet, and its `peers` or `members` omit that replica',
+  'not-listed': 'it is not in the `peers` or `members` of this replica, which has no group yet',
 };
 
 export class SentRefusals {
@@ -113,15 +113,15 @@ export class ReceivedRefusals {
         const message =
           `two groups have the same name: replica ${member} belongs to another group than this ` +
           'replica. They share no data, and clients may reach either. If one was created by ' +
-          'mistake, stop its members, move their data away, and start them with the members of ' +
-          'the other group. If they are unrelated, correct their addresses';
+          'mistake, stop its members, move their data away, and start them with the member list ' +
+          'of the other group. If they are unrelated, correct their addresses';
         return { kind: 'other-group', member, message };
       });
-    const accessRefusal = refusals.find(([, { reason }]) => reason !== 'other-group');
+    const notAdmittedRefusal = refusals.find(([, { reason }]) => reason !== 'other-group');
     // Raise no `not-admitted` alarm if any peer admits this replica. The refusal may come from a
     // lagging member that has not yet learned that this replica was added.
-    if (accessRefusal === undefined || this.#admittingPeers.size > 0) return alarms;
-    const [peer, { reason }] = accessRefusal;
+    if (notAdmittedRefusal === undefined || this.#admittingPeers.size > 0) return alarms;
+    const [peer, { reason }] = notAdmittedRefusal;
     // `member` is the replica that needs attention: a peer whose options omit this replica, or else
     // this replica, which must be added to the group.
     const member = reason === 'not-listed' ? peer : this.#self;

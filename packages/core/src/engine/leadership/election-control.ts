@@ -27,9 +27,9 @@ export class ElectionControl {
   readonly #groupCommit: GroupCommit;
   /** The resolve functions of the `setPolicy` calls that the protocol has not processed yet. */
   readonly #pendingChanges: (() => void)[] = [];
-  #oldestAppend: { readonly number: number; readonly seenAtMs: number } | undefined;
+  #oldestAppend: { readonly id: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
-  /** The resolve function of the pending `awaitHandover` call, if there is one. */
+  /** The resolve function of the pending `awaitTakeoverRequest` call, if there is one. */
   #notifyOfHandover: (() => void) | undefined;
   #heldHandover: { readonly input: Input; readonly untilMs: number } | undefined;
 
@@ -60,16 +60,16 @@ export class ElectionControl {
    * Resolves the pending `setPolicy` calls. Call once the protocol has processed all queued inputs,
    * at which point it can no longer act on an earlier policy.
    */
-  onInputsDrained(): void {
+  resolvePolicyChanges(): void {
     while (this.#pendingChanges.length > 0) this.#pendingChanges.shift()?.();
   }
 
   /**
-   * Resolves when a leader next asks this replica to take over. The request is then held back while
-   * the application consults its `canLead` hook. The application calls this method again when it is
-   * done, which releases the request to the protocol.
+   * Releases any held request to take over as leader, and resolves when the next one arrives. The
+   * application calls this in a loop, and polls its `canLead` hook between calls, so that the
+   * protocol handles each request with an up-to-date policy.
    */
-  awaitHandover(): Promise<void> {
+  awaitTakeoverRequest(): Promise<void> {
     this.#releaseHandover();
     return new Promise((resolve) => {
       this.#notifyOfHandover = resolve;
@@ -77,10 +77,10 @@ export class ElectionControl {
   }
 
   /**
-   * Holds back a `timeout-now` (a leader's request to take over) while the `canLead` hook is asked
-   * again. Returns true if `input` was held back, in which case the caller must not queue it.
+   * Holds a `timeout-now` (a leader's request to take over) while the application polls `canLead`.
+   * Returns true if `input` is held, in which case the caller must not queue it.
    */
-  tryDelayLeaderHandover(input: Input & { kind: 'message' }): boolean {
+  tryHoldHandoverRequest(input: Input & { kind: 'message' }): boolean {
     const notify = this.#notifyOfHandover;
     if (input.message.kind !== 'timeout-now') return false;
     if (notify === undefined && this.#heldHandover === undefined) return false;
@@ -95,9 +95,9 @@ export class ElectionControl {
   onTick(nowMs: number): void {
     // Stop waiting if the `canLead` hook is slow or its thread is blocked. Its last answer applies.
     if (nowMs >= (this.#heldHandover?.untilMs ?? Infinity)) this.#releaseHandover();
-    const number = this.#groupCommit.oldestPendingAppend;
-    if (number !== this.#oldestAppend?.number)
-      this.#oldestAppend = number === undefined ? undefined : { number, seenAtMs: nowMs };
+    const id = this.#groupCommit.oldestPendingAppend;
+    if (id !== this.#oldestAppend?.id)
+      this.#oldestAppend = id === undefined ? undefined : { id, seenAtMs: nowMs };
     const pendingMs = nowMs - (this.#oldestAppend?.seenAtMs ?? nowMs);
     const isLogStalled = pendingMs > this.#state.timings.leaderStallMs / 2;
     // Report a stall on every tick, because a configuration change creates a new protocol instance

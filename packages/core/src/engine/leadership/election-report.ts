@@ -38,7 +38,7 @@ export function explainMissingLeader(members: readonly MemberStatus[]): string |
   for (const { election, id } of connected) {
     const withholders = connected.filter((v) => v.election?.withholdsVotesFrom.includes(id));
     const names = withholders.map((voter) => voter.id).join(', ');
-    if (election?.canLead === false) obstacles.push(`replica ${id} is vetoed (canLead)`);
+    if (election?.canLead === false) obstacles.push(`replica ${id} is vetoed (canLead: false)`);
     else if (connected.length - withholders.length >= quorumSize) return undefined;
     else obstacles.push(`replica ${id} gets no votes from ${names} (withheld)`);
   }

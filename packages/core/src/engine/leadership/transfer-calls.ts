@@ -15,7 +15,7 @@ import type { EngineContext } from '../engine-context.ts';
 
 export type TransferCallsContext = Pick<
   EngineContext,
-  'clock' | 'connectedReaders' | 'protocol' | 'pushInput' | 'self'
+  'clock' | 'connectedAuthorizedPeers' | 'protocol' | 'pushInput' | 'self'
 >;
 
 interface PendingCall {
@@ -142,16 +142,16 @@ export class TransferCalls {
     if (isVetoed && nowMs - call.startedAtMs >= 2 * this.#timings.heartbeatMs)
       return { failure: 'unwilling' };
     // Wait before failing, because a newly added replica may not know yet that it is a member.
-    const isOverdue = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
-    if (isOverdue && !memberOf(membership, self.id, self.store))
+    const hasWaitedElectionTimeout = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
+    if (hasWaitedElectionTimeout && !memberOf(membership, self.id, self.store))
       return { failure: 'caller-not-a-member' };
     return undefined;
   }
 
   /**
-   * True if `leader` is the leader that the call asked for. A target that already appeared to lead
-   * when the call began may in fact have crashed. In that case, the call waits for a new ballot, or
-   * for the target's confirmation in `onReply`.
+   * True if `leader` is the leader that the call asked for. Suppose that the call asks for replica
+   * 2, which already seems to lead. Replica 2 may have just crashed, so this returns false until it
+   * wins a new ballot. If it does still lead, it replies `leading`, and `onReply` ends the call.
    */
   #isWantedLeader(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
     if (goal === 'close') return leader.id !== this.#context.self.id;
@@ -161,9 +161,9 @@ export class TransferCalls {
 
   /** True if a quorum is connected, and this replica leads, campaigns or has begun a handover. */
   #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
-    if (askedAtMs === -Infinity && role !== 'phase1' && role !== 'phase2') return false;
-    // Readers are the peers that may read the log. Not all of them are members.
-    const connected = [this.#context.self, ...this.#context.connectedReaders()];
+    const isCandidateOrLeader = role === 'phase1' || role === 'phase2';
+    if (askedAtMs === -Infinity && !isCandidateOrLeader) return false;
+    const connected = [this.#context.self, ...this.#context.connectedAuthorizedPeers()];
     return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
   }
 

@@ -62,7 +62,7 @@ type MonitorContext = Pick<EngineContext, 'clock' | 'logger' | 'send'>;
 export class LinkMonitor implements LinkView {
   readonly #context: MonitorContext;
   readonly #timings: Timings;
-  readonly #endpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined;
+  readonly #getEndpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined;
   /** The connected peers. A new connection starts with nothing in transit. */
   readonly #links = new Map<ReplicaId, Link>();
   #hasMessagesDue = false;
@@ -71,11 +71,11 @@ export class LinkMonitor implements LinkView {
   constructor(
     context: MonitorContext,
     timings: Timings,
-    endpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined,
+    getEndpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined,
   ) {
     this.#context = context;
     this.#timings = timings;
-    this.#endpoint = endpoint;
+    this.#getEndpoint = getEndpoint;
   }
 
   onConnection(peer: ReplicaId, isUp: boolean): void {
@@ -91,7 +91,7 @@ export class LinkMonitor implements LinkView {
     const link = this.#links.get(from);
     if (link === undefined) return;
     link.wasHeardSinceTick = true;
-    // A frame this large may be the one that was incomplete at the last tick.
+    // Assume that the incomplete frame has now arrived, unless this frame is too small to be it.
     if (bytes >= link.partialBytes) link.partialBytes = 0;
   }
 
@@ -103,8 +103,8 @@ export class LinkMonitor implements LinkView {
     const sinceProbeMs = this.#context.clock.nowMs() - lane.probedAtMs;
     if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#timings.heartbeatMs)
       lane.isProbeDue = this.#hasMessagesDue = true;
-    // Treat an outbound message as in transit, since a resend would not get through before the
-    // probe. Give up on an inbound message if the peer is silent, so another peer can be asked.
+    // Keep waiting for an outbound message, since a resend would only queue behind it. Give up on
+    // an inbound message if the peer is silent, so that another peer can be asked.
     return direction === 'outbound' || !this.isSilent(peer);
   }
 
@@ -138,8 +138,7 @@ export class LinkMonitor implements LinkView {
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
-    // `route` says what the probe tests: the votes lane, or one direction of the bulk lane as seen
-    // by the probe's sender. An `inbound` probe is echoed on both lanes, and any other probe once.
+    // Every probe is echoed with its own route. An `inbound` probe also gets a `votes` echo.
     if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }
@@ -171,7 +170,7 @@ export class LinkMonitor implements LinkView {
    */
   #checkPartialFrame(peer: ReplicaId, link: Link, nowMs: number): void {
     const before = link.partialBytes;
-    link.partialBytes = this.#endpoint()?.partialFrameBytes?.(peer) ?? 0;
+    link.partialBytes = this.#getEndpoint()?.partialFrameBytes?.(peer) ?? 0;
     if (before === 0 || link.partialBytes <= before) return;
     link.congestedAtMs = nowMs;
     if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
@@ -182,7 +181,8 @@ export class LinkMonitor implements LinkView {
 
   #warnIfSlow(peer: ReplicaId, link: Link, direction: LinkDirection, nowMs: number): void {
     const { probedAtMs, waitingSinceMs } = link[direction];
-    // Compare the latest probe echoed on the votes lane with the oldest unanswered bulk probe.
+    // For example, if a votes probe sent at 900 ms has been echoed, but a bulk probe sent at 600 ms
+    // has not, the bulk lane lags by 300 ms.
     const lagMs = Math.min(link.echoedProbeSentAtMs, probedAtMs) - waitingSinceMs;
     if (lagMs < slowLagMs || nowMs - probedAtMs > slowLagMs) return;
     if (nowMs - this.#warnedAtMs < warningIntervalMs) return;
@@ -220,7 +220,7 @@ export class LinkMonitor implements LinkView {
   #probe(peer: ReplicaId, lane: LaneProbes, route: LinkDirection, sentAtMs: number): void {
     if (!lane.isProbeDue) return;
     lane.isProbeDue = false;
-    // Restart the wait after a pause in probing, as older unanswered probes were probably lost.
+    // After a pause in probing, forget the older unanswered probes. They were probably lost.
     const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#timings.heartbeatMs;
     lane.waitingSinceMs = isResumed ? sentAtMs : Math.min(lane.waitingSinceMs, sentAtMs);
     lane.probedAtMs = sentAtMs;

@@ -26,8 +26,8 @@ export class Compatibility {
   #areMembersKnown = false;
 
   /**
-   * `applicationVersion` is the state machine's version. `local` holds the capabilities that this
-   * replica advertises. The advertised version is lower if `groupVersionMax` caps it.
+   * `local` holds the capabilities that this replica advertises. `applicationVersion` is the state
+   * machine's version, before the `groupVersionMax` option caps it.
    */
   constructor(
     self: ReplicaId,

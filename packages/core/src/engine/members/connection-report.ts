@@ -12,14 +12,15 @@ import type { Admission } from '../admission/admission.ts';
 export function peerStatusOf(
   peer: PeerAddress | Member,
   self: ReplicaId,
-  admission: Pick<Admission, 'refusalBy' | 'storeOf'>,
+  admission: Pick<Admission, 'refusalReceivedFrom' | 'storeOf'>,
   endpoint: Endpoint | undefined,
 ): PeerStatus {
   const { id, addresses } = peer;
-  if (admission.refusalBy(id) !== undefined)
+  if (admission.refusalReceivedFrom(id) !== undefined)
     return { id, addresses, connected: false, lastError: 'does not admit this replica' };
   const store = admission.storeOf(id);
-  const expected = 'store' in peer ? peer.store : store;
+  const isMember = 'store' in peer;
+  const expected = isMember ? peer.store : store; // A non-member may have any store ID.
   if (id === self || (store !== undefined && store === expected)) {
     return { id, addresses, connected: true };
   }
@@ -53,6 +54,8 @@ export function describeConnections(status: EngineStatus, self: ReplicaId): stri
   if (members.length > 0) return `${reason}The members are:${listConnections(members, self)}`;
   const problem = 'The group has not been bootstrapped';
   if (peers.length === 0) return `${problem}; call bootstrap with its members first`;
-  const alternative = 'or this replica has not joined it yet. A bootstrap needs every member';
-  return `${problem}, ${alternative}. This replica has tried:${listConnections(peers, self)}`;
+  return (
+    `${problem}, or this replica has not joined it yet. A bootstrap needs every member. ` +
+    `This replica has tried:${listConnections(peers, self)}`
+  );
 }

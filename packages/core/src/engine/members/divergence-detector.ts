@@ -14,7 +14,7 @@ export interface Divergence {
   readonly slot: Slot;
   /** Which checksum differs in that slot. */
   readonly of: keyof Checksums;
-  /** The last slot before `slot` in which no difference was found. */
+  /** The difference arose after this slot, and no later than `slot`. */
   readonly after: Slot;
   /** The members that differ from this replica. */
   readonly others: readonly ReplicaId[];
@@ -46,7 +46,7 @@ interface Peer {
 export class DivergenceDetector {
   readonly #self: ReplicaId;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Where the local history started at the last comparison. */
+  /** The value of `local.from` at the last comparison. */
   #localFrom: Slot = 0;
   /** A difference with no quorum on either side. Kept even if the member restarts or leaves. */
   #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
@@ -63,13 +63,14 @@ export class DivergenceDetector {
   /** Records a member's reply. `history` is undefined if nothing is new after `knownThrough`. */
   record(id: ReplicaId, runId: number, history: ChecksumHistory | undefined): void {
     const peer = this.#peers.get(id);
-    // Keep the earlier results, unless the member has restarted or its history now starts later.
+    // Keep the earlier results, unless the member has restarted or has begun a new history, as it
+    // does when it loads a snapshot.
     if (peer?.runId === runId && (history === undefined || history.from <= peer.history.from)) {
       if (history !== undefined && history.through > peer.history.through) peer.history = history;
     } else if (history === undefined) {
       this.#peers.delete(id);
     } else {
-      this.#peers.set(id, { history, runId, ...noFindings });
+      this.#peers.set(id, { history, runId, ...notYetCompared });
     }
   }
 
@@ -91,6 +92,7 @@ export class DivergenceDetector {
       ({ difference }) => !this.#isPeerOutvoted(difference, quorum),
     );
     for (const { difference, history } of notOutvoted) {
+      // This replica is wrong if a quorum has the same checksums as the differing member.
       const agreeing = differing.filter((other) => agreeOn(difference, history, other.history));
       if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {
         return divergenceOf('this-replica', difference, others);
@@ -110,19 +112,19 @@ export class DivergenceDetector {
       // Discard the earlier results, because a snapshot has replaced the local state.
       this.#localFrom = local.from;
       this.#unresolved = undefined;
-      for (const peer of this.#peers.values()) Object.assign(peer, noFindings);
+      for (const peer of this.#peers.values()) Object.assign(peer, notYetCompared);
     }
     for (const peer of this.#peers.values()) compare(local, peer);
   }
 
-  /** True if a quorum agrees with this replica in every slot that may have caused `difference`. */
+  /** Like `quorumAgreesIn`, but remembers a true result in `difference`. */
   #isPeerOutvoted(difference: Difference, quorum: Quorum): boolean {
-    difference.isPeerOutvoted ||= this.isConfirmed(difference, quorum);
+    difference.isPeerOutvoted ||= this.quorumAgreesIn(difference, quorum);
     return difference.isPeerOutvoted;
   }
 
   /** True if `check` found that a quorum agrees with this replica in the slots `(after, slot]`. */
-  isConfirmed(difference: Pick<Difference, 'after' | 'slot'>, quorum: Quorum): boolean {
+  quorumAgreesIn(difference: Pick<Difference, 'after' | 'slot'>, quorum: Quorum): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
       if (equalAfter <= difference.after && difference.slot <= equalThrough) agreeing.add(id);
@@ -137,7 +139,7 @@ const divergenceOf = (
   others: readonly ReplicaId[],
 ): Divergence => ({ verdict, after, slot, of, others });
 
-const noFindings = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
+const notYetCompared = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 
 function compare(local: ChecksumHistory, peer: Peer): void {
   const isUpToDate = peer.equalThrough >= Math.min(local.through, peer.history.through);

@@ -1,9 +1,9 @@
 /** Tests which states a recorded difference applies to, and how findings are combined. */
 import { expect, test, vi } from 'vitest';
-import type { LogRecord, RecordedDifference } from '../../paxos/log-record.ts';
+import type { LogRecord, RecordedDivergence } from '../../paxos/log-record.ts';
 import { DivergenceRecord } from './divergence-record.ts';
 
-function open(difference: RecordedDifference | undefined, restoredThrough: number) {
+function open(difference: RecordedDivergence | undefined, restoredThrough: number) {
   const written: LogRecord[] = [];
   const record = new DivergenceRecord({ persist: (next) => void written.push(next) }, difference);
   record.onRestored(restoredThrough);
@@ -20,8 +20,8 @@ test.each([
 ] as const)('a difference in slots 17 to 32: %o', (row) => {
   const { record } = open({ after: 16, slot: 32, of: row.of }, row.restored);
   record.onSnapshotInstalled(row.installed);
-  record.review((after) => row.agreedAfter <= after);
-  expect(record.inherited !== undefined).toBe(row.remains);
+  record.clearIfResolved((after) => row.agreedAfter <= after);
+  expect(record.fromEarlierRun !== undefined).toBe(row.remains);
 });
 
 test('the record covers every finding that has not ended', () => {
@@ -37,8 +37,8 @@ test('the record covers every finding that has not ended', () => {
 
 test('a rebuilt state keeps the difference until it has been compared', () => {
   const { record } = open({ after: 16, slot: 32, of: 'outcomes' }, 0);
-  record.review(() => false);
-  expect(record.inherited).toBeDefined();
+  record.clearIfResolved(() => false);
+  expect(record.fromEarlierRun).toBeDefined();
 });
 
 test('the caller continues only when the record is durable', () => {

@@ -3,7 +3,7 @@
  * a replica refuses reads and commands, and the log record makes it continue to refuse them after a
  * restart. See docs/decisions/0042.
  */
-import type { RecordedDifference } from '../../paxos/log-record.ts';
+import type { RecordedDivergence } from '../../paxos/log-record.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 
@@ -18,20 +18,23 @@ type Source = 'earlier-run' | 'checksums' | 'verdict' | number;
 
 export class DivergenceRecord {
   readonly #context: Pick<EngineContext, 'persist'>;
-  readonly #differences = new Map<Source, RecordedDifference>();
+  readonly #differences = new Map<Source, RecordedDivergence>();
   /**
    * The last slot whose effects were loaded from disk at startup. It is `Infinity` until that slot
    * is known, and 0 once a snapshot has replaced the loaded state.
    */
   #restoredThrough: Slot = Infinity;
 
-  constructor(context: Pick<EngineContext, 'persist'>, inherited: RecordedDifference | undefined) {
+  constructor(
+    context: Pick<EngineContext, 'persist'>,
+    fromEarlierRun: RecordedDivergence | undefined,
+  ) {
     this.#context = context;
-    if (inherited !== undefined) this.#differences.set('earlier-run', inherited);
+    if (fromEarlierRun !== undefined) this.#differences.set('earlier-run', fromEarlierRun);
   }
 
   /** The difference recorded before the last restart, as long as it may still affect the state. */
-  get inherited(): RecordedDifference | undefined {
+  get fromEarlierRun(): RecordedDivergence | undefined {
     return this.#differences.get('earlier-run');
   }
 
@@ -40,31 +43,33 @@ export class DivergenceRecord {
   }
 
   /**
-   * Records that a snapshot has replaced the restored state. Ignores a snapshot that is not newer,
-   * because a state machine that persists its own state would not load that snapshot.
+   * Records that a snapshot has replaced the restored state. Ignores a snapshot at or below
+   * `#restoredThrough`, which a state machine that persists its own state would not load.
    */
   onSnapshotInstalled(slot: Slot): void {
     if (slot > this.#restoredThrough) this.#restoredThrough = 0;
   }
 
   /**
-   * Clears the inherited difference once the current state is known to be unaffected. `isConfirmed`
+   * Clears `fromEarlierRun` once the current state is known to be unaffected. `isConfirmed`
    * tells whether a quorum agrees with this replica's checksums over at least `(after, slot]`.
    */
-  review(isConfirmed: (after: Slot, slot: Slot) => boolean): void {
-    if (this.inherited === undefined) return;
+  clearIfResolved(isConfirmed: (after: Slot, slot: Slot) => boolean): void {
+    if (this.fromEarlierRun === undefined) return;
     // The slots in `(after, slot]` are suspect. `of` is the kind of data that differed.
-    const { after, of, slot } = this.inherited;
-    // The state counts as rebuilt if none of it came from suspect slots of the earlier run.
+    const { after, of, slot } = this.fromEarlierRun;
+    // For example, suppose that slots 17 to 32 are suspect. A replica that restored its state
+    // through slot 10 executes them again, which rebuilds the state. A replica that restored it
+    // through slot 40 still has their old effects.
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // If the state was rebuilt, the peers may no longer have checksums for the suspect slots. Pass
-    // `Infinity` to accept matching checksums that begin at a later slot.
+    // For a rebuilt state, it does not matter where the matching checksums begin. The peers may no
+    // longer have checksums for the suspect slots.
     if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
   }
 
   /** Sets or clears the difference that `source` found. Calls `then` once the change is durable. */
-  set(source: Source, difference: RecordedDifference | undefined, then = (): void => {}): void {
+  set(source: Source, difference: RecordedDivergence | undefined, then = (): void => {}): void {
     if (difference !== undefined) this.#differences.set(source, difference);
     else if (!this.#differences.delete(source)) return;
     const all = [...this.#differences.values()];

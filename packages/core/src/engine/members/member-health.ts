@@ -22,7 +22,7 @@ export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHe
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // Every vote carries a payload, so a missing payload means that the member has not voted yet.
+  // `payload` is the application-defined number that a member sends with every vote.
   const hasVoted = follower?.payload !== undefined;
   // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');

@@ -5,7 +5,7 @@
  * here. See docs/decisions/0042.
  *
  * A *difference* is a mismatch between the checksums of this replica and another member. It is
- * *undecided* until a quorum agrees with one side. The *verdict* then says which side diverged.
+ * *unresolved* until a quorum agrees with one side. The *verdict* then says which side diverged.
  */
 import type { Alarm, PeerReport } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
@@ -60,7 +60,7 @@ export interface MemberMonitorOptions {
   readonly election: Pick<ElectionState, 'policy'>;
   readonly limits: Limits;
   readonly timings: Timings;
-  readonly recovered: Pick<RecoveredState, 'difference'>;
+  readonly recovered: Pick<RecoveredState, 'recordedDivergence'>;
   readonly application: Pick<Application, 'emit' | 'onReadReady' | 'progress' | 'setDivergence'>;
 }
 
@@ -76,7 +76,7 @@ interface Poll {
 
 /** A reading of a peer's clock is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
-/** Reads and commands are refused once a difference is undecided for this many status intervals. */
+/** Reads and commands are refused if a difference is unresolved for this many status intervals. */
 const verdictWaitIntervals = 2;
 /** Replicated time may be this many times `clockSkewMsMax` ahead of the clocks without an alarm. */
 const timeAheadFactor = 10;
@@ -100,8 +100,8 @@ export class MemberMonitor implements GroupView {
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
-  /** When the current undecided difference was found, if there is one. */
-  #undecidedSinceMs: number | undefined;
+  /** When the current unresolved difference was found, if there is one. */
+  #unresolvedSinceMs: number | undefined;
   #refusesCalls = false;
   /** True once a quorum disagrees with this replica, which records the verdict and stops. */
   #isStopping = false;
@@ -113,12 +113,13 @@ export class MemberMonitor implements GroupView {
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #divergenceCheckedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
+  /** Alarms about peers that refuse this replica, or that report an unknown configuration. */
   #admissionAlarms: readonly Alarm[] = [];
   #spaceAlarm: Alarm | undefined;
   /** The connected members whose last status reported a full log. */
   readonly #membersWithFullLog = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
-  /** How far the last batch timestamp was ahead of each local clock. */
+  /** How far the last batch timestamp was ahead of the local wall clock and monotonic clock. */
   #wallOffsetMs = 0;
   #monotonicOffsetMs = 0;
 
@@ -138,14 +139,14 @@ export class MemberMonitor implements GroupView {
       readingAgeMsMax: readingLifetimeIntervals * intervalMs,
     });
     this.#divergenceDetector = new DivergenceDetector(self);
-    this.divergenceRecord = new DivergenceRecord(context, options.recovered.difference);
+    this.divergenceRecord = new DivergenceRecord(context, options.recovered.recordedDivergence);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
     this.#alarms = new AlarmList(context.logger, options.application.emit);
     this.readGate = new ReadGate({
       application: options.application,
-      awaitsStatus: () => this.#awaitsStatus(),
+      awaitsPeerChecksums: () => this.#awaitsStatus(),
       compare: () => this.#checkDivergence(context.clock.nowMs()),
-      hasUndecidedDifference: () => this.#undecidedSinceMs !== undefined || this.#isStopping,
+      hasUnresolvedDifference: () => this.#unresolvedSinceMs !== undefined || this.#isStopping,
     });
   }
 
@@ -210,7 +211,7 @@ export class MemberMonitor implements GroupView {
     return this.#compatibility.targetSettings(current);
   }
 
-  get hasUnknownMembers(): boolean {
+  get hasUnknownLimits(): boolean {
     return !this.#compatibility.areMembersKnown;
   }
 
@@ -280,11 +281,11 @@ export class MemberMonitor implements GroupView {
   }
 
   /**
-   * Whether ticks may be suspended. During an undecided difference, ticks must continue until the
+   * Whether ticks may be suspended. During an unresolved difference, ticks must continue until the
    * wait for a verdict times out and the replica starts to refuse calls.
    */
   get isIdle(): boolean {
-    return this.#undecidedSinceMs === undefined || this.#refusesCalls;
+    return this.#unresolvedSinceMs === undefined || this.#refusesCalls;
   }
 
   // ---- polling
@@ -368,9 +369,8 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // A joining peer ignores requests until it has a configuration. Its first request shows that it
-    // now has one, so ask again. Do so at once: an incompatible peer stops soon, and the leader
-    // needs the peer's status to report why.
+    // A joining peer may have ignored our request because it had no configuration yet. Its first
+    // request shows that it has one now. Ask again at once, before an incompatible peer can stop.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -433,8 +433,8 @@ export class MemberMonitor implements GroupView {
    */
   onSnapshotNeeded(slot: Slot): void {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
-    const problem = `this replica needs slot ${slot}, which the other members have compacted`;
-    throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
+    const problem = `this replica needs slot ${slot}, which the other members have truncated`;
+    throw new IncompatibleError(`${problem}; add the snapshots layer to this replica`);
   }
 
   /**
@@ -485,20 +485,20 @@ export class MemberMonitor implements GroupView {
     const isChanged = divergence?.verdict !== this.#divergence?.verdict;
     this.#divergence = divergence;
     if (divergence?.verdict === 'this-replica') return this.#stop(divergence);
-    if (divergence?.verdict !== 'unknown') this.#undecidedSinceMs = undefined;
-    else if (this.#undecidedSinceMs === undefined) {
-      this.#undecidedSinceMs = nowMs;
+    if (divergence?.verdict !== 'unknown') this.#unresolvedSinceMs = undefined;
+    else if (this.#unresolvedSinceMs === undefined) {
+      this.#unresolvedSinceMs = nowMs;
       this.#context.wake();
       this.requestAll();
     }
     if (isChanged) this.#updateAlarms();
-    if (divergence?.verdict !== 'unknown') this.#reviewInheritedDifference();
-    const undecidedMs = nowMs - (this.#undecidedSinceMs ?? Infinity);
-    const mustRefuse = undecidedMs >= verdictWaitIntervals * timings.statusIntervalMs;
+    if (divergence?.verdict !== 'unknown') this.#recheckEarlierDifference();
+    const unresolvedMs = nowMs - (this.#unresolvedSinceMs ?? Infinity);
+    const mustRefuse = unresolvedMs >= verdictWaitIntervals * timings.statusIntervalMs;
     if (mustRefuse === this.#refusesCalls) return;
     this.#refusesCalls = mustRefuse;
     this.divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);
-    if (this.divergenceRecord.inherited !== undefined) return; // Calls are being refused already.
+    if (this.divergenceRecord.fromEarlierRun !== undefined) return; // Calls are already refused.
     application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
   }
 
@@ -506,17 +506,16 @@ export class MemberMonitor implements GroupView {
    * Checks whether a difference recorded before the last restart has been resolved. If so, tells
    * the application to accept calls, which it has been refusing since startup.
    */
-  #reviewInheritedDifference(): void {
+  #recheckEarlierDifference(): void {
     const record = this.divergenceRecord;
-    if (record.inherited === undefined || !this.#context.hasPassedRollbackCheck()) return;
+    if (record.fromEarlierRun === undefined || !this.#context.hasPassedRollbackCheck()) return;
     const { application } = this.#options;
-    record.review(
+    record.clearIfResolved(
       (after, slot) =>
         application.progress.checksums.through >= slot &&
-        this.#divergenceDetector.isConfirmed({ after, slot }, this.#quorum),
+        this.#divergenceDetector.quorumAgreesIn({ after, slot }, this.#quorum),
     );
-    // `review` has cleared `inherited` if the difference is resolved.
-    if (record.inherited === undefined) application.setDivergence(undefined);
+    if (record.fromEarlierRun === undefined) application.setDivergence(undefined);
   }
 
   /** Records or clears a divergence that a layer found. See `Engine.onLayerDivergence`. */
@@ -557,13 +556,13 @@ export class MemberMonitor implements GroupView {
         `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
         `to ${this.#membership.group}. They share no data, and clients may reach either. If one ` +
         'was created by mistake, stop its members, move their data away, and start them with ' +
-        'the members of the other group. If they are unrelated, correct their addresses';
+        'the member list of the other group. If they are unrelated, correct their addresses';
       alarms.push({ kind: 'other-group', member, message });
     }
     this.#alarms.replace(alarms);
   }
 
-  /** Updates `#skewedMembers`, whose clocks are too far off to lead. Returns clock alarms. */
+  /** Finds the members whose clocks are skewed, and returns the clock alarms. */
   #checkClocks(): Alarm[] {
     const { application, timings } = this.#options;
     const ids = this.#membership.members.map(({ id }) => id);

@@ -1,9 +1,11 @@
 /**
  * Bounds the leader's timestamps by the wall clocks of a quorum, so that a minority of wrong clocks
- * cannot move the time that the state machine sees. As in Cristian's algorithm, a request and its
- * reply give a *reading*: an interval that contains the peer's time, however long the messages were
- * delayed. The interval then advances with the local monotonic clock, so it does not depend on the
- * local wall clock.
+ * cannot move the time that the state machine sees.
+ *
+ * A request and its reply give a *reading*: an interval that contains the peer's time (Cristian's
+ * algorithm). If the reply says 1,000 and the round trip took 20 ms, the peer's time is now between
+ * 1,000 and 1,020. After another 500 ms on the local monotonic clock, it is between 1,500 and
+ * 1,520.
  */
 import type { StatusRequestId } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -43,8 +45,8 @@ export interface ClockReport {
 const wallMsMax = 8.64e15;
 
 /**
- * Reads the wall clock. If the value is outside the range that can be encoded, returns the
- * monotonic time instead. That small number looks like a clock that is decades behind.
+ * Reads the wall clock. If its value is invalid, returns the monotonic time instead, so that the
+ * clock is treated like one that is decades behind.
  */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();
@@ -140,10 +142,12 @@ export class QuorumClock {
   /**
    * Returns the offset of a member's clock, or undefined if there is no valid, recent reading.
    *
-   * A jump of the local wall clock invalidates a reading, because the host may have been suspended,
-   * which stops its monotonic clock. But if the wall clock jumped both before and after the
-   * reading, it is assumed to be faulty, and the reading stays valid. Otherwise a leader with such
-   * a clock would discard every reading, and could never propose.
+   * If the local wall clock has jumped since the reading, the reading is invalid: the host may have
+   * been suspended, which stops its monotonic clock.
+   *
+   * The exception is a wall clock that also jumped just before the reading. Repeated jumps suggest
+   * a faulty clock, not a suspended host. Without this exception, a leader with such a clock would
+   * discard every reading, and could never propose.
    */
   #offsetOf(id: ReplicaId, nowMs: number, wallMs: number): Offset | undefined {
     const { readingAgeMsMax, self } = this.#options;

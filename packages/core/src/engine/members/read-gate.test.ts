@@ -5,26 +5,26 @@ import { ChecksumHistory } from '../../codec/checksum-history.ts';
 import { ReadGate } from './read-gate.ts';
 
 function createGate() {
-  const state = { awaitsStatus: false, differs: false, isUndecided: false };
+  const state = { awaitsPeerChecksums: false, differs: false, isUnresolved: false };
   const progress = { checksums: new ChecksumHistory(), executedThrough: 0 };
   const served: number[] = [];
   const gate = new ReadGate({
     application: { progress: progress as ExecutionProgress, onReadReady: (r) => served.push(r) },
-    awaitsStatus: () => state.awaitsStatus,
-    compare: () => void (state.isUndecided = state.differs),
-    hasUndecidedDifference: () => state.isUndecided,
+    awaitsPeerChecksums: () => state.awaitsPeerChecksums,
+    compare: () => void (state.isUnresolved = state.differs),
+    hasUnresolvedDifference: () => state.isUnresolved,
   });
   return { gate, progress, served, state };
 }
 
 test('only the first read waits for the status of the peers', () => {
   const { gate, served, state } = createGate();
-  state.awaitsStatus = true;
+  state.awaitsPeerChecksums = true;
   gate.onReadReady(1);
   expect(served).toEqual([]);
-  state.awaitsStatus = false;
+  state.awaitsPeerChecksums = false;
   gate.release();
-  state.awaitsStatus = true;
+  state.awaitsPeerChecksums = true;
   gate.onReadReady(2);
   expect(served).toEqual([1, 2]);
 });
@@ -46,7 +46,7 @@ test('reads wait while a difference has no verdict', () => {
   gate.onReadReady(1);
   gate.release();
   expect(served).toEqual([]);
-  state.isUndecided = false;
+  state.isUnresolved = false;
   gate.release();
   expect(served).toEqual([1]);
 });

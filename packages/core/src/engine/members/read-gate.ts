@@ -3,7 +3,7 @@
  *
  * - After a start, until its checksums have been compared with those of the connected peers.
  *   Otherwise a diverged replica would serve wrong reads for a while after every restart.
- * - While there is an *undecided difference*: its checksums differ from a member's, and no quorum
+ * - While there is an *unresolved difference*: its checksums differ from a member's, and no quorum
  *   has confirmed either side.
  */
 import type { Application } from '../../boundary.ts';
@@ -13,17 +13,17 @@ import type { Slot } from '../../paxos/slot.ts';
 export interface ReadGateOptions {
   readonly application: Pick<Application, 'onReadReady' | 'progress'>;
   /** True while waiting, up to a timeout, for a connected peer to report its checksums. */
-  readonly awaitsStatus: () => boolean;
+  readonly awaitsPeerChecksums: () => boolean;
   /** Compares the local checksums with the peers' immediately. */
   readonly compare: () => void;
-  readonly hasUndecidedDifference: () => boolean;
+  readonly hasUnresolvedDifference: () => boolean;
 }
 
 export class ReadGate {
   readonly #options: ReadGateOptions;
   /**
    * The delayed reads. The list cannot grow without bound, because the replica rejects new reads if
-   * a difference stays undecided.
+   * a difference stays unresolved.
    */
   readonly #held: ReadId[] = [];
   /** The last slot that had executed when the first read became ready. */
@@ -46,16 +46,16 @@ export class ReadGate {
   }
 
   #isOpen(): boolean {
-    const { application, awaitsStatus, compare, hasUndecidedDifference } = this.#options;
+    const { application, awaitsPeerChecksums, compare, hasUnresolvedDifference } = this.#options;
     if (!this.#hasCompared) {
       const { checksums, executedThrough } = application.progress;
       this.#firstReadSlot ??= executedThrough;
       // Wait for the local checksums too. On a worker thread, they can lag behind
       // `executedThrough`.
-      if (checksums.through < this.#firstReadSlot || awaitsStatus()) return false;
+      if (checksums.through < this.#firstReadSlot || awaitsPeerChecksums()) return false;
       this.#hasCompared = true;
       compare();
     }
-    return !hasUndecidedDifference();
+    return !hasUnresolvedDifference();
   }
 }

@@ -1,7 +1,9 @@
 /**
- * Compares the log's free space with the *reserve*, the space kept for the writes of an election. A
+ * Compares the log's free space with the *reserve*, which is kept free so that elections work. A
  * leader stops accepting commands before followers stop voting, so slots in flight can still be
  * decided. Free space is measured on each tick; in between, each new value's size is deducted.
+ *
+ * IDs such as (S5) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -48,8 +50,9 @@ export class DiskSpaceMonitor {
     const reserve = this.#reserveBytes;
     this.#bytesFree = bytesFree;
     this.isLow = bytesFree < (wasLow ? 1.25 * reserve : reserve);
-    this.isExhausted = bytesFree < (this.isExhausted ? 0.625 * reserve : 0.5 * reserve);
-    ensures(() => this.isLow || !this.isExhausted, 'disk-1 commands are refused first (S5)');
+    const halfReserve = reserve / 2;
+    this.isExhausted = bytesFree < (this.isExhausted ? 1.25 * halfReserve : halfReserve);
+    ensures(() => this.isLow || !this.isExhausted, 'disk-1 isExhausted implies isLow (S5)');
     return this.isLow !== wasLow;
   }
 }

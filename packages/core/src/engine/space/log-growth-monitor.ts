@@ -6,7 +6,7 @@ import type { Logger } from '../../ports/logger.ts';
 
 const MiB = 1024 * 1024;
 const firstWarningBytes = 256 * MiB;
-/** A log with fewer slots causes no warning, because its size is mostly preallocated space. */
+/** No warning is given before this slot, because a new log is mostly preallocated space. */
 const slotsMin = 100;
 
 type LogSize = Pick<ReturnType<LogStore['info']>, 'bytesFree' | 'bytesUsed' | 'lastSlot'>;
@@ -20,8 +20,8 @@ export class LogGrowthMonitor {
   }
 
   /**
-   * Warns once the log reaches 256 MiB, or earlier if it fills half of its available space. Warns
-   * again each time the log doubles.
+   * Warns once the log reaches 256 MiB, or earlier if it is as large as the remaining free space.
+   * Warns again each time the log doubles.
    */
   check({ bytesFree, bytesUsed, lastSlot }: LogSize): void {
     const warnedAt = this.#warnedAtBytes;

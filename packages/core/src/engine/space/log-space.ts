@@ -50,7 +50,7 @@ export class LogSpace {
   }
 
   /** True if space is not low, no alarm is raised, and no write is waiting for space. */
-  get isIdle(): boolean {
+  get isHealthy(): boolean {
     return this.#lowAtMs === undefined && !this.isLow && this.appends.rejection === undefined;
   }
 
@@ -60,7 +60,7 @@ export class LogSpace {
   }
 
   /** True if new commands should be rejected, because a full log would make them time out. */
-  get refusesCommands(): boolean {
+  get isBlockedByFullLog(): boolean {
     if (this.pausesProposals) return true;
     if (!this.isLow && !this.#members.hasReportedFullLog()) return false;
     const view = this.#context.protocol()?.view;
@@ -80,9 +80,10 @@ export class LogSpace {
       if (!this.#members.isQuorumOutOfSpace(/* isOwnLogFull */ true)) return false;
       if (kind !== '1b' && !this.#disk.leavesRoomForPromises(bytes)) return false;
     }
-    // Do not count the values in a 1b. They are written only if this replica becomes the leader.
-    // `consume` returns true if `isLow` changed.
-    if (kind !== '1b' && this.#disk.consume(bytes)) this.#notifyProtocol();
+    // The values in a 1b use no space yet. They are written only if this replica becomes leader.
+    if (kind === '1b') return true;
+    const hasLowStatusChanged = this.#disk.consume(bytes);
+    if (hasLowStatusChanged) this.#notifyProtocol();
     return true;
   }
 

@@ -4,7 +4,7 @@ import { type Patch, withPatches } from './patch.ts';
 
 /**
  * The name of the state machine function that is running, if any. The patched globals throw only
- * while it is set, so code that saved a reference to one of them still works afterwards.
+ * while it is set.
  */
 let runningName: string | undefined;
 

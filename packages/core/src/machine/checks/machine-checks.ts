@@ -13,17 +13,17 @@ import { StateWatch } from './state-watch.ts';
 
 /**
  * To detect changes, the state's *entries* (properties and collection items) are copied before each
- * call to the machine. Up to `entriesPerCallMax` are copied while the budget lasts, and on a
- * handler's first call. Otherwise the limit is `entriesPerCall`. Each call also adds
- * `entriesPerCall` to the budget.
+ * call to the machine. A budget keeps this cheap: each call earns 128 entries. While the budget is
+ * positive, a call may spend up to 50,000. Otherwise it copies only 128, unless it is the handler's
+ * first call.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
 const entryBudgetMax = 500_000;
-/** The *scan* is a trial save of the state. Each slot and each command adds to its budget. */
-const scanBytesPerSlot = 2_048;
-const scanBytesPerCommand = 256;
-const scanBudgetBytesMax = 1024 * 1024;
+/** Each slot and each command adds to the number of bytes that `#trialSave` may encode. */
+const saveBytesPerSlot = 2_048;
+const saveBytesPerCommand = 256;
+const saveBudgetBytesMax = 1024 * 1024;
 
 /** The warnings printed for each machine, so that replicas in a process do not repeat them. */
 const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
@@ -43,9 +43,9 @@ export class MachineChecks {
   readonly #warned: Set<string>;
   readonly #calledNames = new Set<string>();
   #entryBudget = entryBudgetMax;
-  #scanBudgetBytes = scanBudgetBytesMax;
+  #saveBudgetBytes = saveBudgetBytesMax;
   /** A save whose output is discarded. It advances between slots, to find unsupported values. */
-  #scan: Generator<Uint8Array, void, void> | undefined;
+  #trialSave: Generator<Uint8Array, void, void> | undefined;
   #isWakeChecked = false;
 
   constructor(
@@ -105,16 +105,14 @@ export class MachineChecks {
     const isThorough = this.#entryBudget > 0 || !this.#calledNames.has(name);
     this.#calledNames.add(name);
     const watch = new StateWatch(state, isThorough ? entriesPerCallMax : entriesPerCall);
-    const newBudget = this.#entryBudget + entriesPerCall - (isThorough ? watch.cost : 0);
+    const spentEntries = isThorough ? watch.copiedEntryCount : 0;
+    const newBudget = this.#entryBudget + entriesPerCall - spentEntries;
     this.#entryBudget = Math.min(newBudget, entryBudgetMax);
     if (!this.#warned.has('shared')) this.#checkOwners(watch.places);
     return watch;
   }
 
-  /**
-   * Warns if an object, such as a module constant, is also in another replica's state. A replica
-   * that restores a snapshot gets a copy of the object, after which the replicas' snapshots differ.
-   */
+  /** Warns if an object, such as a module constant, is also in another replica's state. */
   #checkOwners(places: readonly Place[]): void {
     for (const place of places) {
       const owner = owners.get(place.object);
@@ -130,32 +128,32 @@ export class MachineChecks {
 
   onSlotEnded(state: object, commandCount: number): void {
     this.#isWakeChecked = false;
-    if (!this.#isPlainData || this.#warned.has('scan')) return;
-    const newBudget = this.#scanBudgetBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
-    this.#scanBudgetBytes = Math.min(newBudget, scanBudgetBytesMax);
+    if (!this.#isPlainData || this.#warned.has('trial-save')) return;
+    const newBudget = this.#saveBudgetBytes + saveBytesPerSlot + commandCount * saveBytesPerCommand;
+    this.#saveBudgetBytes = Math.min(newBudget, saveBudgetBytesMax);
     try {
-      while (this.#scanBudgetBytes > 0) {
-        this.#scan ??= saveState({ state, version: 1 }, this.#classes);
-        const part = this.#scan.next().value;
-        if (part === undefined) return this.#endScan();
-        this.#scanBudgetBytes -= part.length;
+      while (this.#saveBudgetBytes > 0) {
+        this.#trialSave ??= saveState({ state, version: 1 }, this.#classes);
+        const part = this.#trialSave.next().value;
+        if (part === undefined) return this.#endTrialSave();
+        this.#saveBudgetBytes -= part.length;
       }
     } catch (error) {
-      this.#endScan();
+      this.#endTrialSave();
       if (!(error instanceof UnsupportedValueError)) throw error;
       const message = `snapshots will fail, because ${error.message}`;
-      this.#warn('scan', { code: 'RSL_UNSUPPORTED_VALUE', message });
+      this.#warn('trial-save', { code: 'RSL_UNSUPPORTED_VALUE', message });
     }
   }
 
   onLoaded(): void {
     this.#isWakeChecked = false;
-    this.#endScan();
+    this.#endTrialSave();
   }
 
-  #endScan(): void {
-    this.#scan?.return();
-    this.#scan = undefined;
+  #endTrialSave(): void {
+    this.#trialSave?.return();
+    this.#trialSave = undefined;
   }
 
   #warn(key: string, warning: MachineWarning): void {
@@ -171,7 +169,7 @@ function throwIfChanged(name: string, watch: StateWatch): void {
   const path = watch.findChange();
   if (path === undefined) return;
   throw new StateChangedError(
-    `${name} changed ${path}, so this replica now differs from the others. Only commands and ` +
-      'hooks that have a context may change the state',
+    `${name} changed ${path}, so this replica now differs from the others. It must only ` +
+      'read the state',
   );
 }

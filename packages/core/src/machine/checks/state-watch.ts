@@ -17,6 +17,7 @@ import {
 } from '../object-contents.ts';
 import { type Patch, withPatches } from './patch.ts';
 
+/** A shallow copy of one object. Its `Place` says where in the state the object is. */
 interface Copy extends Place {
   readonly size: number | undefined;
   readonly isExtensible: boolean;
@@ -34,15 +35,15 @@ interface UsedEntry {
 type Method = (this: object, key: unknown, value?: unknown) => unknown;
 
 const usedEntriesMax = 64;
-const entriesPerUsedValue = 256; // The limit for copying the value of one `UsedEntry`.
+const entriesPerUsedValueMax = 256;
+const smallObjectEntriesMax = 128;
 const bytesPerEntry = 64; // This many bytes of binary data count as one entry.
 
 /** The last known property count of each large object. Counting on every call would be too slow. */
 const propertyCounts = new WeakMap<object, number>();
 
 export class StateWatch {
-  /** The number of entries that have been copied. */
-  cost = 0;
+  copiedEntryCount = 0;
   readonly #copies: Copy[] = [];
   readonly #seen = new Set<object>();
   readonly #largeMaps = new WeakMap<object, Copy>();
@@ -61,22 +62,23 @@ export class StateWatch {
    * copied.
    */
   #copyFrom(root: unknown, parent: Place | undefined, key: unknown, entriesMax: number): void {
-    const costMax = this.cost + entriesMax;
+    const countMax = this.copiedEntryCount + entriesMax;
     let next = this.#copies.length;
     this.#add(root, parent, key);
     for (; next < this.#copies.length; next += 1) {
       const copy = this.#copies[next] as Copy;
       const { object } = copy;
-      if (this.cost + (copy.size ?? propertyCounts.get(object) ?? 1) > costMax) {
+      const estimatedSize = copy.size ?? propertyCounts.get(object) ?? 1;
+      if (this.copiedEntryCount + estimatedSize > countMax) {
         if (isMap(object)) this.#largeMaps.set(object, copy);
         this.#hasLargeMaps ||= isMap(object);
         continue;
       }
       const entries = (copy.entries = entriesOf(object));
-      if (entries.length > entriesPerUsedValue) propertyCounts.set(object, entries.length / 2);
-      this.cost += copy.size ?? entries.length / 2;
-      // Keys and values alternate, so `i - (i % 2)` is the index of the key for item `i`.
-      for (let i = 0; i < entries.length; i += 1) this.#add(entries[i], copy, entries[i - (i % 2)]);
+      const entryCount = entries.length / 2;
+      if (entryCount > smallObjectEntriesMax) propertyCounts.set(object, entryCount);
+      this.copiedEntryCount += copy.size ?? entryCount;
+      for (let i = 0; i < entries.length; i += 1) this.#add(entries[i], copy, keyAt(entries, i));
     }
   }
 
@@ -117,7 +119,7 @@ export class StateWatch {
     try {
       const value = (object as Map<unknown, unknown>).get(key);
       this.#usedEntries.push({ map, key, value });
-      this.#copyFrom(value, map, key, entriesPerUsedValue);
+      this.#copyFrom(value, map, key, entriesPerUsedValueMax);
     } finally {
       this.#isRecording = false;
     }
@@ -139,13 +141,16 @@ export class StateWatch {
   }
 }
 
+/** In a list of alternating keys and values, returns the key of the pair that contains item `i`. */
+const keyAt = (entries: readonly unknown[], i: number): unknown => entries[i - (i % 2)];
+
 function changedEntryOf(place: Place, before: readonly unknown[]): string | undefined {
   const after = entriesOf(place.object);
   const longer = after.length > before.length ? after : before;
   const i = longer.findIndex(
     (_, at) => at >= before.length || at >= after.length || !Object.is(before[at], after[at]),
   );
-  return i < 0 ? undefined : entryPathOf(place, longer[i - (i % 2)]);
+  return i < 0 ? undefined : entryPathOf(place, keyAt(longer, i));
 }
 
 /** The number of entries, if it is known without listing them. */

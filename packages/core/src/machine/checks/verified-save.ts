@@ -50,8 +50,9 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
     loader.add(part);
   }
   const [live, restored] = [saved.state as object, loader.end().state as object];
-  const { path, pairs } = compareStates(live, restored);
-  const difference = path ?? runDeterministically('a getter', () => findDifferingGetter(pairs));
+  const { path: differingField, pairs } = compareStates(live, restored);
+  const difference =
+    differingField ?? runDeterministically('a getter', () => findDifferingGetter(pairs));
   if (difference === undefined) return hash.digest('hex');
   throw new UnsupportedValueError(
     `${difference} is different after a restore from a snapshot. Keep all data in ordinary ` +
@@ -83,8 +84,8 @@ function findDifferingGetter(pairs: readonly Pair[]): string | undefined {
 }
 
 /**
- * Returns the names of the getters that `object` inherits. Maps, sets and binary values are
- * skipped: their getters reveal no hidden data, and a restore may change `byteOffset`.
+ * Returns the names of the getters that `object` inherits. Skips maps, sets and binary values,
+ * whose built-in getters need no check.
  */
 function getterNamesOf(object: object): string[] {
   if (isBinary(object) || isMap(object) || types.isSet(object)) return [];

@@ -13,7 +13,7 @@ export interface AcceptorState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
-  /** The ballot of each vote whose value is corrupt in the log. */
+  /** The ballot of each vote whose value was lost to log corruption. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
@@ -55,17 +55,17 @@ export const persistEffectsIn = (effects: readonly Effect[]): readonly Persist[]
   effects.filter((effect) => effect.kind === 'persist');
 
 /** Returns the messages that are sent only once a log write is durable. */
-export const durableSendsOf = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
+export const durableSendsIn = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
   persistEffectsIn(effects).flatMap(({ then }) => then);
 
-export const immediateSendsOf = (effects: readonly Effect[]): readonly VolatileMessage[] =>
+export const immediateSendsIn = (effects: readonly Effect[]): readonly VolatileMessage[] =>
   effects.flatMap((effect) => (effect.kind === 'send' ? [effect.message] : []));
 
 export const promisesIn = (effects: readonly Effect[]): readonly Phase1b[] =>
-  durableSendsOf(effects).flatMap(({ message }) => (message.kind === '1b' ? [message] : []));
+  durableSendsIn(effects).flatMap(({ message }) => (message.kind === '1b' ? [message] : []));
 
 export const acknowledgementsIn = (effects: readonly Effect[]): readonly Phase2b[] =>
-  durableSendsOf(effects).flatMap(({ message }) => (message.kind === '2b' ? [message] : []));
+  durableSendsIn(effects).flatMap(({ message }) => (message.kind === '2b' ? [message] : []));
 
 export const isDecidedIn = (state: AcceptorState, slot: Slot): boolean =>
   slot <= state.dispatchedThrough || state.decided.has(slot) || state.backlog?.has(slot) === true;

@@ -56,7 +56,7 @@ const conflicting = new Map([
 
 const broken = {
   'adopt-1 a quorum has sent complete promises (P4)': step({}, { quorumSize: 3 }),
-  'adopt-2 the base is above every truncated or dispatched slot reported (R7)': step(
+  'adopt-2 the base is above every slot reported as truncated or dispatched (R7)': step(
     {},
     { knownDecidedThrough: 1 },
   ),

@@ -17,7 +17,7 @@ export interface AdoptionStep {
   readonly adoption: Adoption;
   readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
   readonly quorumSize: number;
-  /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
+  /** The slot up to which the promises show that every slot is decided. */
   readonly knownDecidedThrough: Slot;
   /** The last slot that the candidate has dispatched (passed to its state machine). */
   readonly dispatchedThrough: Slot;
@@ -25,12 +25,14 @@ export interface AdoptionStep {
 
 type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
+/** True if `values` ends early, because an acceptor reported decided slots without their values. */
+const isPartial = (adoption: Adoption): boolean => adoption.reportedThrough !== undefined;
+
 /**
- * Returns the first slot that the adoption leaves out, or Infinity. An adoption ends early if an
- * acceptor reported decided slots without their values. Only then is `reportedThrough` set.
+ * Returns the first slot that a partial adoption leaves out, or Infinity for any other adoption.
  */
-const endOf = ({ base, reportedThrough, values }: Adoption): Slot =>
-  reportedThrough === undefined ? Infinity : base + values.length;
+const endOf = (adoption: Adoption): Slot =>
+  isPartial(adoption) ? adoption.base + adoption.values.length : Infinity;
 
 const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
   [...promises.values()]
@@ -71,7 +73,7 @@ const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
 export const adoptionClauses = {
   'adopt-1 a quorum has sent complete promises (P4)': ({ promises, quorumSize }) =>
     promises.size >= quorumSize,
-  'adopt-2 the base is above every truncated or dispatched slot reported (R7)': (step) =>
+  'adopt-2 the base is above every slot reported as truncated or dispatched (R7)': (step) =>
     step.adoption.base > step.knownDecidedThrough,
   'adopt-3 the base is above the locally dispatched slots (P8)': (step) =>
     step.adoption.base > step.dispatchedThrough,
@@ -79,7 +81,7 @@ export const adoptionClauses = {
     reportsOf(step).every(({ slot }) => adoptedAt(step, slot) !== undefined),
   'adopt-5 nothing is adopted above the highest reported slot (P4)': (step) =>
     step.adoption.values.length === 0 ||
-    step.adoption.reportedThrough !== undefined ||
+    isPartial(step.adoption) ||
     reportsOf(step).some(
       ({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1,
     ),

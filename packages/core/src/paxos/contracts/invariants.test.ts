@@ -69,7 +69,7 @@ test('a decided value may wait forever after a stop, but must not be dispatched'
   const paxos = stopped();
   paxos.learner.decide(2, batch('void'));
   expect(firstViolation(paxos, capturePaxosState(paxos))).toBeUndefined();
-  paxos.executor.onInstalled(2);
+  paxos.executor.onSnapshotInstalled(2);
   expect(firstViolation(paxos, capturePaxosState(paxos))).toMatch(/^I10 /);
 });
 
@@ -84,7 +84,7 @@ test('mismatched components violate the corresponding invariant', () => {
       mixed(voting(), { executor: ahead().executor }),
     ],
     [
-      'I4 a known decided value waits only for an earlier slot',
+      'I4 the next slot is dispatched once its decided value is known',
       mixed(replica(), { learner: undispatched.learner }),
     ],
     ['I5 votes belong to this configuration', mixed(voting(), { membership: other })],

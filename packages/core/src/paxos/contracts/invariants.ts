@@ -84,7 +84,7 @@ export const stateInvariants = {
     executor.executedThrough <= executor.dispatchedThrough,
   'I3 votes are retained only for undispatched slots': ({ acceptor, executor }) =>
     all(acceptor.votes.keys(), (slot) => slot > executor.dispatchedThrough),
-  'I4 a known decided value waits only for an earlier slot': {
+  'I4 the next slot is dispatched once its decided value is known': {
     when: ({ executor }) => executor.stoppedAt === undefined && !executor.isPaused,
     holds: ({ learner, executor }) => !learner.undispatched.has(executor.dispatchedThrough + 1),
   },
@@ -105,9 +105,10 @@ export const stateInvariants = {
   'I9 a leader’s barrier is between its base and its last proposal': {
     when: isLeading,
     holds: ({ proposer }) =>
+      // The barrier is `base - 1` if phase 1 found nothing to propose again.
       proposer.barrier >= proposer.base - 1 &&
-      // The barrier may exceed the last proposal if phase 1 reported decided slots without their
-      // values, because the leader cannot propose in those slots.
+      // Adoption is partial if phase 1 reported a slot as decided but omitted its value. The
+      // leader's proposals then stop before that slot.
       (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
   'I10 nothing is dispatched after a stop': {

@@ -32,7 +32,7 @@ const broken = {
   'lead-3 every adopted value up to a stop is proposed (P4, R9)': step({
     nextSlot: 6,
   }),
-  'lead-4 the barrier is the last adopted slot (Q1)': step({ barrier: 4 }),
+  'lead-4 the barrier is the last inherited slot (Q1)': step({ barrier: 4 }),
   'lead-5 all adopted values are in flight (P4)': step({ inFlight: 1 }),
   'lead-6 follower watermarks start just below the base (P6)': step({
     followerWatermarks: [4, 5],

@@ -28,10 +28,12 @@ export const leadClauses = {
     nextSlot <= adoption.base + adoption.values.length,
   'lead-3 every adopted value up to a stop is proposed (P4, R9)': (leader) =>
     leader.nextSlot === leader.adoption.base + leader.adoption.values.length || leader.stopProposed,
-  // `reportedThrough`, the highest slot reported in phase 1, is set only if `values` ends early.
-  'lead-4 the barrier is the last adopted slot (Q1)': (leader) =>
-    leader.barrier ===
-    ((leader.stopProposed ? undefined : leader.adoption.reportedThrough) ?? leader.nextSlot - 1),
+  'lead-4 the barrier is the last inherited slot (Q1)': (leader) => {
+    const lastProposed = leader.nextSlot - 1;
+    if (leader.stopProposed) return leader.barrier === lastProposed;
+    // If phase 1 reported slots through 9 but values only through 6, `reportedThrough` is 9.
+    return leader.barrier === (leader.adoption.reportedThrough ?? lastProposed);
+  },
   'lead-5 all adopted values are in flight (P4)': ({ adoption, inFlight, nextSlot }) =>
     inFlight === nextSlot - adoption.base,
   'lead-6 follower watermarks start just below the base (P6)': (leader) =>

@@ -79,7 +79,7 @@ const broken = {
     effects: [reply({})],
   }),
   '1a-3 a higher ballot becomes the promise (P1)': step({ after: state() }),
-  '1a-4 a new promise is one record, and the 1b waits for it (P2)': step({
+  '1a-4 a new promise writes one log record, and the 1b waits for that write (P2)': step({
     effects: [{ ...reply({}), records: [] } as Effect],
   }),
   '1a-5 a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': repeated({
@@ -94,7 +94,7 @@ const broken = {
   '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': step({
     effects: [reply({}, ballot(4, 3))],
   }),
-  '1a-9 each known undispatched slot from fromSlot to nextSlot is reported once (P4)': reporting([
+  '1a-9 a 1b reports each undispatched vote or decision in its range once (P4)': reporting([
     votedReport,
     decidedReport,
   ]),

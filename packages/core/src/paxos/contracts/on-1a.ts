@@ -8,9 +8,9 @@ import {
   type AcceptorStep,
   persistEffectsIn,
   promisesIn,
-  durableSendsOf,
+  durableSendsIn,
   sameVotes,
-  immediateSendsOf,
+  immediateSendsIn,
 } from './acceptor-state.ts';
 
 export type Step1a = AcceptorStep<Phase1a>;
@@ -49,7 +49,8 @@ const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(
 
 /** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */
 function isAccurate(report: SlotReport, { backlog, decided, lost, votes }: AcceptorState): boolean {
-  if (report.state === 'logged') return backlog?.endOfRangeAt(report.slot) === report.through;
+  const isBacklogRange = report.state === 'logged';
+  if (isBacklogRange) return backlog?.endOfRangeAt(report.slot) === report.through;
   const vote = votes.get(report.slot);
   const lostBallot = lost.get(report.slot);
   if (decided.has(report.slot)) {
@@ -74,7 +75,7 @@ export const on1aClauses = {
   '1a-2 a ballot below the promise gets a nack and changes nothing (P1)': {
     when: isBelowPromise,
     holds: ({ after, before, effects }) => {
-      const [nack] = immediateSendsOf(effects);
+      const [nack] = immediateSendsIn(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
       return (
         sameBallot(nack.promised, before.promised) && sameBallot(after.promised, nack.promised)
@@ -85,7 +86,7 @@ export const on1aClauses = {
     when: isAbovePromise,
     holds: ({ after, message }) => sameBallot(after.promised, message.ballot),
   },
-  '1a-4 a new promise is one record, and the 1b waits for it (P2)': {
+  '1a-4 a new promise writes one log record, and the 1b waits for that write (P2)': {
     when: isAbovePromise,
     holds: ({ effects, message }) => {
       const [persist] = persistEffectsIn(effects);
@@ -102,16 +103,16 @@ export const on1aClauses = {
   '1a-6 a promise changes neither the votes nor firstSlot': ({ before, after }) =>
     sameVotes(before, after) && before.firstSlot === after.firstSlot,
   '1a-7 only a nack is sent without waiting for the log (P2)': ({ effects }) =>
-    immediateSendsOf(effects).every(({ kind }) => kind === 'nack'),
+    immediateSendsIn(effects).every(({ kind }) => kind === 'nack'),
   '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': {
     when: isAtOrAbovePromise,
     holds: ({ effects, message }) =>
-      durableSendsOf(effects).every(
+      durableSendsIn(effects).every(
         (send) =>
           send.to === message.ballot.proposer && sameBallot(send.message.ballot, message.ballot),
       ),
   },
-  '1a-9 each known undispatched slot from fromSlot to nextSlot is reported once (P4)': {
+  '1a-9 a 1b reports each undispatched vote or decision in its range once (P4)': {
     when: isAtOrAbovePromise,
     holds: (step) => {
       const expected = slotsToReport(step).filter((slot) => isCoveredBy1b(step, slot));

@@ -111,14 +111,14 @@ const broken = {
       votes: new Map([[1, { ballot: newBallot, value: batch('y') }]]),
     }),
   }),
-  '2a-6 a vote is one record, and its 2b waits for it (P2)': step({
+  '2a-6 a vote is one record, which is durable before the 2b is sent (P2)': step({
     effects: [{ kind: 'persist', records: [{ kind: 'vote', slot: 1, vote }], then: [] }, ack(1)],
   }),
   '2a-7 a vote is acknowledged once': step({ effects: [written, ack(1)] }),
   '2a-8 a repeated 2a writes nothing (P3)': repeated({
     effects: [written],
   }),
-  '2a-9 a repeated 2a is acknowledged again, after earlier writes (P2, P3)': repeated({
+  '2a-9 a repeated 2a is acknowledged again, once earlier writes are durable (P2, P3)': repeated({
     effects: [],
   }),
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)':
@@ -129,10 +129,11 @@ const broken = {
   '2a-12 no vote is recorded in a decided slot (P1)': decided({
     after: { ...dispatched, votes: new Map([[1, vote]]) },
   }),
-  '2a-13 a 2a with the decided value is acknowledged after earlier writes (P1, P6)': decided({
-    effects: [],
-  }),
-  '2a-14 a 2a that conflicts with a decision gets only the decided value (P1)': decided({
+  '2a-13 a 2a with the decided value is acknowledged once earlier writes are durable (P1, P6)':
+    decided({
+      effects: [],
+    }),
+  '2a-14 the only reply to a 2a that conflicts with a decision is the decided value (P1)': decided({
     message: other,
   }),
   '2a-15 a 2a too far ahead is ignored': step({ slotMax: 0 }),
@@ -148,7 +149,7 @@ const broken = {
   '2a-19 every slot that a 2b covers is decided or has a vote in its ballot (P6)': repeated({
     effects: [ack(2)],
   }),
-  '2a-20 a 2b’s watermark is as high as possible (P6)': repeated({ effects: [ack(0)] }),
+  '2a-20 a 2b covers as many slots as possible (P6)': repeated({ effects: [ack(0)] }),
   '2a-21 a new vote replaces a lost vote in its slot (S3)': step({
     before: lost,
     after: { ...voted, lost: lost.lost },

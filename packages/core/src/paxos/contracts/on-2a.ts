@@ -10,9 +10,9 @@ import {
   acknowledgementsIn,
   isDecidedIn,
   persistEffectsIn,
-  durableSendsOf,
+  durableSendsIn,
   sameVotes,
-  immediateSendsOf,
+  immediateSendsIn,
 } from './acceptor-state.ts';
 
 export interface Step2a extends AcceptorStep<Phase2a> {
@@ -63,16 +63,13 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/**
- * True if each slot from `base` to `through` is decided or has a vote in `ballot`. A 2b
- * acknowledges such a range, and `through` is called its watermark.
- */
+/** True if each slot from `base` to `through` is decided or has a vote in `ballot`. */
 function canAcknowledge(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
     if (!voted && !isDecidedIn(state, slot)) return false;
-    // The backlog holds ranges of decided slots, so skip to the end of such a range.
+    // Every slot in `backlog` is decided, so skip consecutive ones in a single step.
     slot = state.backlog?.endOfRangeAt(slot) ?? slot;
   }
   return true;
@@ -88,7 +85,7 @@ export const on2aClauses = {
   '2a-3 a ballot below the promise gets only a nack (P1)': {
     when: isBelowPromise,
     holds: ({ before, effects, message }) => {
-      const [nack] = immediateSendsOf(effects);
+      const [nack] = immediateSendsIn(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
       return sameBallot(nack.ballot, message.ballot) && sameBallot(nack.promised, before.promised);
     },
@@ -104,7 +101,7 @@ export const on2aClauses = {
       return vote?.value === message.value && sameBallot(vote.ballot, message.ballot);
     },
   },
-  '2a-6 a vote is one record, and its 2b waits for it (P2)': {
+  '2a-6 a vote is one record, which is durable before the 2b is sent (P2)': {
     when: isNewVote,
     holds: ({ after, effects, message }) => {
       const [persist] = persistEffectsIn(effects);
@@ -120,13 +117,13 @@ export const on2aClauses = {
     when: repeatsVotedValue,
     holds: (step) => isUnchanged(step) && writesNothing(step),
   },
-  '2a-9 a repeated 2a is acknowledged again, after earlier writes (P2, P3)': {
+  '2a-9 a repeated 2a is acknowledged again, once earlier writes are durable (P2, P3)': {
     when: repeatsVotedValue,
     holds: (step) => isAcknowledged(step) && persistEffectsIn(step.effects).length === 1,
   },
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)': {
     when: conflictsWithVote,
-    holds: (step) => isUnchanged(step) && durableSendsOf(step.effects).length === 0,
+    holds: (step) => isUnchanged(step) && durableSendsIn(step.effects).length === 0,
   },
   '2a-11 a second value in the same ballot raises an alarm (P3)': {
     when: conflictsWithVote,
@@ -136,14 +133,14 @@ export const on2aClauses = {
     when: isForDecidedSlot,
     holds: (step) => sameVotes(step.before, step.after) && writesNothing(step),
   },
-  '2a-13 a 2a with the decided value is acknowledged after earlier writes (P1, P6)': {
+  '2a-13 a 2a with the decided value is acknowledged once earlier writes are durable (P1, P6)': {
     when: (step) => isForDecidedSlot(step) && !conflictsWithDecision(step),
     holds: isAcknowledged,
   },
-  '2a-14 a 2a that conflicts with a decision gets only the decided value (P1)': {
+  '2a-14 the only reply to a 2a that conflicts with a decision is the decided value (P1)': {
     when: (step) => isForDecidedSlot(step) && conflictsWithDecision(step),
     holds: ({ decided, effects, message }) => {
-      const [reply] = immediateSendsOf(effects);
+      const [reply] = immediateSendsIn(effects);
       if (effects.length !== 1 || reply?.kind !== 'learn-reply') return false;
       return reply.fromSlot === message.slot && reply.values[0] === decided;
     },
@@ -156,11 +153,11 @@ export const on2aClauses = {
     [...before.votes].every(([s, vote]) => s === message.slot || after.votes.get(s) === vote) &&
     [...after.votes.keys()].every((s) => s === message.slot || before.votes.has(s)),
   '2a-17 no message reveals a vote before it is durable (P2)': ({ effects }) =>
-    immediateSendsOf(effects).every(({ kind }) => kind === 'nack' || kind === 'learn-reply'),
+    immediateSendsIn(effects).every(({ kind }) => kind === 'nack' || kind === 'learn-reply'),
   '2a-18 a 2b carries the 2a’s ballot and goes to its proposer (P6)': {
-    when: ({ effects }) => durableSendsOf(effects).length > 0,
+    when: ({ effects }) => durableSendsIn(effects).length > 0,
     holds: ({ effects, message }) =>
-      durableSendsOf(effects).every(({ to, message: reply }) => {
+      durableSendsIn(effects).every(({ to, message: reply }) => {
         return to === message.ballot.proposer && sameBallot(reply.ballot, message.ballot);
       }),
   },
@@ -171,7 +168,7 @@ export const on2aClauses = {
         canAcknowledge(after, ballot, message.base, through),
       ),
   },
-  '2a-20 a 2b’s watermark is as high as possible (P6)': {
+  '2a-20 a 2b covers as many slots as possible (P6)': {
     when: ({ effects }) => acknowledgementsIn(effects).length > 0,
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) => {

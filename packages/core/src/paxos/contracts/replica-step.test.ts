@@ -104,10 +104,10 @@ const broken = {
     },
   ]),
   'step-13 only executed slots are truncated': step([{ kind: 'truncate-log', before: 7 }]),
-  'step-14 a leading effect carries the proposer’s ballot': step([
+  'step-14 a `leading` effect carries the proposer’s ballot': step([
     { kind: 'leading', ballot: ballot(4, 1) },
   ]),
-  'step-15 recovered is emitted only after the barrier is executed (Q1)': step(
+  'step-15 `recovered` is emitted only after the barrier is executed (Q1)': step(
     [{ kind: 'recovered', ballot: ballot(4, 1) }],
     {},
     createUnrecoveredLeader(),
@@ -134,7 +134,7 @@ const broken = {
     sending(phase2a(ballot(4, 2), 6, 'x')),
     sending(phase2a(ballot(4, 2), 6, 'x')),
   ]),
-  'step-21 recovered is emitted once, by the ballot’s leader (Q1)': step([
+  'step-21 `recovered` is emitted once, by the ballot’s leader (Q1)': step([
     { kind: 'recovered', ballot: ballot(4, 2) },
   ]),
   'step-22 while a lease is granted, only its holder gets promises (Q2)': step(
@@ -143,7 +143,7 @@ const broken = {
     createGrantor(),
   ),
   'step-23 a lease is granted only if no higher ballot is promised (Q2)': step([granting(3)]),
-  'step-24 the longest lease so far is written before it is granted (Q2, P2)': step(
+  'step-24 a new maximum lease duration is written before it is granted (Q2, P2)': step(
     [granting(4)],
     granted(-Infinity, 0),
     createGrantor(),

@@ -16,7 +16,7 @@ import {
 } from './invariants.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { Message } from '../messages.ts';
-import { persistEffectsIn, durableSendsOf, immediateSendsOf } from './acceptor-state.ts';
+import { persistEffectsIn, durableSendsIn, immediateSendsIn } from './acceptor-state.ts';
 
 /** One step as seen from outside: the state before and after, and the effects. */
 export interface PaxosStep {
@@ -30,8 +30,8 @@ const recordsOf = ({ effects }: PaxosStep): readonly LogRecord[] =>
   persistEffectsIn(effects).flatMap(({ records }) => records);
 
 const messagesOf = ({ effects }: PaxosStep): readonly Message[] => [
-  ...immediateSendsOf(effects),
-  ...durableSendsOf(effects).map(({ message }) => message),
+  ...immediateSendsIn(effects),
+  ...durableSendsIn(effects).map(({ message }) => message),
 ];
 
 const emitted = <K extends Effect['kind']>(
@@ -141,7 +141,8 @@ export const stepClauses = {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
       const { executor, proposer } = step.after;
-      // A 2a to a lagging follower may carry a later base, which skips slots that are decided.
+      // A 2a carries a base too. For a lagging follower, the leader may raise that base, but only
+      // past slots that it has dispatched.
       const baseMax = Math.max(proposer.base, executor.dispatchedThrough + 1);
       return sent(step, '2a').every(
         ({ ballot, base, slot }) =>
@@ -161,6 +162,7 @@ export const stepClauses = {
   },
   'step-12 only decided, untruncated slots are served (R1)': {
     when: (step) => emitted(step, 'serve').length > 0,
+    // `backlog` holds ranges of slots that are decided but not yet dispatched.
     holds: (step) =>
       emitted(step, 'serve').every(
         ({ fromSlot, through }) =>
@@ -177,14 +179,14 @@ export const stepClauses = {
         ({ before }) => before <= step.after.executor.executedThrough + 1,
       ),
   },
-  'step-14 a leading effect carries the proposer’s ballot': {
+  'step-14 a `leading` effect carries the proposer’s ballot': {
     when: (step) => emitted(step, 'leading').length > 0,
     holds: (step) =>
       emitted(step, 'leading').every(({ ballot }) =>
         sameBallot(ballot, step.after.proposer.ballot),
       ),
   },
-  'step-15 recovered is emitted only after the barrier is executed (Q1)': {
+  'step-15 `recovered` is emitted only after the barrier is executed (Q1)': {
     when: (step) => emitted(step, 'recovered').length > 0,
     holds: ({ after }) => after.executor.executedThrough >= after.proposer.barrier,
   },
@@ -224,7 +226,7 @@ export const stepClauses = {
       return new Set(deliveries).size === deliveries.length;
     },
   },
-  'step-21 recovered is emitted once, by the ballot’s leader (Q1)': {
+  'step-21 `recovered` is emitted once, by the ballot’s leader (Q1)': {
     when: (step) => emitted(step, 'recovered').length > 0,
     holds: (step) =>
       emitted(step, 'recovered').length === 1 &&
@@ -249,7 +251,7 @@ export const stepClauses = {
         ({ ballot }) => compareBallots(ballot, step.after.acceptor.promised) >= 0,
       ),
   },
-  'step-24 the longest lease so far is written before it is granted (Q2, P2)': {
+  'step-24 a new maximum lease duration is written before it is granted (Q2, P2)': {
     when: ({ before, after }) =>
       after.leaseGrantor.persistedLeaseMs !== before.lease.persistedLeaseMs,
     holds: (step) =>

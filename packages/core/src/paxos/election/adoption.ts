@@ -14,8 +14,9 @@ export interface Adoption {
   /**
    * The highest slot that any acceptor reported. Earlier leaders decided nothing after it.
    *
-   * Set only if the adoption is *partial*: `values` ends early, because an acceptor reported
-   * decided slots without their values. The leader must then propose only `values` in this ballot.
+   * Set only if the adoption is *partial*, which means that `values` ends before this slot. For
+   * example, if `base` is 8 and an acceptor reports slots 12-15 as decided but omits their values,
+   * `values` holds only slots 8-11. The leader must then propose nothing else in this ballot.
    */
   readonly reportedThrough?: Slot;
 }

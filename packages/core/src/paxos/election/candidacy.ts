@@ -1,4 +1,7 @@
-/** Runs phase 1 for a ballot. A large promise is fetched in parts, with one 1a and 1b per part. */
+/**
+ * Runs phase 1 for a ballot. A large promise is fetched in parts, with one 1a and 1b per part.
+ * IDs such as (P2) refer to rules in docs/internals/protocol.md.
+ */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';
@@ -14,7 +17,7 @@ export interface CandidacyOptions {
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
-  /** Application-defined text to include in every 1a. */
+  /** The application's `leaderCookie` option, which is sent in every 1a. */
   readonly cookie?: string | undefined;
   /** The ballot of a leader that released its lease. Acceptors need not wait out that lease. */
   readonly releasedLeaseBallot: Ballot;
@@ -28,7 +31,7 @@ export class Candidacy {
   readonly #options: CandidacyOptions;
   readonly #phase1: Phase1;
   #isPromiseDurable = false;
-  #hasPeerProgressed = false;
+  #hasNewPartFromPeer = false;
 
   constructor(options: CandidacyOptions, out: Outbox) {
     const { acceptor, ballot, fromSlot, others, quorum } = options;
@@ -53,7 +56,7 @@ export class Candidacy {
     const isOwn = from === this.#options.ballot.proposer;
     if (isOwn) this.#isPromiseDurable = true;
     if (!this.#phase1.on1b(from, message)) return false;
-    if (!isOwn) this.#hasPeerProgressed = true;
+    if (!isOwn) this.#hasNewPartFromPeer = true;
     this.#requestNextPart(from, out);
     return this.#phase1.nextSlotOf(from) === undefined;
   }
@@ -64,8 +67,8 @@ export class Candidacy {
    */
   resend1a(out: Outbox): boolean {
     requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');
-    if (!this.#hasPeerProgressed) return false;
-    this.#hasPeerProgressed = false;
+    if (!this.#hasNewPartFromPeer) return false;
+    this.#hasNewPartFromPeer = false;
     for (const to of this.#options.others) this.#requestNextPart(to, out);
     return true;
   }

@@ -13,7 +13,7 @@ const createElection = (fraction = 0) =>
     nowMs: 1_000,
   });
 
-test('is due after one to two election timeouts without a leader', () => {
+test('an election is due after one to two election timeouts without a leader', () => {
   // The timeout is random so that replicas do not all campaign at once (L5).
   expect([1_299, 1_300].map((ms) => createElection().isDue(ms))).toEqual([false, true]);
   const late = createElection(0.99);

@@ -1,4 +1,7 @@
-/** The randomized election timer and its backoff, and the tally of pre-votes. */
+/**
+ * The randomized election timer and its backoff, and the tally of pre-votes.
+ * IDs such as (L5) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, requires } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -58,8 +61,8 @@ export class Election {
   }
 
   /**
-   * Blocks campaigns and pre-vote grants for `forMs`. Called when a heartbeat or a 1b appears to be
-   * delayed by a slow connection.
+   * Blocks campaigns and pre-vote grants for `forMs`. This gives a heartbeat or a promise more time
+   * to arrive over a slow connection.
    */
   hold(forMs: number, nowMs: number): void {
     this.#heldUntilMs = nowMs + forMs;
@@ -71,7 +74,7 @@ export class Election {
     return nowMs >= this.#deadlineMs;
   }
 
-  /** Starts a new tally that contains only this replica's own pre-vote. */
+  /** Starts a new tally with only this replica's own pre-vote, and sets the retry timer. */
   startPreVote(self: ReplicaId, nowMs: number): void {
     this.#grants.clear();
     this.#grants.add(self);

@@ -5,6 +5,8 @@
  * - the leader has proposed a command that the caller marked as the last of this ballot;
  * - the leader's log is stalled or full, or its clock is skewed;
  * - the leader cannot learn the decided slots below `base`, the first slot of its own proposals.
+ *
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { FollowerProgress } from '../follower-progress.ts';
@@ -72,7 +74,8 @@ export class LeadershipTransfer {
       timings,
       isDisconnected: (id) => this.#disconnected.has(id),
       isWilling: (follower) => this.#isWilling(follower),
-      // A voter that has just reconnected may still be bound by a lease from before a restart.
+      // A voter that has just reconnected may have restarted. It then cannot campaign until any
+      // lease that it granted before the restart has expired.
       canCampaign: (id, nowMs) =>
         nowMs - (this.#reconnectedAtMs.get(id) ?? -Infinity) >= (lease?.durationMs ?? 0),
       rank: (followers, nowMs) => this.#rank(followers, nowMs),
@@ -136,8 +139,8 @@ export class LeadershipTransfer {
     if (candidates.length === 0) return this.#reply(from, to, this.#outcomeWithoutAttempt(to), out);
     if (this.#isBallotEnded) return;
     const running = this.#running;
-    // A request without a target, as in a shutdown, may replace an attempt that is still waiting
-    // for a specific target. Otherwise retries for a lagging target could delay the shutdown.
+    // A leader that is shutting down requests a transfer without a target. That request may replace
+    // an attempt that is waiting for a lagging target, so that the shutdown is not delayed.
     const mayReplace = to === undefined && running?.to !== undefined && !this.pausesProposals;
     if (running === undefined || mayReplace) {
       // An attempt can pause proposals for an election timeout. After a failed attempt, let
@@ -203,14 +206,16 @@ export class LeadershipTransfer {
     const missingSlots = this.#proposer.base - 1 - this.#attemptContext.learner.dispatchedThrough;
     const isFarBehind = missingSlots > this.#settings.limits.voteAheadSlotsMax;
     const cannotLearn = isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
-    const cannotWork = isLogStalled || isDiskFull || cannotLearn;
-    if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;
+    const cannotProgress = isLogStalled || isDiskFull || cannotLearn;
+    if (!cannotProgress && !skewed.includes(this.#proposer.ballot.proposer)) return;
     if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;
-    const candidates = this.#rankCandidates(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
+    // If this leader cannot learn the slots below `base`, its successor must already have them.
+    const executedThroughMin = cannotLearn ? this.#proposer.base - 1 : 0;
+    const candidates = this.#rankCandidates(executedThroughMin, nowMs);
     // Choose a successor with a skewed clock only if this leader cannot make progress. That is
     // acceptable, because a leader with a skewed clock uses the quorum's time.
     const nextLeader =
-      candidates.find((id) => !skewed.includes(id)) ?? (cannotWork ? candidates[0] : undefined);
+      candidates.find((id) => !skewed.includes(id)) ?? (cannotProgress ? candidates[0] : undefined);
     if (nextLeader === undefined) return;
     if (this.#attemptedAtMs > -Infinity)
       this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);

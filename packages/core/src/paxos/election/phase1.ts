@@ -1,4 +1,7 @@
-/** Collects the promises for one ballot and determines the values that the leader must propose. */
+/**
+ * Collects the promises for one ballot and determines the values that the leader must propose.
+ * IDs such as (P4) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, ensuresAll, requires } from '@rsl/contracts';
 import type { Adoption } from './adoption.ts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -46,10 +49,11 @@ export class Phase1 {
   }
 
   /**
-   * Records `message` and returns true if it is the next expected part of the sender's promise. The
-   * acceptor's state may change between parts. Earlier parts stay valid, because the acceptor casts
-   * no more votes in lower ballots. If a later part omits slots that were decided in the meantime,
-   * its `decidedThrough` includes them.
+   * Records `message` and returns true if it is the next expected part of the sender's promise.
+   *
+   * It is safe to combine parts that the acceptor sent at different times. After the first part, it
+   * casts no more votes in lower ballots. If it omits slots that were decided in the meantime, the
+   * message's `decidedThrough` includes them.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
     requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
@@ -84,15 +88,16 @@ export class Phase1 {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
     // A `logged` report gives a range of decided slots without their values, so the leader must not
-    // propose in that range. If `#base` is inside a logged range, move it past the range. Adopt
-    // values only up to the start of the next logged range.
+    // propose in that range. For example, if `#base` is 5 and slots 4-7 and 12-15 are logged, the
+    // leader adopts values only for slots 8-11.
     const logged = new SlotRanges();
     let reportedThrough = 0;
     for (const report of this.#allReports()) {
       if (report.state === 'logged') logged.add(report.slot, report.through);
       reportedThrough = Math.max(reportedThrough, lastSlotOf(report));
     }
-    this.#base = (logged.endOfRangeAt(this.#base) ?? this.#base - 1) + 1;
+    const loggedThrough = logged.endOfRangeAt(this.#base);
+    if (loggedThrough !== undefined) this.#base = loggedThrough + 1;
     const end = logged.ranges.find(({ from }) => from > this.#base)?.from ?? Infinity;
     const best = new Map<Slot, SingleSlotReport>();
     for (const report of this.#relevantReports(end))
@@ -100,9 +105,10 @@ export class Phase1 {
     for (const promisers of this.#promisersPerLostSlot(best)) {
       if (!this.#quorum.isMetBy(promisers)) return undefined;
     }
-    // If a logged range cuts the values short, also return the highest slot that was reported.
-    const adoption =
-      end === Infinity ? this.#adopt(best, 0) : { ...this.#adopt(best, end - 1), reportedThrough };
+    const endsAtLoggedRange = end !== Infinity;
+    const adoption = endsAtLoggedRange
+      ? { ...this.#adopt(best, end - 1), reportedThrough }
+      : this.#adopt(best);
     ensuresAll(adoptionClauses, () => this.#describeForContracts(adoption, dispatchedThrough));
     return adoption;
   }
@@ -119,7 +125,7 @@ export class Phase1 {
   }
 
   /** Lists the values from `#base` through at least `lastSlotMin`, and fills gaps with no-ops. */
-  #adopt(best: ReadonlyMap<Slot, SingleSlotReport>, lastSlotMin: Slot): Adoption {
+  #adopt(best: ReadonlyMap<Slot, SingleSlotReport>, lastSlotMin: Slot = 0): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();
     let lastSlot = lastSlotMin;

@@ -23,7 +23,7 @@ export interface ElectionPolicy {
 export interface Eligibility {
   readonly priority: number;
   readonly canLead: boolean;
-  /** True if the follower's log is slow to append, which would delay its votes under any leader. */
+  /** True if the follower's log is slow to append. */
   readonly isLogStalled: boolean;
 }
 

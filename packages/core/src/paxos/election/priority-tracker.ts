@@ -17,6 +17,7 @@ const probationTimeoutsMin = 3;
 const probationTimeoutsMax = 200;
 /** After this many election timeouts without a promotion, probation returns to the minimum. */
 const resetAfterTimeouts = 1_000;
+const firstHeartbeatRound = 1;
 
 /** What this replica remembers about a peer across changes of leader. */
 interface History {
@@ -46,7 +47,7 @@ export class PriorityTracker {
    * True while a voter with a higher priority is waiting to take over. The leader must keep its
    * timer running meanwhile, even if the group is idle.
    */
-  isWaiting = false;
+  hasWaitingSuccessor = false;
 
   constructor(settings: PaxosSettings, proposer: Proposer, peers: readonly ReplicaId[]) {
     this.#settings = settings;
@@ -63,9 +64,9 @@ export class PriorityTracker {
   }
 
   /**
-   * Suspends handovers by priority, because an operator chose this replica as leader. A peer
-   * becomes eligible again after it has been unreachable or unable to lead, as in a restart. It
-   * also becomes eligible if its priority or this replica's priority changes.
+   * Suspends handovers by priority, because an operator chose this replica as leader. The
+   * suspension ends for a peer if it becomes unreachable or unable to lead, or if its priority
+   * changes. It ends for all peers if this replica's priority changes.
    */
   onChosenByOperator(): void {
     for (const id of this.#histories.keys()) this.#excludedPeers.set(id, undefined);
@@ -93,7 +94,7 @@ export class PriorityTracker {
     const history = this.#histories.get(id);
     if (history === undefined) return;
     const elapsedTimeouts = (nowMs - history.lastPromotedAtMs) / this.#timeoutMs;
-    // Do not double the period twice for an offer and the election that follows it.
+    // An offer of leadership and the election right after it count as one promotion.
     if (elapsedTimeouts < probationTimeoutsMin) return;
     const timeouts = 2 * this.#probationTimeouts(history, nowMs);
     history.probationTimeouts = Math.min(probationTimeoutsMax, timeouts);
@@ -116,7 +117,7 @@ export class PriorityTracker {
       ({ id, eligibility }) =>
         eligibility.priority > leader.priority && !this.#excludedPeers.has(id),
     );
-    this.isWaiting = preferred.length > 0;
+    this.hasWaitingSuccessor = preferred.length > 0;
     const ready = preferred.filter(({ executedThrough }) => executedThrough >= this.#samples.older);
     for (const id of this.#healthySinceMs.keys())
       if (!ready.some((progress) => progress.id === id)) this.#healthySinceMs.delete(id);
@@ -135,8 +136,9 @@ export class PriorityTracker {
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
       if (silentMs >= this.#timeoutMs || progress?.eligibility.canLead === false)
         this.#excludedPeers.delete(id);
-      // A peer's priority is unknown until it has replied to any heartbeat (round 1 or later).
-      if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
+      // A peer's priority is unknown until it has replied to a heartbeat.
+      const hasReplied = this.#proposer.reads?.hasReplied(id, firstHeartbeatRound) === true;
+      if (progress === undefined || !hasReplied) continue;
       const { priority } = progress.eligibility;
       // Reset the probation period when the priority changes, so that the change takes effect soon.
       if (history.priority !== undefined && history.priority !== priority)

@@ -41,14 +41,15 @@ export class StallDetector {
   isStalled(canWrite: boolean, nowMs: number): boolean {
     if (nowMs >= this.#resetAtMs) this.#backoffFactor = 1;
     const { ballot, oldestUndecided } = this.#proposer;
-    if (
-      oldestUndecided === undefined ||
-      !this.#canQuorumVote(oldestUndecided[0], canWrite, nowMs)
-    ) {
+    if (oldestUndecided === undefined) {
       this.#waiting = undefined;
       return false;
     }
     const [slot, value] = oldestUndecided;
+    if (!this.#canQuorumVote(slot, canWrite, nowMs)) {
+      this.#waiting = undefined;
+      return false;
+    }
     if (this.#waiting?.slot !== slot || this.#waiting.round !== ballot.round)
       this.#waiting = { round: ballot.round, slot, sinceMs: nowMs };
     const sendMs = (this.#backoffFactor * value.bytes.length) / linkBytesPerMs;
@@ -63,12 +64,13 @@ export class StallDetector {
   }
 
   /**
-   * The stall timeout. It leaves time for several retransmissions. It also lets a leader with an
-   * unresponsive disk transfer leadership first, which it tries after `leaderStallMs`.
+   * The stall timeout. It leaves time for several retransmissions. It also exceeds `leaderStallMs`,
+   * so that a leader whose disk hangs tries to transfer leadership before it would step down.
    */
   get #timeoutMs(): number {
     const { electionTimeoutMsMin, leaderStallMs } = this.#settings.timings;
-    return this.#backoffFactor * 4 * Math.max(leaderStallMs, electionTimeoutMsMin);
+    const initialTimeoutMs = 4 * Math.max(leaderStallMs, electionTimeoutMsMin);
+    return this.#backoffFactor * initialTimeoutMs;
   }
 
   #canQuorumVote(slot: Slot, canWrite: boolean, nowMs: number): boolean {

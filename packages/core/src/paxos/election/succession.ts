@@ -36,9 +36,9 @@ export class Succession {
     this.#stallDetector = new StallDetector(settings, roles.proposer, new Quorum(membership));
   }
 
-  /** False while the leader is waiting to hand over to a voter with a higher priority. */
-  get isIdle(): boolean {
-    return !this.#roles.proposer.isLeading || !this.priorities.isWaiting;
+  /** True while the leader is waiting to hand over to a voter with a higher priority. */
+  get isHandoverPending(): boolean {
+    return this.#roles.proposer.isLeading && this.priorities.hasWaitingSuccessor;
   }
 
   onElected(): void {
@@ -64,21 +64,23 @@ export class Succession {
 
   #isStalled(isDiskFull: boolean, nowMs: number): boolean {
     const logStalledMs = this.#roles.proposer.localLogStalledMs(nowMs);
-    const canWrite = !isDiskFull && logStalledMs < this.#settings.timings.leaderStallMs / 2;
+    const isLogResponsive = logStalledMs < this.#settings.timings.leaderStallMs / 2;
+    const canWrite = !isDiskFull && isLogResponsive;
     return this.#stallDetector.isStalled(canWrite, nowMs);
   }
 
   /**
    * Tells a successor to campaign at once, so that this stalled leader does not win the next
-   * election. A regular transfer would wait for votes, which this leader is not receiving. The
-   * caller must step down immediately, which also ends the lease.
+   * election. A regular transfer would not work, because it waits until all proposals are decided.
+   * The caller must step down immediately, which also ends the lease.
    */
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;
     const demotedUntilMs = this.#stallDetector.onSteppedDown(nowMs);
     willingness.demote(demotedUntilMs); // Until then, this replica ranks last as a candidate.
     const [successor] = this.#transfer.willingVoters(nowMs);
-    out.add({ kind: 'stalled', slot: proposer.oldestUndecided?.[0] ?? 0 });
+    const stalledSlot = proposer.oldestUndecided?.[0] ?? 0;
+    out.add({ kind: 'stalled', slot: stalledSlot });
     if (successor) out.send(successor.id, { kind: 'timeout-now', ballot: proposer.ballot });
   }
 

@@ -9,7 +9,9 @@
  * 3. Hand over. The leader gives up its lease and sends `timeout-now`, which tells the target to
  *    campaign.
  *
- * Stage 1 may take one election timeout. Stages 2 and 3 together may take one more.
+ * The time limit is one election timeout for stage 1, and another for stages 2 and 3 together.
+ *
+ * IDs such as (L4) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
@@ -53,7 +55,10 @@ export class TransferAttempt {
   /** When the current target was last sent `timeout-now`. */
   #timeoutNowSentAtMs: number | undefined;
   #hasRelinquishedLease = false;
-  /** True if an operator requested this transfer. Election priorities must then not reverse it. */
+  /**
+   * True if an operator requested this transfer. The new leader then keeps leading, even if another
+   * member has a higher election priority.
+   */
   isOperatorChoice = false;
 
   constructor(
@@ -66,7 +71,8 @@ export class TransferAttempt {
     this.#context = context;
     this.#candidates = candidates.flatMap((id) => proposer.progressOf(id) ?? []);
     this.#startedAtMs = nowMs;
-    this.#requiredThrough = Math.max(learner.dispatchedThrough, proposer.base - 1);
+    const lastDecidedBeforeBallot = proposer.base - 1;
+    this.#requiredThrough = Math.max(learner.dispatchedThrough, lastDecidedBeforeBallot);
     proposer.sendHeartbeat(nowMs, out);
     this.#firstHeartbeatRound = proposer.reads?.round ?? 0;
   }

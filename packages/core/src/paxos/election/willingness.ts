@@ -13,6 +13,9 @@ import {
   withholdsVotes,
 } from './policy.ts';
 
+/** Lower than any priority that can be configured. */
+const demotedPriority = -priorityMax - 1;
+
 export class Willingness {
   readonly #self: ReplicaId;
   readonly #timings: Timings;
@@ -63,15 +66,17 @@ export class Willingness {
   eligibility(nowMs: number): Eligibility | undefined {
     const { isLogStalled } = this;
     const canLead = this.canLead && !this.isClosing;
-    const priority = nowMs < this.#demotedUntilMs ? -priorityMax - 1 : this.priority;
+    const priority = nowMs < this.#demotedUntilMs ? demotedPriority : this.priority;
     if (priority === 0 && canLead && !isLogStalled) return undefined;
     return { priority, canLead, isLogStalled };
   }
 
   /**
    * Returns how long to wait after the election timeout, so that better candidates campaign first.
-   * A replica that is catching up waits as long as it makes progress. That wait is finite, because
-   * a group without a leader decides no further slots. Call this on every tick.
+   * Call this on every tick.
+   *
+   * Returns `Infinity` while the replica is behind and still executing slots. This cannot last
+   * forever, because a group without a leader decides no further slots.
    */
   campaignDelayMs(hasSkewedClock: boolean, nowMs: number): number {
     const { electionTimeoutMsMin } = this.#timings;

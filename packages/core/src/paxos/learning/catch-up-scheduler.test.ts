@@ -1,6 +1,6 @@
 /** Tests when and from which replica missing slots are requested. */
 import { expect, test } from 'vitest';
-import { instantLinks } from '../links/link-view.ts';
+import { zeroDelayLinks } from '../links/link-view.ts';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
 import { learnReply } from '../../../test/paxos/fixture.ts';
 
@@ -38,7 +38,7 @@ test('stays with a source that returned values', () => {
 test('does not return to an earlier source that has gone silent', () => {
   // In a rolling restart, a replica catches up from the leader, which is stopped next.
   let silent = 0;
-  const catchUp = new CatchUpScheduler(200, { ...instantLinks, isSilent: (id) => id === silent });
+  const catchUp = new CatchUpScheduler(200, { ...zeroDelayLinks, isSilent: (id) => id === silent });
   expect(catchUp.nextSource(5, [1, 3], 0, 0)).toBe(1);
   catchUp.onReply(1, learnReply(5, ['a']));
   silent = 1;
@@ -54,7 +54,7 @@ test('does not return to an earlier source that is no longer listed', () => {
 
 test('asks silent sources last, but in every round', () => {
   // Followers send each other nothing, so a silent source may well be up (L6).
-  const catchUp = new CatchUpScheduler(200, { ...instantLinks, isSilent: (id) => id !== 4 });
+  const catchUp = new CatchUpScheduler(200, { ...zeroDelayLinks, isSilent: (id) => id !== 4 });
   const asked = [0, 1, 2, 3, 4, 5].map((i) => catchUp.nextSource(5, sources, 0, 200 * i));
   expect(asked).toEqual([4, 1, 3, 4, 1, 3]);
 });

@@ -1,6 +1,9 @@
-/** Chooses which replica to ask for missing slots, with one request in flight at a time. */
+/**
+ * Chooses which replica to ask for missing slots, with one request in flight at a time.
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, old } from '@rsl/contracts';
-import { instantLinks, type LinkView } from '../links/link-view.ts';
+import { zeroDelayLinks, type LinkView } from '../links/link-view.ts';
 import { TransferTimer } from '../links/transfer-timer.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { LearnReply } from '../messages.ts';
@@ -20,14 +23,14 @@ export class CatchUpScheduler {
   /** The last replica that returned values. It is asked again, because it probably has more. */
   #preferred: ReplicaId | undefined;
 
-  constructor(retryMs: number, links = instantLinks) {
+  constructor(retryMs: number, links = zeroDelayLinks) {
     this.#retryMs = retryMs;
     this.#links = links;
     this.#graceTimer = new TransferTimer(links, 'inbound');
     this.#replyTimer = new TransferTimer(links, 'inbound');
   }
 
-  /** Returns how long the reply timer was paused for replies in transit since the last call. */
+  /** Returns the time spent waiting for replies that were in transit, and resets it to 0. */
   takeTransitMs(): number {
     const { pausedMs } = this.#replyTimer;
     this.#replyTimer.pausedMs = 0;
@@ -54,19 +57,20 @@ export class CatchUpScheduler {
       if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;
       this.#preferred = undefined;
     }
-    // Any pending request has timed out by now. Retry at once, unless a different slot is now
-    // missing and there is a leader whose 2a for that slot may still arrive.
-    const mayGet2a = pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
-    if (mayGet2a && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
+    // Any pending request has timed out by now. The grace period does not delay its retry, unless a
+    // different slot is now missing and a leader may still send that slot's 2a.
+    const graceApplies =
+      pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
+    if (graceApplies && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
       return undefined;
     const next = this.#choose(sources);
     this.#asked.add(next);
-    const before = old(() => this.#pending); // Captured for `ensures` below.
+    const replaced = old(() => this.#pending); // Captured for `ensures` below.
     this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
     this.#replyTimer.start(nowMs);
     ensures(
-      () => before === undefined || nowMs - before.atMs >= this.#retryMs,
-      'catch-up-2 one request is in flight until it times out (L6)',
+      () => replaced === undefined || nowMs - replaced.atMs >= this.#retryMs,
+      'catch-up-2 a pending request is replaced only after it times out (L6)',
     );
     return next;
   }

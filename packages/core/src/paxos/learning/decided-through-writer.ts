@@ -1,8 +1,9 @@
 /**
  * Periodically logs a `decided-through` record, which marks every slot sent to the state machine so
- * far as decided. This limits how many slots a restarted replica must learn again, hold in memory
- * and report in a 1b. The record needs no values, because the log already has each slot's value,
- * either in a `decided` record or in a vote that the leader announced as decided.
+ * far as decided. After a restart, the replica need not learn those slots again. The record holds
+ * only a slot number, because each decided value is already in a `vote` or `decided` record.
+ *
+ * IDs such as (P11) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';

@@ -1,9 +1,9 @@
 /**
  * Determines when the leader sends a `decided` message (a *notice*). Under load, the next 2a
  * announces a decision at no extra cost, so only subscribed followers get a notice immediately. A
- * follower subscribes while one of its callers is waiting. The other followers are told at the next
- * tick at the latest. None of this affects safety, and a lost message only causes a delay. See
- * docs/decisions/0066.
+ * follower subscribes while a local caller waits for a slot to execute. The other followers are
+ * told at the next tick at the latest. None of this affects safety, and a lost message only causes
+ * a delay. See docs/decisions/0066.
  */
 import { type LeaderView, sameBallot, zeroBallot } from '../ballot.ts';
 import type { FollowerProgress } from '../follower-progress.ts';
@@ -25,7 +25,7 @@ export class NoticeSchedule {
   readonly #tickMs: number;
   #decidedThrough: Slot = 0;
   #decidedAtMs = -Infinity;
-  #countSincePause = 0;
+  #decisionsSinceIdle = 0;
   /** Decisions up to this slot must be announced now, even to unsubscribed followers. */
   #dueThrough: Slot = 0;
 
@@ -35,9 +35,9 @@ export class NoticeSchedule {
 
   onDecided(through: Slot, nowMs: number): void {
     if (through === this.#decidedThrough) return;
-    if (nowMs - this.#decidedAtMs >= this.#tickMs) this.#countSincePause = 0;
-    this.#countSincePause += 1;
-    if (this.#countSincePause <= immediateNoticesMax) this.#dueThrough = through;
+    if (nowMs - this.#decidedAtMs >= this.#tickMs) this.#decisionsSinceIdle = 0;
+    this.#decisionsSinceIdle += 1;
+    if (this.#decisionsSinceIdle <= immediateNoticesMax) this.#dueThrough = through;
     this.#decidedThrough = through;
     this.#decidedAtMs = nowMs;
   }

@@ -5,6 +5,8 @@
  * - Its *backlog*: the decided slots that wait in its log for an earlier, missing slot.
  *
  * A replica reads its own backlog by serving it to itself, so the values arrive in `onReply`.
+ *
+ * IDs such as (R1) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistEffectsIn } from '../contracts/acceptor-state.ts';
@@ -25,6 +27,7 @@ export interface LogCatchUpContext
 
 /** How many non-members to remember as sources, that is, as replicas to request values from. */
 const extraSourcesMax = 8;
+const noGraceMs = 0;
 
 export class LogCatchUp {
   readonly #settings: PaxosSettings;
@@ -69,7 +72,7 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
-    // Time that replies spend in transit must not count as a stall in catching up.
+    // A leader restarts phase 1 if its own catch-up stalls. A slow network must not trigger that.
     this.#context.proposer.onLearningDelayed(this.#scheduler.takeTransitMs(), nowMs);
   }
 
@@ -79,8 +82,7 @@ export class LogCatchUp {
 
   /**
    * Called while the disk is full. If the backlog is waiting for a missing slot, asks for a
-   * snapshot, which supplies that slot without using log space. The effect's `peer` is the replica
-   * that lacks the slot, not the source of the snapshot.
+   * snapshot, which supplies that slot without using log space.
    */
   onDiskFull(out: Outbox): void {
     const { backlog, dispatchedThrough } = this.#context.learner;
@@ -121,7 +123,7 @@ export class LogCatchUp {
       () => fromSlot + values.length - 1 <= decidedThrough,
       'learn-2 only dispatched slots are served (R1)',
     );
-    this.#context.proposer.onServed(from, fromSlot, values, nowMs);
+    this.#context.proposer.onServedCatchUp(from, fromSlot, values, nowMs);
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
   }
 
@@ -168,7 +170,7 @@ export class LogCatchUp {
     // Stop requesting if the leader's 2a messages already deliver the slots from `nextSlot` on.
     const nextSlot = learner.dispatchedThrough + 1;
     if (this.#lowest2aSlot <= nextSlot && !learner.backlog.has(nextSlot)) return;
-    if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
+    if (learner.dispatchedThrough >= neededSlot) this.#request(leader, noGraceMs, nowMs, out);
   }
 
   #learn(slot: Slot, value: Value, isFromSelf: boolean, nowMs: number, out: Outbox): void {

@@ -4,10 +4,10 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
 /**
- * Each entry has a memory overhead, so the number of values is limited too. The cache may hold one
- * value per 256 bytes of its byte limit, or 1,024 values if that is more.
+ * Each entry has a memory overhead, so the number of values is limited too. For example, a 1 MiB
+ * cache holds at most 4,096 values.
  */
-const bytesPerValueAllowed = 256;
+const assumedBytesPerValue = 256;
 const valuesAlwaysAllowed = 1_024;
 
 export class ValueCache {
@@ -22,7 +22,7 @@ export class ValueCache {
     this.#firstSlot = nextSlot;
     this.#nextSlot = nextSlot;
     this.#bytesMax = bytesMax;
-    this.#valuesMax = Math.max(valuesAlwaysAllowed, bytesMax / bytesPerValueAllowed);
+    this.#valuesMax = Math.max(valuesAlwaysAllowed, bytesMax / assumedBytesPerValue);
   }
 
   get bytes(): number {

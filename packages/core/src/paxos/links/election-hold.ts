@@ -7,7 +7,7 @@ import type { ReplicaId } from '../membership.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
-import { instantLinks, type LinkDirection, type LinkView } from './link-view.ts';
+import { zeroDelayLinks, type LinkDirection, type LinkView } from './link-view.ts';
 
 /** The maximum number of election timeouts to wait for a heartbeat on a congested link. */
 const congestionTimeoutsMax = 32;
@@ -30,7 +30,7 @@ export class ElectionHold {
     quorum: Quorum,
   ) {
     this.#settings = settings;
-    this.#links = settings.links ?? instantLinks;
+    this.#links = settings.links ?? zeroDelayLinks;
     this.#election = roles.election;
     this.#proposer = roles.proposer;
     this.#quorum = quorum;
@@ -51,7 +51,7 @@ export class ElectionHold {
   }
 
   /** The earliest time at which `onTick` checks for a slow link. No election is due before then. */
-  get startsAtMs(): number {
+  get firstCheckAtMs(): number {
     return this.#leaderContactMs + this.#settings.timings.electionTimeoutMsMin / 2;
   }
 
@@ -75,12 +75,12 @@ export class ElectionHold {
   hasQuorumContact(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
-    const { reads } = this.#proposer; // Also tracks the last contact with each voter.
+    const contactTracker = this.#proposer.reads;
     if (!this.#proposer.hasQuorum(congestionTimeoutsMax * electionTimeoutMsMin, nowMs))
       return false;
     const isInContact = (id: ReplicaId): boolean =>
       id === self ||
-      nowMs - (reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin ||
+      nowMs - (contactTracker?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin ||
       this.#links.isCongested(id);
     return this.#quorum.isMetBy(new Set(this.#quorum.voters.filter(isInContact)));
   }

@@ -8,8 +8,8 @@ import type { ReplicaId } from '../membership.ts';
 export type LinkDirection = 'outbound' | 'inbound';
 
 /**
- * Reports on messages that carry values or snapshot chunks. These messages reach a peer in the
- * order in which they were sent. This interface affects only timers, never safety.
+ * Tracks the delivery of messages that carry values or snapshot chunks. These messages reach a peer
+ * in the order in which they were sent. This interface affects only timers, never safety.
  */
 export interface LinkView {
   /**
@@ -26,7 +26,7 @@ export interface LinkView {
 }
 
 /** A `LinkView` that assumes instant delivery, so every late message counts as lost. */
-export const instantLinks: LinkView = {
+export const zeroDelayLinks: LinkView = {
   isInTransit: () => false,
   isSilent: () => false,
   isCongested: () => false,

@@ -1,6 +1,8 @@
 /**
  * Limits the bytes that were sent to one peer and are not yet acknowledged. The limit is the
  * measured throughput × (round-trip time + a short queuing delay). Acknowledgments are cumulative.
+ *
+ * IDs such as (L6) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -68,8 +70,8 @@ export class SendWindow {
   }
 
   /**
-   * Records a resend, so that the round-trip estimate excludes the wait before it. Otherwise each
-   * lost message would lengthen the next resend timeout.
+   * Records a resend, so that the round trip is timed from the resend rather than from the first
+   * send. Otherwise each lost message would lengthen the next resend timeout.
    */
   onResend(nowMs: number): void {
     this.#resentAtMs = nowMs;
@@ -91,8 +93,8 @@ export class SendWindow {
     const sinceLastSendMs = Math.min(ms, nowMs - this.#resentAtMs);
     this.#roundTripMs = Math.min(sinceLastSendMs, this.#lastRoundTripMs);
     this.#lastRoundTripMs = sinceLastSendMs;
-    // The base round-trip time is normally the lowest sample. A sample taken under low load may
-    // also raise it, so that a change to a slower route is not mistaken for queuing.
+    // Under low load there is little queuing, so the sample replaces the base even if it is higher,
+    // as after a change to a slower route. Any other sample can only lower the base.
     if (this.#wasTimedUnderLowLoad || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
     const targetMs = this.#baseRoundTripMs + queueDelayMs;
     const allowedBytes = (this.#timedBytes / ms) * targetMs;

@@ -1,6 +1,8 @@
 /**
- * The timeout for a reply over a possibly slow connection. Halfway through, the timer pauses for as
- * long as the message is still in transit. The second half is left for the peer's answer.
+ * The timeout for a reply over a possibly slow connection. The first half of the timeout is for
+ * delivering the message, and the second half is for the peer's answer. For example, if the timeout
+ * is 200 ms and delivery takes 500 ms, the timer pauses from 100 ms to 500 ms, and expires at about
+ * 600 ms.
  */
 import type { ReplicaId } from '../membership.ts';
 import type { LinkDirection, LinkView } from './link-view.ts';
@@ -39,8 +41,8 @@ export class TransferTimer {
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // Pause by moving the start time forward. Skip this the first time, when `isInTransit` may be
-    // true only because the peer has not yet been asked whether the message has arrived.
+    // Pause by moving the start time forward. Skip this the first time, because `isInTransit`
+    // probes the peer, and may be true only because that probe is still unanswered.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

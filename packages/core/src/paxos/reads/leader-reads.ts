@@ -2,6 +2,8 @@
  * The leader's side of linearizable reads in one ballot. Each heartbeat has a round number. Once a
  * quorum has replied to a round, the leader may answer the reads that arrived before it sent that
  * round's heartbeat.
+ *
+ * IDs such as (L2) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { Lease, type LeaseTerms } from './lease.ts';
@@ -68,7 +70,6 @@ export class LeaderReads {
    */
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
-    // This does not extend the lease, which is measured from the heartbeats that requested it.
     for (const voter of this.#quorum.voters) this.#lastContactMs.set(voter, nowMs);
     ensures(() => this.quorumContactMs() >= nowMs, 'woken-1 the quorum timer restarts (L2)');
     ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2 waking renews no lease (Q2)');

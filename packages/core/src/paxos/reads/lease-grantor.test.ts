@@ -10,7 +10,7 @@ function createFixture(leaseMs = 0) {
   const grantor = new LeaseGrantor({
     self: 3,
     timings: { electionTimeoutMsMin: 300 },
-    leaseMs,
+    restoredLeaseMs: leaseMs,
     nowMs: 1_000,
   });
   const out = new Outbox();

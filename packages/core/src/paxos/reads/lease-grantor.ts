@@ -15,7 +15,7 @@ export interface LeaseGrantorOptions {
   /** Only leases shorter than the election timeout are granted, so they cannot delay elections. */
   readonly timings: Pick<Timings, 'electionTimeoutMsMin'>;
   /** The duration of the longest lease granted before the restart, or 0 if there was none. */
-  readonly leaseMs: number;
+  readonly restoredLeaseMs: number;
   readonly nowMs: number;
 }
 
@@ -33,8 +33,9 @@ export class LeaseGrantor {
 
   constructor(options: LeaseGrantorOptions) {
     this.#options = options;
-    this.#persistedLeaseMs = options.leaseMs;
-    this.#restartWaitUntilMs = options.leaseMs > 0 ? options.nowMs + options.leaseMs : -Infinity;
+    const { nowMs, restoredLeaseMs } = options;
+    this.#persistedLeaseMs = restoredLeaseMs;
+    this.#restartWaitUntilMs = restoredLeaseMs > 0 ? nowMs + restoredLeaseMs : -Infinity;
   }
 
   get ballot(): Ballot {
@@ -58,7 +59,7 @@ export class LeaseGrantor {
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
     if (leaseMs === 0 || leaseMs >= this.#options.timings.electionTimeoutMsMin) return;
-    // Ignore a deposed leader, which would otherwise take over its successor's grant.
+    // Ignore a late heartbeat from an older leader. The grant must stay with the newer leader.
     if (compareBallots(ballot, this.#ballot) < 0) return;
     this.#ballot = ballot;
     this.#untilMs = Math.max(this.#untilMs, nowMs + leaseMs);

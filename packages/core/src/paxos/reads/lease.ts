@@ -1,4 +1,7 @@
-/** The leader's lease, which allows linearizable reads without a heartbeat round. */
+/**
+ * The leader's lease, which allows linearizable reads without a heartbeat round.
+ * IDs such as (Q2) refer to rules in docs/internals/protocol.md.
+ */
 import { ensures, old } from '@rsl/contracts';
 import type { Timings } from '../../limits.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -13,8 +16,8 @@ export interface LeaseTerms {
 }
 
 /**
- * The leader stops using its lease this long before the lease expires. The leader's timer stops
- * while the system is suspended, and a suspend of up to this length may go undetected.
+ * A safety margin that the leader subtracts from its lease. The leader's timer stops while the
+ * system is suspended, and a suspend of up to this length may go undetected.
  */
 export const suspendMarginMs = 10;
 

@@ -1,6 +1,8 @@
 /**
  * Tracks the linearizable reads made on this replica. One request to the leader covers many reads.
  * The leader replies with a slot, and the reads are ready once this replica has executed that slot.
+ *
+ * IDs such as (Q1) refer to rules in docs/internals/protocol.md.
  */
 import { ensures, old } from '@rsl/contracts';
 import type { ReadId } from '../input.ts';

@@ -2,6 +2,8 @@
  * Linearizable reads. A replica asks the leader for a target slot (the read index), and runs its
  * reads once it has executed that slot. This class sends those requests and, on the leader, answers
  * them.
+ *
+ * IDs such as (Q1) refer to rules in docs/internals/protocol.md.
  */
 import { ensures } from '@rsl/contracts';
 import type { LeaderView } from '../ballot.ts';
@@ -44,10 +46,10 @@ export class ReadIndex {
   }
 
   /** Queues a read request on the leader. Any other replica rejects it, and the sender retries. */
-  onRequest(from: ReplicaId, number: number, out: Outbox): void {
-    const { reads } = this.#proposer;
-    if (reads === undefined) this.#reply(from, number, undefined, out);
-    else reads.enqueue({ from, number });
+  onRequest(from: ReplicaId, requestNumber: number, out: Outbox): void {
+    const leaderReads = this.#proposer.reads;
+    if (leaderReads === undefined) this.#reply(from, requestNumber, undefined, out);
+    else leaderReads.enqueue({ from, number: requestNumber });
   }
 
   onReply({ number, slot }: ReadReply): void {
@@ -84,8 +86,9 @@ export class ReadIndex {
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
     // Earlier leaders may have decided slots up to `barrier`, the last slot adopted in phase 1.
-    const { barrier, reads } = this.#proposer;
+    const { barrier, reads } = this.#proposer; // `reads` is undefined unless this replica leads.
     if (reads?.isIdle === true) return false;
+    // The target includes every slot that has been passed to the state machine.
     const target = Math.max(this.#executor.dispatchedThrough, barrier);
     const hasRecovered = this.#executor.executedThrough >= barrier;
     if (hasRecovered && reads?.lease.isHeld(nowMs)) {

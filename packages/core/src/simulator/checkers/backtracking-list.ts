@@ -9,7 +9,7 @@ export class BacktrackingList<T> {
   readonly #previous: Int32Array;
   /** One bit per item, set while the item is taken (removed from the list). */
   readonly #takenBits: Uint32Array;
-  /** A stack. Each `take` pushes the highest index among the items that are now taken. */
+  /** A stack with one entry per `take`. Its top is the highest index of any taken item. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {
@@ -54,7 +54,10 @@ export class BacktrackingList<T> {
     this.#highestTaken.pop();
   }
 
-  /** A memoization key: `#takenBits` without its leading all-ones and trailing all-zeros words. */
+  /**
+   * Returns a short string that identifies the set of taken items. For example, `2:5` stands for
+   * two words of all ones (items 0 to 63), followed by the word 0b101 (items 64 and 66).
+   */
   takenKey(): string {
     const first = this.#after(this.all.length) >>> 5;
     const last = (this.#highestTaken.at(-1) ?? -1) >> 5;

@@ -9,7 +9,7 @@ export interface ResourceUsage {
   readonly status: ReplicaStatus;
   readonly limits: Limits;
   /** The size of the values that were appended to the log but are not durable yet. */
-  readonly unwrittenBytes: number;
+  readonly waitingBytes: number;
   /** The number of bytes queued for the peer with the largest backlog. */
   readonly longestQueueBytes: number;
 }
@@ -35,7 +35,7 @@ export function exceededLogBound(
 }
 
 export function checkBounds(usage: ResourceUsage): void {
-  const { status, limits, unwrittenBytes, longestQueueBytes } = usage;
+  const { status, limits, waitingBytes, longestQueueBytes } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     [
@@ -44,10 +44,10 @@ export function checkBounds(usage: ResourceUsage): void {
       status.pendingCommands > 1 ? status.pendingBytes : 0,
       limits.pendingBytesMax,
     ],
-    // Each peer has two send queues (lanes), for votes and for bulk data. The limit is per queue.
-    ['sendQueueBytesMax, both lanes', longestQueueBytes, 2 * limits.sendQueueBytesMax],
+    // The limit applies to each of a peer's two send queues.
+    ['2 * sendQueueBytesMax', longestQueueBytes, 2 * limits.sendQueueBytesMax],
     // The engine checks this limit once per event loop pass, so one pass may overshoot it.
-    ['logQueueBytesMax', unwrittenBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
+    ['logQueueBytesMax', waitingBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
   ];
   for (const [name, used, max] of bounds) {
     check(used <= max, () => `replica ${status.self} exceeded ${name}: ${used} > ${max}`);

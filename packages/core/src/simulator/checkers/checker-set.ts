@@ -27,8 +27,8 @@ export class CheckerSet {
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
   readonly #durability = new DurabilityChecker(this.decisions);
-  /** The new checksums of decided values that the simulator altered to make replicas diverge. */
-  readonly changedChecksums = new Set<number>();
+  /** A fault can alter decided values to make a replica diverge. These are their new checksums. */
+  readonly alteredChecksums = new Set<number>();
   /** Called once per configuration, with the first process that persists it. */
   onNewConfiguration: (process: SimProcess) => void = () => {};
   readonly #onFailure: (error: unknown) => void;
@@ -48,13 +48,13 @@ export class CheckerSet {
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
       this.versions.checkSupport(id, executed);
-      if (!this.changedChecksums.has(executed.checksum))
+      if (!this.alteredChecksums.has(executed.checksum))
         this.decisions.onExecuted(id, executed.slot, executed.checksum);
       // Stop comparing digests once a fault has changed a value, because that alters all later
       // digests of the replica.
-      const comparesDigests = this.changedChecksums.size === 0;
-      if (!this.agreement.onExecuted(id, executed, { comparesDigests })) return;
-      // The remaining checks run only for the first replica that executes the slot.
+      const comparesDigests = this.alteredChecksums.size === 0;
+      const isFirstToExecuteSlot = this.agreement.onExecuted(id, executed, { comparesDigests });
+      if (!isFirstToExecuteSlot) return;
       const quorum = this.decisions.quorumAt(executed.slot);
       this.time.onExecuted(executed, quorum);
       this.versions.onExecuted(executed, quorum);
@@ -69,8 +69,8 @@ export class CheckerSet {
     this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
   }
 
-  /** True if the replica has acted as a leader at some point of the run. */
-  hasSentHeartbeat(id: number): boolean {
+  /** True if the replica has sent a leader's heartbeat at some point of the run. */
+  hasEverLed(id: number): boolean {
     return this.#durability.leaders.has(id);
   }
 
@@ -85,7 +85,7 @@ export class CheckerSet {
 
   #onRecord(process: SimProcess, store: string | undefined, record: LogRecord): void {
     const { id } = process;
-    if (record.kind === 'decided' && this.changedChecksums.has(record.value.checksum)) return;
+    if (record.kind === 'decided' && this.alteredChecksums.has(record.value.checksum)) return;
     const isNewConfiguration =
       record.kind === 'configuration' &&
       record.membership.number > this.decisions.configurations.length;

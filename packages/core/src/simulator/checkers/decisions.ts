@@ -92,7 +92,7 @@ export class DecisionChecker {
     if (decided === undefined || compareBallots(ballot, decided.ballot) < 0) return;
     check(decided.checksum === checksum, () => {
       const decision = `slot ${slot} was decided in ballot ${formatBallot(decided.ballot)}`;
-      return `${decision}, but ballot ${formatBallot(ballot)} proposed a different value (P4)`;
+      return `${decision}, but ballot ${formatBallot(ballot)} proposed a different value`;
     });
   }
 
@@ -109,7 +109,7 @@ export class DecisionChecker {
         return this.#onConfiguration(member, record.membership);
       case 'decided-through':
         check(this.#decisions.has(record.slot) || record.slot === 0, () => {
-          return `replica ${member} marked undecided slot ${record.slot} as decided (P11)`;
+          return `replica ${member} marked undecided slot ${record.slot} as decided`;
         });
         return;
       default:
@@ -126,7 +126,7 @@ export class DecisionChecker {
     const existing = this.#memberships.get(number);
     const isSame =
       existing === undefined || canonicalFormOf(existing) === canonicalFormOf(membership);
-    check(isSame, () => `replica ${member} has a different configuration ${number} (R2)`);
+    check(isSame, () => `replica ${member} has a different configuration ${number}`);
     if (existing !== undefined) return;
     check(this.#memberships.size === number - 1, () => `configuration ${number} is out of order`);
     check(number === 1 || this.#decisions.has(firstSlot - 1), () => {
@@ -141,7 +141,7 @@ export class DecisionChecker {
   checkSnapshotMembership(replica: number, slot: Slot, { number }: Membership): void {
     const expected = 1 + [...this.#stopSlots.values()].filter((end) => end <= slot).length;
     check(number === expected, () => {
-      return `snapshot ${slot} of ${replica} has configuration ${number}, not ${expected} (R8)`;
+      return `snapshot ${slot} of replica ${replica} has configuration ${number}, not ${expected}`;
     });
   }
 
@@ -153,7 +153,7 @@ export class DecisionChecker {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');
     check(entry?.role === 'voter', () => {
-      return `non-voter ${member} promised or voted in configuration ${configuration} (S2)`;
+      return `non-voter ${member} promised or voted in configuration ${configuration}`;
     });
   }
 
@@ -161,7 +161,7 @@ export class DecisionChecker {
     const promised = this.highestPromiseOf(member);
     check(compareBallots(ballot, promised) >= 0, () => {
       const [current, previous] = [formatBallot(ballot), formatBallot(promised)];
-      return `member ${member} promised or voted in ballot ${current} after ${previous} (P1)`;
+      return `member ${member} promised or voted in ballot ${current} after ${previous}`;
     });
     this.#promised.set(member, ballot);
   }
@@ -189,8 +189,8 @@ export class DecisionChecker {
   }
 
   /**
-   * Records a decided stop. The configuration ends at `slot`, so any decisions that it made in
-   * later slots are discarded.
+   * Records a decided stop. If the stop is in slot 10, slot 11 belongs to the next configuration. A
+   * value that the old configuration accepted in slot 11 does not count as decided.
    */
   #onStop(slot: Slot, configuration: number): void {
     this.#stopSlots.set(configuration, slot);
@@ -206,14 +206,14 @@ export class DecisionChecker {
     const attempt = existing ?? { ballot, checksum, voters: new Set() };
     if (existing === undefined) this.#attempts.set(slot, attempts.concat(attempt));
     check(attempt.checksum === checksum, () => {
-      return `ballot ${formatBallot(ballot)} has two values for slot ${slot} (P3)`;
+      return `ballot ${formatBallot(ballot)} has two values for slot ${slot}`;
     });
     return attempt;
   }
 
   #checkDecided(slot: Slot, checksum: number, action: string): void {
     const decided = this.#decisions.get(slot);
-    check(decided !== undefined, () => `${action} slot ${slot} without a quorum of votes (P5)`);
+    check(decided !== undefined, () => `${action} slot ${slot} without a quorum of votes`);
     check(decided?.checksum === checksum, () => `${action} the wrong value in slot ${slot}`);
   }
 }

@@ -84,10 +84,14 @@ export class DurabilityChecker {
    */
   #onBase(ballot: Ballot, base: Slot): void {
     const key = this.#ballotKey(ballot);
-    const bases = this.#bases.get(key) ?? new Set([base]);
-    if (bases.has(base)) return void this.#bases.set(key, bases);
+    const bases = this.#bases.get(key);
+    if (bases === undefined) {
+      this.#bases.set(key, new Set([base]));
+      return;
+    }
+    if (bases.has(base)) return;
     check(this.#decisions.decidedChecksumOf(base - 1) !== undefined, () => {
-      return `ballot ${key} raised a follower's base to ${base}, past an undecided slot (P6)`;
+      return `ballot ${key} raised a follower's base to ${base}, past an undecided slot`;
     });
     bases.add(base);
   }
@@ -103,7 +107,7 @@ export class DurabilityChecker {
   #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
     const leaseMs = this.#leaseDurationsMs.get(this.#ballotKey(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
-      return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable (Q2, P2)`;
+      return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable`;
     });
   }
 
@@ -111,7 +115,7 @@ export class DurabilityChecker {
     const durable = this.#decisions.highestPromiseOf(from);
     check(compareBallots(durable, ballot) >= 0, () => {
       const action = `member ${from} sent a ${kind} for ballot ${formatBallot(ballot)}`;
-      return `${action}, but only ${formatBallot(durable)} is durable (P2)`;
+      return `${action}, but only ${formatBallot(durable)} is durable`;
     });
   }
 
@@ -127,7 +131,7 @@ export class DurabilityChecker {
           ? hasVoteRecord(disk, report.slot, report.ballot)
           : isSameOrNewer(stored.ballot, report.ballot);
       check(durable, () => {
-        return `member ${from} reported a vote for slot ${report.slot} that is not durable (P2)`;
+        return `member ${from} reported a vote for slot ${report.slot} that is not durable`;
       });
     }
   }
@@ -147,8 +151,8 @@ export class DurabilityChecker {
     const { disk, snapshotDisk } = disks;
     const bases = this.#bases.get(this.#ballotKey(ballot));
     if (bases === undefined) return;
-    // A 2b does not say where its range starts. Assume the shortest range that starts at a known
-    // base.
+    // A 2b does not say where its range starts, so use the highest base that is possible. If the
+    // leader has sent the bases 1, 5 and 20, a 2b through slot 9 covers at least slots 5 to 9.
     let base = 0;
     for (const sentBase of bases) if (sentBase <= through + 1) base = Math.max(base, sentBase);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
@@ -169,7 +173,7 @@ export class DurabilityChecker {
       const wasStored = stored !== undefined || slot < disk.firstSlot;
       check(hasVoted || isLearned || (isDecided && wasStored), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
-        return `${action} through slot ${through}, but has no durable vote for ${slot} (P2, P6)`;
+        return `${action} through slot ${through}, but has no durable vote for ${slot}`;
       });
     }
     this.#highest2bs.set(from, { ballot, through: Math.max(highest.through, through) });

@@ -223,8 +223,9 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Yields the valid moves. Skips an overwrite directly after an operation of unknown outcome,
-   * because the overwrite alone reaches the same state without using up that operation.
+   * Yields the valid moves. Skips an overwrite directly after an operation of unknown outcome. For
+   * example, if `x = 1` timed out, there is no need to try `x = 1` followed by `x = 2`: trying
+   * `x = 2` alone gives the same state.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const knownMoves: Move<State>[] = [];
@@ -233,7 +234,10 @@ class Search<State, Input, Output> {
       const { ok, state: after } = this.#step(state, operation);
       if (!ok) continue;
       // A read that is valid now can safely go next, because it does not change the state.
-      if (this.#isRead(operation)) return yield { list: 'known', index, state, isRead: true };
+      if (this.#isRead(operation)) {
+        yield { list: 'known', index, state, isRead: true };
+        return;
+      }
       knownMoves.push({ list: 'known', index, state: after });
     }
     yield* knownMoves;
@@ -254,8 +258,8 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Yields the moves for operations of unknown outcome. Moves that make a known operation valid
-   * come first.
+   * Yields the moves for operations of unknown outcome. A move comes first if it explains the
+   * output of an operation that may come next.
    */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);

@@ -34,6 +34,7 @@ export class MonotonicityChecker {
     check(status.executedThrough <= status.dispatchedThrough, () => {
       return `replica ${self} executed slots that were not dispatched`;
     });
+    // An operator can set the group's time back.
     const wasTimeReset = time.wasResetBetween(previous.executedThrough, status.executedThrough);
     for (const name of ['firstSlot', 'dispatchedThrough', 'executedThrough', 'timeMs'] as const) {
       check(status[name] >= previous[name] || (name === 'timeMs' && wasTimeReset), () => {
@@ -41,7 +42,7 @@ export class MonotonicityChecker {
       });
     }
     const isLower = compareBallots(status.ballot, previous.ballot) < 0;
-    check(!isLower, () => `replica ${self} lowered its promise (I11)`);
+    check(!isLower, () => `replica ${self} lowered its promise`);
     this.#previous = status;
   }
 }

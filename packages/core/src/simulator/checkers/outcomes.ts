@@ -16,9 +16,9 @@ export class OutcomeChecker {
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
   /** Totals for the commands that are too short to hold an ID, and so cannot be told apart. */
-  readonly #withoutId = { mayExecute: 0, executed: 0, acknowledged: 0 };
+  readonly #withoutId = { allowedToExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
-  unknown = 0;
+  unknownCount = 0;
 
   get acknowledged(): number {
     return this.#acknowledged.size;
@@ -48,12 +48,15 @@ export class OutcomeChecker {
   /** Counts an event for a command that has no ID, and checks that the totals are consistent. */
   countWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
     const counts = this.#withoutId;
-    if (event === 'proposed') counts.mayExecute += 1;
-    else if (event === 'not-executed') counts.mayExecute -= 1;
+    if (event === 'proposed') counts.allowedToExecute += 1;
+    else if (event === 'not-executed') counts.allowedToExecute -= 1;
     else counts[event] += 1;
-    check(counts.acknowledged <= counts.executed && counts.executed <= counts.mayExecute, () => {
-      return `inconsistent counts of commands without an ID: ${JSON.stringify(counts)}`;
-    });
+    check(
+      counts.acknowledged <= counts.executed && counts.executed <= counts.allowedToExecute,
+      () => {
+        return `inconsistent counts of commands without an ID: ${JSON.stringify(counts)}`;
+      },
+    );
   }
 
   /** Records an acknowledgement and returns where the command was executed. */
@@ -75,7 +78,7 @@ export class OutcomeChecker {
       return check(isExecuted, () => `command ${commandId} threw, but was not executed`);
     }
     if (outcome !== 'not-executed') {
-      this.unknown += 1;
+      this.unknownCount += 1;
       return;
     }
     check(!this.#executed.has(commandId), () => {

@@ -40,15 +40,15 @@ export class PlacementChecker {
     check(slot <= lastSlot, () => {
       return `ballot ${ballot} proposed slot ${slot} after its last command, in slot ${lastSlot}`;
     });
-    if (isNewLastCommand(vote)) this.#lastCommandSlots.set(ballot, slot);
+    if (isOriginalLastCommand(vote)) this.#lastCommandSlots.set(ballot, slot);
   }
 }
 
 /**
- * Returns true if the vote is for a `last` command whose batch was created in the vote's ballot.
- * Other ballots are exempt, because a later leader that re-proposes the batch may keep proposing.
+ * Returns true if the vote is for a `last` command whose batch was created in the vote's ballot. A
+ * later leader that only re-proposes the batch may go on to propose further slots.
  */
-function isNewLastCommand({ ballot, value }: Vote): boolean {
+function isOriginalLastCommand({ ballot, value }: Vote): boolean {
   const { bytes } = value;
   if (valueKindOf(value) !== 'batch' || bytes.length === batchHeaderBytes) return false;
   if (placementOf(bytes.subarray(batchHeaderBytes)) !== 'last') return false;

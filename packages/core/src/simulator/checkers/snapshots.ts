@@ -1,6 +1,8 @@
 /**
  * Checks that there is no gap between a replica's snapshots and its log, that every state that is
  * loaded was saved earlier, and that the number of snapshots stays bounded.
+ *
+ * IDs such as (P7) refer to rules in docs/internals/protocol.md.
  */
 import type { Slot } from '../../paxos/slot.ts';
 import type { SnapshotMeta } from '../../ports/snapshot-store.ts';
@@ -9,7 +11,7 @@ import { check } from './check.ts';
 import { coversLogPrefix } from '../faults/snapshot-disk-faults.ts';
 import type { SimProcess } from '../process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
-import { deviationOf } from '../sim-machine.ts';
+import { injectedDeviationOf } from '../sim-machine.ts';
 
 /** Snapshot activity during one simulation. */
 export interface SnapshotCounts {
@@ -71,14 +73,15 @@ export class SnapshotChecker {
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
     return (event, summary) =>
       runGuarded(() => {
-        if (deviationOf(process.stateMachine) !== undefined) {
+        if (injectedDeviationOf(process.stateMachine) !== undefined) {
           // An injected fault has made this replica diverge, so the state may be wrong. Exempt it
           // from the checks, both now and when a replica loads it.
           return void this.#divergedChecksums.add(summary.stateChecksum);
         }
         if (event === 'saved') return this.#onSaved(process.id, summary);
         if (this.#divergedChecksums.has(summary.stateChecksum)) return;
-        if (process.replica === undefined) this.counts.loads += 1;
+        const isStarting = process.replica === undefined;
+        if (isStarting) this.counts.loads += 1;
         else this.counts.installs += 1;
         check(this.#savedChecksums.get(keyOf(summary)) === summary.stateChecksum, () => {
           return `replica ${process.id} loaded a state never saved at slot ${summary.slot}`;
@@ -101,7 +104,8 @@ export class SnapshotChecker {
     snapshotDisk.isLossExpected = false;
     for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
     const { size } = snapshotDisk.snapshots;
-    const max = snapshotDisk.snapshotsMax + snapshotDisk.extraSnapshotsAllowed + extraSnapshotsMax;
+    const max =
+      snapshotDisk.snapshotsMax + snapshotDisk.extraSnapshotsAllowed + concurrentCommitsMax;
     check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
   }
 
@@ -119,13 +123,13 @@ export class SnapshotChecker {
   #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
     const { disk, id, snapshotDisk } = process;
     if (reason === 'quarantined') this.counts.quarantined += 1;
-    if (reason === 'quarantined' && deviationOf(process.stateMachine) !== undefined) return;
+    if (reason === 'quarantined' && injectedDeviationOf(process.stateMachine) !== undefined) return;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
     const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
     // A gap is acceptable only if every removed snapshot was already corrupt.
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
       const log = `its log starts at ${disk.firstSlot}`;
-      return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log} (S6)`;
+      return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log}`;
     });
     const intact = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
     ensureIntactSnapshot(process, intact, disk.firstSlot);
@@ -146,10 +150,7 @@ function ensureIntactSnapshot(
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/**
- * How many snapshots a replica may hold above its limit. A save and a fetch may both commit before
- * older snapshots are discarded.
- */
-const extraSnapshotsMax = 2;
+/** A save and a fetch may both commit before the older snapshots are discarded. */
+const concurrentCommitsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

@@ -13,7 +13,7 @@ export async function checkStates(processes: readonly SimProcess[]): Promise<voi
     const history = `${recorder.slot} ${recorder.digest}`;
     const state = `${stateChecksum}`;
     check((stateByHistory.get(history) ?? state) === state, () => {
-      return `the state of replica ${id} differs after slot ${recorder.slot} (P7)`;
+      return `the state of replica ${id} differs after slot ${recorder.slot}`;
     });
     stateByHistory.set(history, state);
   }

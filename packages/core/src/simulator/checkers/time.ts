@@ -14,16 +14,16 @@ export class TimeChecker {
   timeMs = 0;
   isResetRequested = false;
   /** Returns the highest time that a replica's wall clock has shown, plus a tolerance. */
-  timeMsMaxOf: (id: ReplicaId) => number = () => Infinity;
+  wallClockPeakMsOf: (id: ReplicaId) => number = () => Infinity;
 
   /** Called once per slot, in order, with the quorum of that slot's configuration. */
   onExecuted({ slot, timeMs, isTimeReset }: ExecutedBatch, quorum: Quorum): void {
     if (timeMs < this.timeMs) {
       const isAllowed = isTimeReset && this.isResetRequested;
-      check(isAllowed, () => `replicated time decreased in slot ${slot} (P10)`);
+      check(isAllowed, () => `replicated time decreased in slot ${slot}`);
       this.#resetSlots.push(slot);
     } else if (timeMs > this.timeMs) {
-      const aheadMs = timeMs - quorum.highestReached(this.timeMsMaxOf);
+      const aheadMs = timeMs - quorum.highestReached(this.wallClockPeakMsOf);
       check(aheadMs <= 0, () => {
         return `replicated time is ${aheadMs} ms ahead of a quorum of clocks in slot ${slot}`;
       });

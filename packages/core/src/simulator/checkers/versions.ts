@@ -22,7 +22,7 @@ export class VersionChecker {
    * Returns the highest version that every voter has supported at some time. Past support counts,
    * because a voter may be downgraded after it has reported its version.
    */
-  versionMaxOf({ voters }: Quorum): number {
+  highestCommonVersion({ voters }: Quorum): number {
     return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));
   }
 
@@ -36,8 +36,8 @@ export class VersionChecker {
   /** Called once per slot, in order, with the quorum of that slot's configuration. */
   onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
-    check(version === this.version || version <= this.versionMaxOf(quorum), () => {
-      return `the group's version rose to ${version} in slot ${slot}, but a voter never had it`;
+    check(version === this.version || version <= this.highestCommonVersion(quorum), () => {
+      return `slot ${slot} moved the group to version ${version}, which a voter never supported`;
     });
     this.version = version;
   }

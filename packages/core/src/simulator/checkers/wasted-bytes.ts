@@ -28,7 +28,7 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals over all links for the whole run. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
-  /** For each link, the receiver's count of dropped frames when drops last excused resends. */
+  /** How many frames each link's receiver had dropped when the link last exceeded the limit. */
   readonly #lastDropCounts = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
@@ -62,7 +62,7 @@ export class WastedBytesChecker {
     if (message?.kind === '1b') return this.#links.clear();
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
-    const name = `replica ${from} sent replica ${to}`;
+    const name = `${from} to ${to}`;
     const link = this.#links.get(name) ?? {
       seen: new Set<string>(),
       sentBytes: 0,
@@ -90,9 +90,9 @@ export class WastedBytesChecker {
       this.#lastDropCounts.set(name, dropped);
       return void this.#links.delete(name);
     }
-    const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
+    const problem = `only ${distinctBytes} of ${sentBytes} bytes of values are distinct`;
     const last = `the last frame has channel ${bytes[2]} and kind ${bytes[3]}`;
-    throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);
+    throw new CheckFailedError('liveness', `needless resends on link ${name}: ${problem}; ${last}`);
   }
 
   #count(link: LinkUsage, key: string, bytes: number): void {

@@ -5,8 +5,9 @@ import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
 const KiB = 1024;
-/** Twice what the ordinary workload and the heartbeats need in the largest group. */
+/** Twice the bandwidth that the largest simulated group needs under ordinary load. */
 const bytesPerSecondMin = 128 * KiB;
+const largeCommandsPerSecondMin = 16;
 
 export class BandwidthFaults {
   readonly #context: FaultContext;
@@ -28,7 +29,7 @@ export class BandwidthFaults {
     this.#context = context;
     this.#random = random;
     this.#isShared = random.chance(70);
-    const lowest = Math.max(bytesPerSecondMin, 16 * commandBytesMax);
+    const lowest = Math.max(bytesPerSecondMin, largeCommandsPerSecondMin * commandBytesMax);
     this.#normalBytesPerSecond = lowest * random.pick([1, 1, 4, 16]);
     if (!isLimited) return;
     this.#links = new SimulatedLinks({
@@ -80,7 +81,8 @@ export class BandwidthFaults {
     const links = this.#links;
     if (links === undefined) return 0;
     const { processes } = this.#context;
-    const { disk } = processes.reduce((a, b) => (b.disk.lastSlot > a.disk.lastSlot ? b : a));
+    const furthestAhead = processes.reduce((a, b) => (b.disk.lastSlot > a.disk.lastSlot ? b : a));
+    const { disk } = furthestAhead;
     let bytes = 0;
     for (const { id, recorder, replica } of processes) {
       bytes += links.backlogBytes(id) + processes.length * (replica?.status().pendingBytes ?? 0);

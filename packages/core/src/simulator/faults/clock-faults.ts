@@ -11,6 +11,7 @@ import type { FaultContext, RunUntil } from './fault-context.ts';
 
 const dayMs = 86_400_000;
 const resetTimeoutMs = 2_000;
+const restartDelayMs = 20;
 
 export class ClockFaults {
   readonly #context: FaultContext;
@@ -24,12 +25,13 @@ export class ClockFaults {
     this.#context = context;
     this.#checker = checker;
     this.#random = context.random.fork('wrong clocks');
-    // The tolerance has three parts. A leader extrapolates a peer's clock reading for up to ten
-    // intervals. The leader's clock may differ from that reading by `clockSkewMsMax`. It may also
-    // jump by another `clockSkewMsMax` before the leader discards the reading.
     const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
-    this.#toleranceMs = 10 * intervalMs + 2 * timings.clockSkewMsMax + 2;
-    checker.timeMsMaxOf = (id) =>
+    const readingAgeMsMax = 10 * intervalMs; // A leader ignores older readings of peers' clocks.
+    const allowedSkewMs = timings.clockSkewMsMax;
+    const undetectedJumpMs = timings.clockSkewMsMax;
+    const marginMs = 2;
+    this.#toleranceMs = readingAgeMsMax + allowedSkewMs + undetectedJumpMs + marginMs;
+    checker.wallClockPeakMsOf = (id) =>
       (context.allProcesses[id - 1]?.machineClock.highestWallMs ?? 0) + this.#toleranceMs;
   }
 
@@ -114,9 +116,9 @@ export class ClockFaults {
   #setClockError(process: SimProcess, errorMs: number): void {
     const { clocks, faultProfile } = this.#context;
     const { machineClock } = process;
-    const canBeSuspended = clocks.lease !== undefined && faultProfile.clockJump > 0;
+    const mustDetectSuspension = clocks.lease !== undefined && faultProfile.clockJump > 0;
     const isSetBack = errorMs < machineClock.wallErrorMs;
-    if (canBeSuspended && isSetBack) this.#context.crash(process, 20);
+    if (mustDetectSuspension && isSetBack) this.#context.crash(process, restartDelayMs);
     machineClock.wallErrorMs = errorMs;
   }
 }

@@ -1,6 +1,5 @@
 /**
  * Injects faults into log disks. The context's `lossBudget` limits how many replicas may lose data.
- * `victim.kill(n)` crashes a replica, and lets its first `n` pending appends survive.
  */
 import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -146,8 +145,8 @@ export class DiskFaults {
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('logCorruption', id);
-    if (lossBudget.isOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
-    victim.kill(random.nextInt(2));
+    if (lossBudget.wasEverOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
+    victim.kill(/* appendsKept */ random.nextInt(2));
     for (const slot of undecidedSlotsOf(disk)) if (random.chance(40)) disk.damage(slot);
     const first = random.chance(50) ? disk.lastSlot : disk.lastSlot - random.nextInt(60);
     for (let slot = Math.max(1, first); slot < disk.lastSlot; slot += 1) {
@@ -163,8 +162,8 @@ export class DiskFaults {
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('lostTail', id);
-    if (lossBudget.isOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
-    victim.kill(random.nextInt(2));
+    if (lossBudget.wasEverOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
+    victim.kill(/* appendsKept */ random.nextInt(2));
     disk.loseTail(1 + random.nextInt(random.pick([4, 40, disk.records.length + 1])));
     this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
   }
@@ -208,7 +207,9 @@ export class DiskFaults {
       // Skip non-voters. Rolling one back is harmless, so it would test nothing.
       if (victim === undefined || !lossBudget.canLose(id) || !lossBudget.isVoter(id)) continue;
       const { disk, snapshotDisk } = backup;
-      if (disk.store !== victim.disk.store || disk.position === victim.disk.position) continue;
+      const isSameStore = disk.store === victim.disk.store;
+      const isBackupCurrent = disk.position === victim.disk.position;
+      if (!isSameStore || isBackupCurrent) continue;
       lossBudget.recordLoss(id);
       this.#context.recordFault('storeRollback', id);
       victim.expectedErrorCodes.add('RSL_STORE_ROLLBACK');

@@ -14,7 +14,7 @@ import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { Workload } from '../client-turn.ts';
 import type { SimProcess } from '../process.ts';
-import { type Deviation, deviationOf, encodeInstruction } from '../sim-machine.ts';
+import { type Deviation, injectedDeviationOf, encodeInstruction } from '../sim-machine.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 export interface DivergenceFaultsOptions {
@@ -97,7 +97,7 @@ export class DivergenceFaults {
 
   /** Records a replica's current deviation, which may have come from a peer's snapshot. */
   observe({ id, stateMachine }: SimProcess): void {
-    const key = deviationKeyOf(deviationOf(stateMachine));
+    const key = deviationKeyOf(injectedDeviationOf(stateMachine));
     if (key !== '')
       this.#replicasByDeviation.set(key, (this.#replicasByDeviation.get(key) ?? new Set()).add(id));
   }
@@ -111,9 +111,8 @@ export class DivergenceFaults {
     const hasQuorumDeviated = [...this.#replicasByDeviation.values()].some((ids) =>
       checkers.decisions.configurations.some((membership) => new Quorum(membership).isMetBy(ids)),
     );
-    if (deviationOf(process.stateMachine) === undefined && !hasQuorumDeviated) return false;
-    // A diverged replica stops using its snapshots, even if they are its only record of truncated
-    // slots. Tell the snapshot checker to allow that loss.
+    if (injectedDeviationOf(process.stateMachine) === undefined && !hasQuorumDeviated) return false;
+    // A diverged replica stops using its snapshots. Tell the snapshot checker to allow that loss.
     process.snapshotDisk.isLossExpected = true;
     if (!faultContext.isFaultPhase) this.stopped.add(process);
     return true;
@@ -138,7 +137,7 @@ export class DivergenceFaults {
     await advance((detectionIntervalsMax / 2) * statusIntervalMs);
     const findDivergentPair = (): string | undefined => this.#findDivergentPair();
     await runUntil(
-      'a verdict',
+      'the divergence to be detected',
       () => !findDivergentPair(),
       (detectionIntervalsMax / 2) * statusIntervalMs,
     );
@@ -179,15 +178,17 @@ export class DivergenceFaults {
     takeTurn(this.#random.pick(this.#members), async (turn) => void (await turn.propose(command)));
     await runUntil('a decision', () => victims.every((v) => findDecided(v.disk, command)), 1_000);
     for (const victim of victims) {
-      faultContext.crash(victim, 20);
+      const downMs = 20;
+      faultContext.crash(victim, downMs);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Give each victim a different command. `copy` stays one digit, so the length is unchanged.
-      const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
+      // Give each victim a different command of the same length, by replacing the digit 0.
+      const digit = 1 + ((victim.id - 1) % 9);
+      const changed = encodeInstruction({ kind: 'value', copy: digit });
       const bytes = Buffer.from(stored.value.bytes);
       bytes.set(changed, bytes.indexOf(command));
       const value = sealValue(bytes);
-      checkers.changedChecksums.add(value.checksum);
+      checkers.alteredChecksums.add(value.checksum);
       victim.disk.values.set(stored.slot, { ...stored, value });
     }
   }
@@ -199,11 +200,11 @@ export class DivergenceFaults {
   #findDivergentPair(): string | undefined {
     const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
     for (const a of serving) {
-      const deviation = deviationOf(a.stateMachine);
+      const deviation = injectedDeviationOf(a.stateMachine);
       const b = serving.find(
         ({ recorder, stateMachine }) =>
           (recorder?.slot ?? 0) >= (deviation?.slot ?? Infinity) &&
-          deviationKeyOf(deviationOf(stateMachine)) !== deviationKeyOf(deviation),
+          deviationKeyOf(injectedDeviationOf(stateMachine)) !== deviationKeyOf(deviation),
       );
       if (b !== undefined) return `${a.id} and ${b.id}`;
     }

@@ -2,7 +2,7 @@
  * Injects faults that affect who leads:
  *
  * - vetoes, which forbid a replica to lead;
- * - evictions, in which replicas withhold their votes from one member;
+ * - evictions, in which replicas withhold their votes from one member so that it cannot lead;
  * - changes of priorities and election timeouts;
  * - the loss of a leader's 2a or 2b messages, while its heartbeats still arrive.
  *
@@ -103,8 +103,8 @@ export class ElectionFaults {
       const isSupport = hasKind(frame, 'heartbeat-reply') || hasKind(frame, 'pre-vote-granted');
       check(!isSupport, () => `replica ${id} supported ${to} while it withheld its votes`);
     }
-    // The `canLead` hook is polled, so a replica may not have noticed the hook's veto yet. Check
-    // that veto only if the process has restarted since the veto began.
+    // The `canLead` hook is polled, so a running replica notices its veto late. A replica that
+    // started during the veto must respect it from the start, so check only that case.
     const isVetoedSinceStart = (this.#hookVetoes.get(sender) ?? Infinity) < startCount;
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;
@@ -177,6 +177,7 @@ export class ElectionFaults {
 
   #changeTimeout(): void {
     const { electionTimeoutMsMin, heartbeatMs, quiesceAfterMs } = this.#timings;
+    // Stay within the range that `setElectionTimeout` accepts.
     const msMin = Math.max(3 * heartbeatMs, (this.#context.clocks.lease?.durationMs ?? 0) + 1);
     const msMax = Math.min(4 * electionTimeoutMsMin, quiesceAfterMs || Infinity);
     const timeoutMs = this.#random.pick([msMin, msMin + this.#random.nextInt(msMax - msMin + 1)]);

@@ -14,10 +14,14 @@ export const faultIntervalMs = 50;
 const faultChancePerMille = [0, 3, 10, 30] as const;
 
 /**
- * Advances time until `isDone()` is true. By default, a timeout fails the simulation. If `giveUpMs`
- * is given, waits at most that long and returns without failing.
+ * Advances time until `isDone()` is true. By default, a timeout fails the simulation. If
+ * `softTimeoutMs` is given, waits at most that long and returns without failing.
  */
-export type RunUntil = (goal: string, isDone: () => boolean, giveUpMs?: number) => Promise<void>;
+export type RunUntil = (
+  goal: string,
+  isDone: () => boolean,
+  softTimeoutMs?: number,
+) => Promise<void>;
 
 export interface FaultContextOptions {
   readonly world: SimWorld;

@@ -30,7 +30,7 @@ export const faultKinds = {
   diskStall: 'a log disk stalls for up to 3 s',
   writeFailure: 'a log write fails, possibly after persisting some of its appends',
   diskFull: 'a log disk is full for a while',
-  lowDiskSpace: 'a log disk is low on space, or log and snapshot disks are small, for a while',
+  lowDiskSpace: 'log or snapshot disks are low on space for a while',
   readError: 'log reads fail for a while',
   logCorruption: 'a replica restarts with some values in its log corrupted',
   wipe: 'a replica restarts with empty disks',
@@ -54,12 +54,12 @@ export const faultKinds = {
   forgery: 'an outsider or a removed member sends forged and replayed messages of every kind',
   leadershipTransfer: 'a replica calls transferLeadership or campaign',
   gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
-  exclusiveCommand: 'a command must be alone in its slot, or the last of a leadership term',
+  exclusiveCommand: "a client asks that its command get its own slot, or be the leader's last",
   veto: 'one replica, or every replica, is barred from leading for a while',
   eviction: 'some replicas withhold their votes from a member for a while',
   priorityChange: "a replica's priority changes",
   electionTimeoutChange: "a replica's election timeout changes",
-  stuckSlot: "a leader's 2a or 2b messages are lost for a while, but its heartbeats are not",
+  stuckSlot: '2a or 2b messages are lost for a while, but heartbeats still arrive',
   bandwidthDrop: 'a replica sends or receives up to 128 times more slowly for a while',
 } as const;
 
@@ -119,8 +119,8 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every run needs frequent fault events, which the following kinds do not guarantee. If no other
-  // kind is enabled, add crashes.
+  // Add crashes if only the following kinds are enabled. On their own, they may cause too few fault
+  // events for a useful run.
   const insufficientKinds = [
     frameFaultKinds,
     dataLossKinds,

@@ -54,6 +54,7 @@ export class ForgeryFaults {
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
     if (this.#context.faultProfile.forgery === 0) return;
     const attack = this.#attack;
+    // Record ordinary traffic. Check only the frames that the victim sends to the attacker.
     if (attack?.attacker.id !== to || attack.victim.local.id !== from)
       return void this.#recordedFrames.set(codeOfFrame(frame), frame);
     if (attack.attacker === stranger) return checkFrameToStranger(from, frame);
@@ -106,9 +107,8 @@ export class ForgeryFaults {
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // An attacker that poses as a removed member does not replay `store-version`, a replica's
-    // report about its own storage. Replicas trust that report by design: a false one can harm only
-    // the member that it describes, and only if that member is added again.
+    // A removed member is allowed to report on its own storage (`store-version`), so replaying that
+    // message in its name would not be an attack on the other members. Skip it.
     const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
@@ -197,17 +197,17 @@ function checkFrameToRemovedMember(from: ReplicaId, bytes: Uint8Array, latest: M
   const frame = readFrame(bytes);
   const problem = `replica ${from} sent frame ${frame.channel}/${frame.kind} to a removed member`;
   if (frame.channel === channels.bootstrap) return;
-  // Allow `link-echo`, which only repeats the timestamp of a connection probe. A removed member
-  // sends such probes while it fetches old slots.
+  // A `link-echo` leaks nothing: it only returns a timestamp that the removed member sent.
   if (readEngineMessage(frame)?.kind === 'link-echo') return;
   const message = readMessage(frame);
   if (message?.kind === 'learn-reply') {
     const end = message.fromSlot + message.values.length;
     return check(end <= latest.firstSlot, () => `${problem}, with slots up to ${end - 1}`);
   }
-  // Any other frame must belong to a protocol extension, whose channel is above `channels.clients`.
-  // The frame must also be small, unless it announces the latest configuration.
+  // Any other frame must belong to a protocol extension. It must also be small, unless it announces
+  // the latest configuration.
   const isAnnouncement = Buffer.from(bytes).includes(Buffer.from(encodeMembership(latest)));
   const isSmall = bytes.length <= controlFrameBytesMax;
-  check(frame.channel > channels.clients && (isSmall || isAnnouncement), () => problem);
+  const isFromExtension = frame.channel > channels.clients;
+  check(isFromExtension && (isSmall || isAnnouncement), () => problem);
 }

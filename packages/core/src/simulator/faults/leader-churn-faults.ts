@@ -14,6 +14,7 @@ interface IsolatedLeader {
 }
 
 const isolationMs = 3_000;
+const postponeCrashPercent = 70;
 /** The percent chance per tick of isolating the leader, indexed by `faultProfile.leaderChurn`. */
 const churnPercent = [0, 5, 10, 30] as const;
 
@@ -59,9 +60,8 @@ export class LeaderChurnFaults {
     if (nowMs - atMs > blockInboundAfterMs && remainingMs > 0)
       this.#network.isolate(id, remainingMs, 'in');
     const successor = this.#context.leaders().find((process) => process.id !== id);
-    // Wait until there is a successor or the isolation ends. Once there is a successor, postpone
-    // its crash with a 70% chance on each tick.
-    if (successor === undefined ? remainingMs > 0 : random.chance(70)) return;
+    if (successor === undefined && remainingMs > 0) return;
+    if (successor !== undefined && random.chance(postponeCrashPercent)) return;
     if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000));
     this.#network.healPartitions();
     this.#isolated = undefined;

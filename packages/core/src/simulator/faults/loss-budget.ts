@@ -71,7 +71,7 @@ export class LossBudget {
   }
 
   /** Returns true if some configuration, past or current, has this replica as its only voter. */
-  isOnlyVoter(id: ReplicaId): boolean {
+  wasEverOnlyVoter(id: ReplicaId): boolean {
     return [...this.#options.configurations()]
       .map(votersOf)
       .some((voters) => voters.length === 1 && voters[0]?.id === id);
@@ -84,8 +84,8 @@ export class LossBudget {
   }
 
   /**
-   * Records that the members of configuration `number` have all slots of earlier configurations,
-   * which are therefore no longer needed.
+   * Records that the members of configuration `number` have every slot that precedes it. Earlier
+   * configurations are then no longer needed.
    */
   markCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);

@@ -1,8 +1,7 @@
 /**
  * Changes the membership at random, and destroys replicas permanently. A removed replica *retires*
- * (stops with a `RetiredError`) once no member needs its log. A member is identified by its replica
- * ID and by the random ID of its *store* (its durable data), which changes when its disks are
- * wiped.
+ * (stops with a `RetiredError`) once no member needs its log. Wiping a replica's disks gives it a
+ * new *store ID*, so the group no longer recognizes it as the same member.
  */
 import type { Alarm } from '../../api.ts';
 import type { RetiredError } from '../../errors/errors.ts';
@@ -37,7 +36,10 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** The chance that `onNewConfiguration` destroys a replica, per level of `replicaLoss` (0 to 3). */
+/**
+ * `onNewConfiguration` destroys a replica with a chance of 20%, 40% or 60% if the fault profile's
+ * `replicaLoss` is 1, 2 or 3.
+ */
 const immediateLossPercent = 20;
 /** The delay before a replica is destroyed: just long enough to announce a new configuration. */
 const announceMs = 0.15;
@@ -75,7 +77,8 @@ export class MembershipFaults {
     const timeoutMs = this.#random.pick([1_000, 5_000, 15_000]);
     if (!faultContext.lossBudget.tryBeginChange(timeoutMs)) return;
     const edit = this.#randomEdit(membership);
-    if (!faultContext.lossBudget.canTolerate(...votersAfter(membership, edit))) return;
+    const [retainedVoters, newVoterIds] = votersAfter(membership, edit);
+    if (!faultContext.lossBudget.canTolerate(retainedVoters, newVoterIds)) return;
     const { membershipChanger, id } = this.#random.pick(candidates);
     faultContext.recordFault('membershipChange', id);
     this.#requestChange(membershipChanger as MembershipChanger, edit, timeoutMs);
@@ -106,8 +109,11 @@ export class MembershipFaults {
     const configurations = this.#options.configurations();
     const removingConfiguration = configurations.find(({ number }) => number === configuration);
     if (removingConfiguration === undefined || isMemberOf(removingConfiguration)) return false;
-    if (this.isMember(process))
+    if (this.isMember(process)) {
+      // The replica was added after `configuration`. It can have been removed only if it was also
+      // a member before.
       return configurations.some((m) => m.number < configuration && isMemberOf(m));
+    }
     this.#retire(process);
     return true;
   }

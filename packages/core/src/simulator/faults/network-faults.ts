@@ -111,7 +111,7 @@ export class NetworkFaults {
     world.schedule(0.05, () => {
       if (!this.#context.isFaultPhase || !sender.isUp) return;
       this.#context.recordFault('crashAfterSend', from);
-      this.#context.crash(sender, 1 + random.nextInt(50), 0);
+      this.#context.crash(sender, 1 + random.nextInt(50), /* appendsKept */ 0);
     });
   }
 

@@ -37,6 +37,7 @@ export class ProcessFaults {
     if (!isFaultPhase || !process.isUp) return;
     const { crashMidTurn, blockEventLoop } = faultProfile;
     const canBlock = effect === 'execute' && blockEventLoop > 0;
+    // Fault levels 1, 2 and 3 give a crash probability of 1, 4 and 9 in 10,000.
     if (crashMidTurn > 0 && random.nextInt(10_000) < crashMidTurn * crashMidTurn) {
       this.#context.recordFault('crashMidTurn', process.id);
       this.#context.crash(process, 1 + random.nextInt(random.pick([30, 800])));

@@ -13,6 +13,8 @@ import type { FaultContext } from './fault-context.ts';
 /** The chances of a slow operation and of a crash during a commit, by fault intensity (0 to 3). */
 const slowOperationPercent = [0, 2, 8, 25] as const;
 const crashPercent = [0, 1, 2, 5] as const;
+/** A snapshot is corrupted by flipping one bit, at a random index below this limit. */
+const bitIndexLimit = 2 ** 20;
 
 export class SnapshotDiskFaults {
   readonly #context: FaultContext;
@@ -72,7 +74,8 @@ export class SnapshotDiskFaults {
     this.#schedule(this.#random.nextInt(100) / 100, () => {
       if (process.startCount !== startCount || !process.isUp) return;
       this.#context.recordFault('crashMidSave', process.id);
-      this.#context.crash(process, 1 + this.#random.nextInt(1_000));
+      const downMs = 1 + this.#random.nextInt(1_000);
+      this.#context.crash(process, downMs);
     });
   }
 
@@ -89,9 +92,10 @@ export class SnapshotDiskFaults {
     if (!coversLogPrefix(others, disk.firstSlot)) return;
     this.#context.recordFault('snapshotCorruption', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
-    snapshotDisk.damage(slot, random.nextInt(2 ** 20));
+    snapshotDisk.damage(slot, random.nextInt(bitIndexLimit));
     if (isOpen(slot) || random.chance(50)) return;
-    this.#context.crash(victim, 20 + random.nextInt(1_000));
+    const downMs = 20 + random.nextInt(1_000);
+    this.#context.crash(victim, downMs);
   }
 
   /** Corrupts all snapshots, so that the replica must fetch one from a peer. */
@@ -104,8 +108,9 @@ export class SnapshotDiskFaults {
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
     snapshotDisk.isLossExpected = true;
     for (const slot of snapshotDisk.intactSlots)
-      snapshotDisk.damage(slot, this.#random.nextInt(2 ** 20));
-    this.#context.crash(victim, 20 + this.#random.nextInt(1_000));
+      snapshotDisk.damage(slot, this.#random.nextInt(bitIndexLimit));
+    const downMs = 20 + this.#random.nextInt(1_000);
+    this.#context.crash(victim, downMs);
   }
 
   #fillDisk({ id, snapshotDisk }: SimProcess): void {
@@ -121,7 +126,7 @@ export class SnapshotDiskFaults {
     const random = this.#random;
     this.#context.recordFault('snapshotWriteFailure', id);
     snapshotDisk.failure = new StorageError('RSL_STORAGE_FAILED', 'simulated write failure');
-    snapshotDisk.keepsFailedCommit = random.chance(50);
+    snapshotDisk.commitsDespiteFailure = random.chance(50);
     this.#schedule(50 + random.nextInt(2_000), () => {
       snapshotDisk.failure = undefined;
     });

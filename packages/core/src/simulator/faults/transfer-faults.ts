@@ -48,10 +48,10 @@ export class TransferFaults {
         : replica.transferLeadership(to, { timeoutMs });
     const stopWatching = this.#watchForHang(caller, `a transfer to ${to}`, timeoutMs);
     const onLeader = (leader: number): void => {
-      check(leader === (to ?? leader), () => `a transfer to ${to} resolved with ${leader}`);
-      // A heartbeat proves that a replica has led. The caller is exempt, because it sends no
+      check(to === undefined || leader === to, () => `a transfer to ${to} resolved with ${leader}`);
+      // `hasEverLed` detects leaders by their heartbeats. The caller is exempt, because it sends no
       // heartbeats if it is the only member.
-      const hasLed = leader === id || this.#checkers.hasSentHeartbeat(leader);
+      const hasLed = leader === id || this.#checkers.hasEverLed(leader);
       check(hasLed, () => `a transfer resolved with ${leader}, which has never led`);
       this.completedCount += 1;
     };

@@ -12,7 +12,7 @@ import type { FaultContext, RunUntil } from './fault-context.ts';
 const KiB = 1024;
 export const largeCommandBytesMax = 128 * KiB;
 const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
-/** As in production, all replicas have the same frame size limit, which fits the largest value. */
+/** As in production, the frame size limit is the same on all replicas. */
 const frameBytesMax = 2 * largeCommandBytesMax + frameOverheadBytes;
 
 function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
@@ -38,7 +38,7 @@ export class UpgradeFaults {
     if (context.faultProfile.limitsChange === 0) return;
     const startsWithLargeLimit = this.#random.chance(70);
     for (const process of context.allProcesses)
-      this.#setLimits(process, startsWithLargeLimit ? largeCommandBytesMax : undefined);
+      this.#setLimits(process, startsWithLargeLimit ? largeCommandBytesMax : 'random');
   }
 
   tick(): void {
@@ -63,11 +63,10 @@ export class UpgradeFaults {
   handleIncompatible(process: SimProcess, { message }: Error): boolean {
     const { decisions, versions } = this.#checkers;
     if (!message.includes('application version')) return false;
-    // The stop was justified only if the group could have a higher version than this replica.
-    // `versions.version` cannot show that: it reflects only executed slots, and this replica may
-    // have stopped at a version change that no replica has executed yet.
+    // The stop was justified only if the group could have moved past this replica's version. Check
+    // what the voters support, because the upgrade may be decided but not yet executed anywhere.
     const possibleVersions = decisions.configurations.map((m) =>
-      versions.versionMaxOf(new Quorum(m)),
+      versions.highestCommonVersion(new Quorum(m)),
     );
     const version = process.stateMachine?.version ?? 1;
     if (version >= Math.max(...possibleVersions)) return false;
@@ -80,17 +79,18 @@ export class UpgradeFaults {
   async recover(runUntil: RunUntil): Promise<void> {
     const { processes } = this.#context;
     const { decisions, versions } = this.#checkers;
-    // The voter with the lowest version caps the group's version, so wait to reach that voter's.
+    const blocksFurtherUpgrade = (voter: SimProcess | undefined): boolean =>
+      (voter?.stateMachine?.version ?? 1) <= versions.version;
     await runUntil("the group's version to rise", () =>
       decisions
         .quorumAt(Infinity)
         .voters.map((id) => processes.find((process) => process.id === id))
-        .some((voter) => (voter?.stateMachine?.version ?? 1) <= versions.version),
+        .some(blocksFurtherUpgrade),
     );
   }
 
-  #setLimits(process: SimProcess, commandBytesMax: number | undefined): void {
-    const bytesMax = commandBytesMax ?? this.#random.pick(commandBytesMaxChoices);
+  #setLimits(process: SimProcess, limit: number | 'random'): void {
+    const bytesMax = limit === 'random' ? this.#random.pick(commandBytesMaxChoices) : limit;
     process.nextLimits = withCommandLimit(process.nextLimits, bytesMax);
   }
 

@@ -23,7 +23,7 @@ export interface GroupSizes {
   readonly scale: number;
 }
 
-const scaledDown = (commandBytesMax: number, realBytes: number): GroupSizes => ({
+const scaledSizes = (commandBytesMax: number, realBytes: number): GroupSizes => ({
   commandBytesMax,
   scale: realBytes / commandBytesMax,
 });
@@ -32,12 +32,13 @@ const groupSizes: readonly GroupSizes[] = [
   // Just enough for the commands that the simulator itself proposes.
   { commandBytesMax: 128, scale: 1 },
   { commandBytesMax: 1_000, scale: 1 },
-  // Too large to fit in a frame's spare header space, which could otherwise hide a size bug.
+  // A smaller command fits in the space reserved for frame headers, so it might not reveal a frame
+  // size limit that is too low.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
-  scaledDown(4 * KiB, defaultPrimaryLimits.commandBytesMax),
-  scaledDown(4 * KiB, highestLimits.commandBytesMax / 4),
-  scaledDown(4 * KiB, highestLimits.commandBytesMax),
-  scaledDown(16 * KiB, highestLimits.commandBytesMax),
+  scaledSizes(4 * KiB, defaultPrimaryLimits.commandBytesMax),
+  scaledSizes(4 * KiB, highestLimits.commandBytesMax / 4),
+  scaledSizes(4 * KiB, highestLimits.commandBytesMax),
+  scaledSizes(16 * KiB, highestLimits.commandBytesMax),
 ];
 
 export const randomGroupSizes = (random: SeededRandom): GroupSizes => random.pick(groupSizes);
@@ -55,8 +56,8 @@ export const logBoundsAt = (scale: number): LogBounds => ({
 export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): Limits {
   const { scale } = sizes;
   const commandBytesMax = sizes.commandBytesMax * scale;
-  const pick = (name: keyof typeof highestLimits, ...low: number[]): number =>
-    random.pick([...low, defaultPrimaryLimits[name], highestLimits[name]]);
+  const pick = (name: keyof typeof highestLimits, ...extraChoices: number[]): number =>
+    random.pick([...extraChoices, defaultPrimaryLimits[name], highestLimits[name]]);
   const real = deriveLimits({
     ...defaultPrimaryLimits,
     commandBytesMax,

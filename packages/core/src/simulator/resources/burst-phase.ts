@@ -50,17 +50,20 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const laggard = random.chance(50) ? followers.find(({ id }) => canStop(options, id)) : undefined;
   const forwarders = followers.filter((process) => process !== laggard && isFollower(process));
   const burstTargets = [...faultContext.leaders().slice(0, 1), ...forwarders.slice(-1)];
-  const bytes = Math.min(...running.map(({ limits }) => limits.commandBytesMax));
-  const count = Math.ceil(burstCommandsMax(bytes) / 2);
+  const commandBytes = Math.min(...running.map(({ limits }) => limits.commandBytesMax));
+  const commandsPerTarget = Math.ceil(burstCommandsMax(commandBytes) / 2);
+  const replicatedBytes = commandsPerTarget * commandBytes * followers.length;
+  const dropsInThisPhase = (id: number): number =>
+    logFullDropsOf(allProcesses[id - 1]) - (droppedBefore[id - 1] ?? 0);
   clients.isPaused = true;
   laggard?.kill();
-  bandwidth.slowDownTo((count * bytes * followers.length * 1_000) / burstMs);
-  wastedBytes.start((id) => logFullDropsOf(allProcesses[id - 1]) - (droppedBefore[id - 1] ?? 0));
+  bandwidth.slowDownTo((replicatedBytes * 1_000) / burstMs);
+  wastedBytes.start(dropsInThisPhase);
   let pendingCount = 0;
   const workload: Workload = async (turn) => {
     pendingCount += 1;
     try {
-      await turn.proposeOfSize(bytes, timeoutMs);
+      await turn.proposeOfSize(commandBytes, timeoutMs);
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
     } finally {
@@ -68,7 +71,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
     }
   };
   for (const target of burstTargets)
-    for (let i = 0; i < count; i += 1) clients.takeExtraTurn(target, random, workload);
+    for (let i = 0; i < commandsPerTarget; i += 1) clients.takeExtraTurn(target, random, workload);
   await runUntil('a burst of commands to complete', () => pendingCount === 0);
   if (laggard?.isUp === false && faultContext.processes.includes(laggard)) laggard.start();
   await options.awaitCatchUp();
@@ -77,9 +80,12 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = false;
 }
 
-/** True if the group would still have a quorum of undamaged replicas without replica `id`. */
+/**
+ * True if replica `id` was never the only voter, and the group would still have a quorum of
+ * undamaged replicas without it.
+ */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
-  faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
+  faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.wasEverOnlyVoter(id);
 
 const logFullDropsOf = (process: SimProcess | undefined): number =>
   process?.replica?.status().counters['framesDroppedLogFull'] ?? 0;

@@ -25,26 +25,22 @@ export function randomBurst({ random }: ClientTurn, limit: number): number[] {
  * `commandBytesMax` of every replica.
  */
 export async function proposeBurst(
-  turn: ClientTurn,
+  client: ClientTurn,
   sizes: readonly number[],
   limit: number,
 ): Promise<void> {
   const propose = async (bytes: number): Promise<void> => {
     let outcome = 'a result';
     try {
-      await turn.proposeOfSize(bytes);
+      await client.proposeOfSize(bytes);
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
       outcome = error.code;
     }
     // Accept any error for an oversized command. A stopped or overloaded replica may reject the
     // command before checking its size.
-    const isUnexpectedOutcome =
-      bytes > limit ? outcome === 'a result' : outcome === 'RSL_COMMAND_TOO_LARGE';
-    check(
-      !isUnexpectedOutcome,
-      () => `a command of ${bytes} bytes got ${outcome}, with a limit of ${limit}`,
-    );
+    const isExpected = bytes > limit ? outcome !== 'a result' : outcome !== 'RSL_COMMAND_TOO_LARGE';
+    check(isExpected, () => `a command of ${bytes} bytes got ${outcome}, with a limit of ${limit}`);
   };
   await Promise.all(sizes.map(propose));
 }

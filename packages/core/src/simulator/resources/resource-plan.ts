@@ -19,13 +19,13 @@ import {
 export interface ResourceOptions {
   /**
    * Sets the configurable limits to extreme values, and proposes bursts of commands with sizes
-   * around `commandBytesMax`. Needs the default state machine and workload. By default, enabled for
-   * a fifth of such runs, but never with the `limits` option or the `limitsChange` fault.
+   * around `commandBytesMax`. Needs the default state machine and workload. If unset, it is enabled
+   * for a fifth of the seeds, unless the run has the `limits` option or the `limitsChange` fault.
    */
   readonly boundaryLimits?: boolean;
   /**
    * Limits the bandwidth between replicas, and checks for needless resends. Needs the default state
-   * machine and workload. By default, enabled for a fifth of such runs.
+   * machine and workload. If unset, it is enabled for a fifth of the seeds.
    */
   readonly finiteBandwidth?: boolean;
   /** Overrides limits on every replica, including limits that are normally computed from others. */
@@ -36,10 +36,7 @@ const enabledPercent = 20;
 
 export class ResourcePlan {
   readonly #overrides: Partial<Limits> | undefined;
-  /**
-   * The group's command size limit, and the factor by which the run scales all sizes down.
-   * Undefined unless the run has boundary limits.
-   */
+  /** The size settings that all replicas share. Undefined unless the run has boundary limits. */
   readonly sizes: GroupSizes | undefined;
   readonly finiteBandwidth: boolean;
   readonly logBounds: LogBounds;
@@ -50,12 +47,12 @@ export class ResourcePlan {
    */
   constructor(
     options: ResourceOptions & { readonly faults?: Partial<FaultProfile> | 'none' },
-    hasDefaultMachine: boolean,
+    hasDefaultMachineAndWorkload: boolean,
     parentRandom: SeededRandom,
   ) {
     const random = parentRandom.fork('resources');
     for (const name of ['boundaryLimits', 'finiteBandwidth'] as const) {
-      if (options[name] === true && !hasDefaultMachine)
+      if (options[name] === true && !hasDefaultMachineAndWorkload)
         throw new InvalidOptionError(name, 'needs the default state machine and workload');
     }
     const faults = options.faults === 'none' ? {} : (options.faults ?? {});
@@ -63,9 +60,9 @@ export class ResourcePlan {
     const defaultsToBoundaryLimits = random.chance(enabledPercent) && !hasCustomLimits;
     const defaultsToFiniteBandwidth =
       random.chance(enabledPercent) || (faults.bandwidthDrop ?? 0) > 0;
-    const { boundaryLimits = hasDefaultMachine && defaultsToBoundaryLimits } = options;
+    const { boundaryLimits = hasDefaultMachineAndWorkload && defaultsToBoundaryLimits } = options;
     this.finiteBandwidth =
-      options.finiteBandwidth ?? (hasDefaultMachine && defaultsToFiniteBandwidth);
+      options.finiteBandwidth ?? (hasDefaultMachineAndWorkload && defaultsToFiniteBandwidth);
     this.sizes = boundaryLimits ? randomGroupSizes(random) : undefined;
     this.logBounds = logBoundsAt(this.sizes?.scale ?? 1);
     this.#overrides = options.limits;
@@ -75,7 +72,7 @@ export class ResourcePlan {
     return this.sizes !== undefined;
   }
 
-  get isScarce(): boolean {
+  get hasBoundaryLimitsOrFiniteBandwidth(): boolean {
     return this.boundaryLimits || this.finiteBandwidth;
   }
 
@@ -84,8 +81,8 @@ export class ResourcePlan {
     const { sizes } = this;
     if (sizes !== undefined) return { ...randomBoundaryLimits(random, sizes), ...this.#overrides };
     const drawn = randomLimits(random);
-    // With finite bandwidth, the frames of a burst arrive one by one, and an unrealistically small
-    // log queue would drop all but one of them. Make the queue fit at least four commands.
+    // A replica drops proposals while its queue of log writes is full. With finite bandwidth, a
+    // tiny queue would drop most of a burst, so make room for at least four commands.
     const bytesMin = this.finiteBandwidth ? 4 * (drawn.commandBytesMax ?? 0) : 0;
     const logQueueBytesMax = Math.max(bytesMin, drawn.logQueueBytesMax ?? 0);
     return { ...drawn, logQueueBytesMax, ...this.#overrides };

@@ -12,12 +12,12 @@ import {
   type MachineChecker,
   readWakeTime,
   type StepRecord,
-  type Subject,
+  type InstanceUnderTest,
 } from './machine-checker.ts';
 import { chunksOf, SavedState, snapshotFailureFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 
-export class CheckedMachine implements StateMachine, Subject {
+export class CheckedMachine implements StateMachine, InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
   readonly version: number;
@@ -136,13 +136,12 @@ export class CheckedMachine implements StateMachine, Subject {
     this.isRestored = true;
     this.#stateVersion = version;
     this.#lastStep = undefined;
+    // Guess the snapshot's slot, only to label the findings of the check below.
     this.#slot = this.#checker.slotOf(loaded) ?? 0;
     this.#reportErrors(() => {
       if (failure !== undefined) throw failure;
       this.#checker.checkRestore(this, loaded);
     });
-    // Reset `#slot`. The value from `slotOf` was only a guess for error messages, because the same
-    // state can occur in several slots.
     this.#slot = 0;
   }
 

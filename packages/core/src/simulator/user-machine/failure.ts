@@ -9,7 +9,7 @@ import type { Slot } from '../../paxos/slot.ts';
  *   result that cannot be encoded.
  * - `nondeterminism`: the machine depends on something other than its state and arguments.
  * - `snapshot`: the state cannot be saved, or a restored replica differs from the others.
- * - `query`: a query, or `wakeAtMs`, changed the state.
+ * - `query`: a query, or the machine's `wakeAtMs` hook, changed the state.
  * - `test`: the `command`, `query` or `invariant` option is itself wrong.
  * - `vacuous`: no command executed.
  * - `replication`: one of the simulator's checks of the library failed.

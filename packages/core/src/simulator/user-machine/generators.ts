@@ -22,6 +22,9 @@ const attemptsMax = 1_000;
 export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
   Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
 
+const generatorMistake = (message: string, options?: ErrorOptions): Finding =>
+  new Finding('test', message, options);
+
 function generate(
   kind: Kind,
   generator: Generate,
@@ -32,27 +35,21 @@ function generate(
   try {
     call = generator(random, instance.state);
   } catch (cause) {
-    throw new Finding('test', `The ${kind} generator threw ${showError(cause)}`, { cause });
+    throw generatorMistake(`The ${kind} generator threw ${showError(cause)}`, { cause });
   }
   const names = namesOf(instance, kind);
-  // The check below throws if the generator is async. Keep its rejection from going unhandled.
+  // A promise is reported below as an invalid result. Avoid an unhandled rejection as well.
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
   if (typeof call?.name !== 'string' || hasOtherKey)
-    throw new Finding(
-      'test',
-      `The ${kind} generator must return { name, args }, not ${show(call)}.`,
-    );
+    throw generatorMistake(`The ${kind} generator must return { name, args }, not ${show(call)}.`);
   if (names.includes(call.name)) return call;
   const advice = suggestName(call.name, names);
-  throw new Finding(
-    'test',
-    `The ${kind} generator returned the unknown name ${call.name}; ${advice}`,
-  );
+  throw generatorMistake(`The ${kind} generator returned the unknown name ${call.name}; ${advice}`);
 }
 
 const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
-  new Finding('test', `The generated ${showCall(call)} cannot be sent: ${showError(cause)}`, {
+  generatorMistake(`The generated ${showCall(call)} cannot be sent: ${showError(cause)}`, {
     cause,
   });
 

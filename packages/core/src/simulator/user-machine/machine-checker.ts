@@ -23,7 +23,7 @@ import {
 } from './step.ts';
 
 /** An instance of the machine under test. A replica gets a new instance at every start. */
-export interface Subject {
+export interface InstanceUnderTest {
   readonly instance: MachineInstance;
   readonly replica: number;
   /** True if the state comes from a snapshot. */
@@ -91,7 +91,12 @@ export class MachineChecker {
    * Runs and checks a step on one replica. `live` is false during log replay. Returns the step's
    * record and results.
    */
-  takeStep(subject: Subject, key: string, step: Step, live: boolean): [StepRecord, Result[]] {
+  takeStep(
+    subject: InstanceUnderTest,
+    key: string,
+    step: Step,
+    live: boolean,
+  ): [StepRecord, Result[]] {
     const isFirstRun = !this.#records.has(key);
     const record = this.#records.get(key) ?? { step };
     this.#records.set(key, record);
@@ -102,7 +107,7 @@ export class MachineChecker {
     return [record, results];
   }
 
-  #checkSlot(subject: Subject, record: StepRecord, isFirstRun: boolean): void {
+  #checkSlot(subject: InstanceUnderTest, record: StepRecord, isFirstRun: boolean): void {
     if (isFirstRun) {
       this.#comparisonBudgetBytes += comparedBytesPerSlot;
       record.comparesState = this.#comparisonBudgetBytes > 0;
@@ -117,7 +122,11 @@ export class MachineChecker {
     else this.#repeatQuery(subject, record);
   }
 
-  #compareResults(subject: Subject, record: StepRecord, results: readonly Result[]): void {
+  #compareResults(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    results: readonly Result[],
+  ): void {
     const { instance } = subject;
     const isFirstRun = record.results === undefined;
     const first = (record.results ??= observe(subject, results));
@@ -136,7 +145,7 @@ export class MachineChecker {
   }
 
   #compareCallResult(
-    subject: Subject,
+    subject: InstanceUnderTest,
     record: StepRecord,
     call: Uint8Array,
     first: Observed<Uint8Array | undefined>,
@@ -156,7 +165,7 @@ export class MachineChecker {
    * Saves and returns the state of a replica whose latest step is `record`. Checks that it equals
    * the state that other replicas had after that step.
    */
-  compareState(subject: Subject, record: StepRecord): SavedState {
+  compareState(subject: InstanceUnderTest, record: StepRecord): SavedState {
     const saved = SavedState.of(subject.instance);
     const first = (record.state ??= observe(subject, saved));
     if (first.value.equals(saved)) return saved;
@@ -165,7 +174,7 @@ export class MachineChecker {
     );
   }
 
-  #compareWakeTime(subject: Subject, record: StepRecord): void {
+  #compareWakeTime(subject: InstanceUnderTest, record: StepRecord): void {
     const wakeAtMs = readWakeTime(subject.instance);
     const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
     if (Object.is(first.value, wakeAtMs)) return;
@@ -175,9 +184,12 @@ export class MachineChecker {
   }
 
   /** Runs the user's invariant. If `before` is given, also checks that the state did not change. */
-  #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
-    // Rename the option, because the production build must contain no call to `invariant`, which is
-    // also the name of a development-only assertion.
+  #checkInvariant(
+    { instance, replica }: InstanceUnderTest,
+    when: string,
+    before?: SavedState,
+  ): void {
+    // The name `invariant` is reserved for development-only assertions, so use another name.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const prefix = `The invariant failed on replica ${replica} ${when}`;
@@ -198,7 +210,11 @@ export class MachineChecker {
       throw new Finding('test', `The invariant changed the state: ${change}. It may only read.`);
   }
 
-  #recordQuery(subject: Subject, record: StepRecord, before: SavedState | undefined): void {
+  #recordQuery(
+    subject: InstanceUnderTest,
+    record: StepRecord,
+    before: SavedState | undefined,
+  ): void {
     const { instance } = subject;
     const { query } = this.options;
     if (query === undefined || !this.#random.chance(queryPercent)) return;
@@ -209,7 +225,7 @@ export class MachineChecker {
     this.queryCount += 1;
   }
 
-  #repeatQuery(subject: Subject, record: StepRecord): void {
+  #repeatQuery(subject: InstanceUnderTest, record: StepRecord): void {
     if (record.query === undefined) return;
     const { answer, call } = record.query;
     this.#compareCallResult(subject, record, call, answer, runQuery(subject.instance, call));
@@ -219,7 +235,7 @@ export class MachineChecker {
    * Checks that a replica's state equals `loaded`, the snapshot that it has just restored, and that
    * the state satisfies the invariant.
    */
-  checkRestore(subject: Subject, loaded: SavedState): void {
+  checkRestore(subject: InstanceUnderTest, loaded: SavedState): void {
     const restored = SavedState.of(subject.instance);
     if (!restored.equals(loaded)) {
       const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
@@ -243,7 +259,7 @@ export class MachineChecker {
 
   /** Returns a `Finding` that attributes a mismatch to either a snapshot or nondeterminism. */
   #mismatchFinding(
-    subject: Subject,
+    subject: InstanceUnderTest,
     record: StepRecord,
     first: Observed<unknown>,
     describe: (labels: readonly [string, string]) => string,
@@ -263,8 +279,9 @@ export class MachineChecker {
   }
 
   /**
-   * Replays all steps through `last` on two new instances, one with `context.live` set and one
-   * without. Returns true if they behave identically.
+   * Tests whether the machine is deterministic when no snapshot is involved. Replays all steps
+   * through `last` on two new instances, one with `context.live` set and one without, and returns
+   * true if they behave identically.
    */
   #isRepeatable(last: StepRecord): boolean {
     const replay = (live: boolean): number => {
@@ -318,18 +335,21 @@ const determinismAdvice =
   'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
   'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
   'or random source other than context.now and context.random, an order that comes from outside ' +
-  'the state, uses of context.live, and a generator that changes the state.';
+  'the state, uses of context.live, and a command or query generator that changes the state.';
 
 const snapshotAdvice =
   'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +
   'the machine uses. Look for a field that `save` or `load` omits, a variable or WeakMap outside ' +
   'the state, and a comparison by identity with an object outside the state.';
 
-function observe<T>({ isRestored, replica }: Subject, value: T): Observed<T> {
+function observe<T>({ isRestored, replica }: InstanceUnderTest, value: T): Observed<T> {
   return { value, replica, isRestored };
 }
 
-const labelOf = ({ isRestored, replica }: Pick<Subject, 'isRestored' | 'replica'>): string =>
+const labelOf = ({
+  isRestored,
+  replica,
+}: Pick<InstanceUnderTest, 'isRestored' | 'replica'>): string =>
   `on replica ${replica}${isRestored ? ' (restored from a snapshot)' : ''}`;
 
 function describeChange(instance: MachineInstance, before?: SavedState): string | undefined {

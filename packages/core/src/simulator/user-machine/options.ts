@@ -49,8 +49,9 @@ export interface SimulateMachineOptions<M> {
   /** The number of replicas, from 3 to 9. Defaults to 3. */
   readonly replicas?: number;
   /**
-   * Sets the level (0 to 3) of individual kinds of fault; `'none'` disables all. By default,
-   * `crash` and `isolate` are on, `wrongClock` is off, and the seed determines the other faults.
+   * Sets how often each kind of fault occurs, from 0 (never) to 3 (frequently); `'none'` disables
+   * all. By default, `crash` and `isolate` are on, `wrongClock` is off, and the seed determines the
+   * other faults.
    */
   readonly faults?: Partial<FaultProfile> | 'none';
 }

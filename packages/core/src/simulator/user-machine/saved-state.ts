@@ -40,7 +40,8 @@ export class SavedState {
     if (this.#chunks === undefined || other.#chunks === undefined)
       return 'the states differ (they are too large to show where)';
     const found = findDifference(decode(this.#chunks), decode(other.#chunks));
-    if (found === undefined) return 'the states differ in which of their objects are shared';
+    if (found === undefined)
+      return 'the values are equal, but one state reuses an object where the other has a copy';
     const [path, value, otherValue] = found;
     return `${path} is ${show(value)} ${label}, but ${show(otherValue)} ${otherLabel}`;
   }
@@ -66,24 +67,24 @@ function decode(chunks: readonly Uint8Array[]): unknown {
   return loader.end().state;
 }
 
-type Pair = readonly [path: string, value: unknown, otherValue: unknown];
+type Comparison = readonly [path: string, value: unknown, otherValue: unknown];
 
 /** Returns the least deeply nested difference. */
-function findDifference(state: unknown, otherState: unknown): Pair | undefined {
-  const pairs: Pair[] = [['state', state, otherState]];
+function findDifference(state: unknown, otherState: unknown): Comparison | undefined {
+  const queue: Comparison[] = [['state', state, otherState]];
   const visited = new Set<unknown>();
-  for (const pair of pairs) {
-    const [path, value, other] = pair;
+  for (const comparison of queue) {
+    const [path, value, other] = comparison;
     if (Object.is(value, other) || visited.has(value)) continue;
-    if (!isObject(value) || !isObject(other) || typeOf(value) !== typeOf(other)) return pair;
+    if (!isObject(value) || !isObject(other) || typeOf(value) !== typeOf(other)) return comparison;
     visited.add(value);
     const [parts, otherParts] = [partsOf(value), partsOf(other)];
-    if (parts.length !== otherParts.length) return pair;
+    if (parts.length !== otherParts.length) return comparison;
     for (const [i, [accessor, part]] of parts.entries()) {
       const [otherAccessor, otherPart] = otherParts[i] as Part;
       if (accessor !== otherAccessor)
         return [`entry ${i} of ${path}`, path + accessor, path + otherAccessor];
-      pairs.push([path + accessor, part, otherPart]);
+      queue.push([path + accessor, part, otherPart]);
     }
   }
   return undefined;
@@ -102,7 +103,8 @@ function partsOf(object: object): Part[] {
   if (!(Symbol.iterator in object))
     return Object.entries(object).map(([key, value]) => [propertyPath(key), value]);
   const items = [...(object as Iterable<unknown>)];
-  if ('get' in object)
+  const isMapLike = 'get' in object;
+  if (isMapLike)
     return (items as [unknown, unknown][]).map(([key, value]) => [`.get(${show(key)})`, value]);
   return items.map((item, i) => [`${object instanceof Set ? '.values()' : ''}[${i}]`, item]);
 }

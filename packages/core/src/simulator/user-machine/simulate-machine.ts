@@ -21,8 +21,9 @@ import {
 } from './options.ts';
 
 /**
- * Implements `simulateMachine` of `@rsl/node/testing`, which most tests should call instead.
- * `layers` must add snapshot support to each replica, because this package does not include it.
+ * The implementation of `simulateMachine` in `@rsl/node/testing`. Most tests should call that
+ * function instead. `layers` must add snapshot support to each replica, because this package does
+ * not include it.
  */
 export function simulateMachineWithLayers<M extends Machine>(
   machine: M,
@@ -120,7 +121,7 @@ function toFinding(cause: unknown, executedCount: number): Finding {
   }
   const advice =
     'Unless the test changes globals such as timers, please report this as a bug in RSL.';
-  const message = `A check of the replication failed: ${showError(cause)}\n${advice}`;
+  const message = `A replication check failed: ${showError(cause)}\n${advice}`;
   return new Finding('replication', message, { cause });
 }
 
@@ -139,8 +140,8 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     replicas,
     faultPhaseMs: 3_000,
     safetyOnly: false,
-    // Disable `wrongClock`. It moves the machine's time by years, which stalls a machine that has a
-    // periodic timer.
+    // The numbers are intensities, from 0 (off) to 3. `wrongClock` is off because it moves the
+    // machine's time by years, which stalls a machine that has a periodic timer.
     faults: faults === 'none' ? faults : { crash: 2, isolate: 3, wrongClock: 0, ...faults },
     limits: {
       batchCommandsMax,

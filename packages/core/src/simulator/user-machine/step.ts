@@ -103,11 +103,9 @@ export function exceptionFinding(source: string, cause: unknown, advice: string)
       cause,
     });
   if (cause instanceof StateChangedError)
-    return new Finding(
-      'query',
-      `A function that may only read changed the state: ${cause.message}.`,
-      { cause },
-    );
+    return new Finding('query', `A read-only function changed the state: ${cause.message}.`, {
+      cause,
+    });
   return new Finding('exception', `${source} threw ${showError(cause)}\n${advice}`, { cause });
 }
 
@@ -124,7 +122,7 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
   }
 }
 
-/** Throws a `Finding` if `result` decodes to a library error. An ApplicationError is allowed. */
+/** Throws a `Finding` if decoding `result` throws an RslError. Other exceptions are ignored. */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
