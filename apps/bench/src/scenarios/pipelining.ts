@@ -7,6 +7,7 @@ import { type Replica, silentLogger, startReplica } from '@rsl/core';
 import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
+import { waitFor } from '../wait-for.ts';
 
 const frameDelayMs = 10;
 /** Throughput is measured once with each of these values of `slotsInFlightMax`. */
@@ -58,10 +59,12 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
   await sleep(measureMs / 3); // Warm-up.
   const [countBefore, startMs] = [load.count, performance.now()];
   await sleep(measureMs);
+  // If the process stalls during a short run, no command may have completed yet.
+  await waitFor('the first result of the run', () => load.count > countBefore);
   const rate = ((load.count - countBefore) * 1_000) / (performance.now() - startMs);
   load.running = false;
   await Promise.all(replicas.map((replica) => replica.close()));
-  return Math.round(rate);
+  return roundTo(rate, 1);
 }
 
 export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {
@@ -70,8 +73,8 @@ export async function run({ seconds }: { readonly seconds: number }): Promise<Ve
     commandsPerSecond[window] = await measureThroughput(window, 1_000 * seconds);
   }
   const ratio = (commandsPerSecond[64] ?? 0) / (commandsPerSecond[1] ?? 1);
-  const isCorrect = Object.values(commandsPerSecond).every((rate) => rate > 0);
-  const verdict = { isCorrect, isFast: ratio >= ratioMin };
+  // A failed command or a run without results has already thrown.
+  const verdict = { isCorrect: true, isFast: ratio >= ratioMin };
   const setup = { frameDelayMs, commandsPerSlot: 1 };
   const results = { commandsPerSecond, ratio: roundTo(ratio, 1), ratioMin };
   console.log(JSON.stringify({ ...setup, ...results, ...verdict }));

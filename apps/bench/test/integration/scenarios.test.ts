@@ -9,6 +9,7 @@ test('a scenario prints its report, and its exit code matches its verdict', asyn
   const report = parseLastJsonLine(stdout) as Verdict & { commandsPerSecond: object };
   expect(report).toMatchObject({ isCorrect: true, ratioMin: 40 });
   expect(Object.keys(report.commandsPerSecond)).toEqual(['1', '4', '16', '64']);
+  expect(Object.values(report.commandsPerSecond)).not.toContain(0);
   expect(code).toBe(report.isFast ? 0 : 3);
 }, 60_000);
 
