@@ -8,8 +8,9 @@ const commands = inFile(source('running-machine'), tests('commands'), [
   {
     name: 'ignores a command in the log that the machine does not define',
     rule: 'P7',
-    find: 'throw unknownCommandError(`no command is named ${call.name}`);',
-    replace: 'return results.push(emptyBytes);',
+    find: 'if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);',
+    replace: `if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
+    if (!this.#commands.find(decoded.name)) return results.push(emptyBytes);`,
   },
   {
     name: 'fails a command in the log whose class is not listed',
@@ -212,6 +213,27 @@ const bundles = inFile(source('bundles/call-bundler'), tests('bundles'), [
   },
 ]);
 
+const valueLists = inFile(source('bundles/value-lists'), tests('value-lists'), [
+  {
+    name: 'adds a call of another command to a run of values',
+    rule: 'P7',
+    find: '    if (label !== this.#entry[0]) return false;\n',
+    replace: '',
+  },
+  {
+    name: 'adds an object with other keys to a run of values',
+    rule: 'P7',
+    find: '      if (key !== expectedKeys[i]) return false;\n',
+    replace: '',
+  },
+  {
+    name: 'leaves part of a refused object in a run of values',
+    rule: 'P7',
+    find: '    tokens.length = length;\n',
+    replace: '',
+  },
+]);
+
 export const machineMutants: readonly Mutant[] = [
   ...commands,
   ...queries,
@@ -219,4 +241,5 @@ export const machineMutants: readonly Mutant[] = [
   ...versions,
   ...checks,
   ...bundles,
+  ...valueLists,
 ];

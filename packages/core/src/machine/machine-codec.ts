@@ -19,7 +19,7 @@ import { ClassTable, type Classes, UnknownClassError } from '../values/class-tab
 import { propertyPath } from '../values/contents.ts';
 import { firstTokenAt, packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
 import { readValue, tokensOf } from '../values/value-codec.ts';
-import { readTokenLists } from './bundles/token-lists.ts';
+import { type LabeledValues, readValueList } from './bundles/value-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
@@ -43,8 +43,9 @@ export const resultKinds = {
 /** The first token of a bundle, in place of a call's name. */
 export const bundleHeader = true;
 const bundleHeaderByte = 0xc3; // `true` in MessagePack.
-/** The placeholder that `decodeBundleResult` returns for a call that failed. */
-export const failedResult = Symbol('failed');
+
+/** The arguments of the calls in a bundle, in order, labeled with their command names. */
+export type BundledCalls = LabeledValues<string>[];
 
 /** Returns whether the encoded command is a bundle. Throws if it is not an array of tokens. */
 export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean => {
@@ -72,15 +73,10 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     this.#commands = commands;
   }
 
-  encodeCommand(call: Invocation): Uint8Array {
-    return packTokens(this.commandTokens(call));
-  }
-
-  /** Validates a call and returns its tokens, which stay the same if `args` is modified later. */
-  commandTokens({ name, args }: Invocation): unknown[] {
+  encodeCommand({ name, args }: Invocation): Uint8Array {
     const handler = this.#commands?.get(name);
-    if (handler !== undefined) checkArgument(handler, args);
-    return this.#callTokens(name, handler?.schema === undefined ? args : validate(handler, args));
+    const validArgs = handler === undefined ? args : validateArgument(handler, args);
+    return packTokens(this.callTokens(name, validArgs));
   }
 
   /** Validates a remote client's command, and returns the bytes to propose. */
@@ -103,13 +99,16 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   decodeCommands(bytes: Uint8Array): Invocation[] {
     const decoded = this.decodeCallOrBundle(bytes, 0, bytes.length);
-    return Array.isArray(decoded) ? decoded : [decoded];
+    if (!Array.isArray(decoded)) return [decoded];
+    return decoded.flatMap(({ label, values }) => values.map((args) => ({ name: label, args })));
   }
 
-  decodeCallOrBundle(bytes: Uint8Array, start: number, end: number): Invocation | Invocation[] {
+  decodeCallOrBundle(bytes: Uint8Array, start: number, end: number): Invocation | BundledCalls {
     const tokens = unpackTokens(bytes, start, end);
     if (tokens[0] !== bundleHeader) return this.#readCall(tokens);
-    return readTokenLists(tokens, (list) => this.#readCall(list));
+    const calls = readValueList(tokens, this.#classes, argumentDepthMax);
+    if (calls.some(({ label }) => typeof label !== 'string')) throw new Error('a call has no name');
+    return calls as BundledCalls;
   }
 
   #readCall(tokens: readonly unknown[]): Invocation {
@@ -120,10 +119,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   encodeQuery(query: unknown): Uint8Array {
     const { name, args } = query as Invocation;
-    return packTokens(this.#callTokens(name, args));
+    return packTokens(this.callTokens(name, args));
   }
 
-  #callTokens(name: string, args: unknown): unknown[] {
+  /** Returns the tokens of a call, which stay the same if `args` is modified later. */
+  callTokens(name: string, args: unknown): unknown[] {
     return tokensOf(name, args, 'args', this.#classes, argumentDepthMax);
   }
 
@@ -132,13 +132,13 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return tokensOf(resultKinds.value, value, 'result', this.#classes);
   }
 
-  /** Decodes each call's result. `firstIndex` is the first call's index within its slot. */
-  decodeBundleResult(bytes: Uint8Array): { firstIndex: number; values: unknown[] } {
+  /**
+   * Decodes each call's result, labeled with one of `resultKinds`. `firstIndex` is the first call's
+   * index within its slot.
+   */
+  decodeBundleResult(bytes: Uint8Array): { firstIndex: number; results: LabeledValues[] } {
     const tokens = unpackTokens(bytes, 0, bytes.length);
-    const values = readTokenLists(tokens, (list) =>
-      list[0] === resultKinds.value ? readValue(list, 1, this.#classes) : failedResult,
-    );
-    return { firstIndex: tokens[0] as number, values };
+    return { firstIndex: tokens[0] as number, results: readValueList(tokens, this.#classes) };
   }
 
   /**
@@ -238,10 +238,16 @@ class AnyClassTable extends ClassTable {
   }
 }
 
+/** Checks `args`, and returns the argument to propose: `args` itself, or its schema's output. */
+export function validateArgument(handler: Handler, args: unknown): unknown {
+  checkArgument(handler, args);
+  return handler.schema === undefined ? args : applySchema(handler, args);
+}
+
 const shownIssuesMax = 5;
 
-/** Returns the schema's output, to be proposed in place of `args`. Throws RSL_INVALID_ARGUMENT. */
-function validate({ name, schema }: Handler, args: unknown): unknown {
+/** Returns the schema's output. Throws RSL_INVALID_ARGUMENT. */
+function applySchema({ name, schema }: Handler, args: unknown): unknown {
   let result;
   try {
     result = schema?.['~standard'].validate(args) ?? { value: args };

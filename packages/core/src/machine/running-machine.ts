@@ -26,6 +26,7 @@ import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
+  type BundledCalls,
   callNameOf,
   type ErrorFields,
   type Invocation,
@@ -38,6 +39,7 @@ import { checkSynchronous } from './synchronous.ts';
 
 type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
+const callFailed = Symbol('call failed');
 const emptyBytes = new Uint8Array(0);
 /** If the machine defines `save`, each snapshot stores its slot under this key. */
 const slotKey = 'rsl:slot';
@@ -188,7 +190,7 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let decoded: Invocation | Invocation[];
+    let decoded: Invocation | BundledCalls;
     try {
       decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
@@ -197,30 +199,53 @@ export class RunningMachine implements StateMachine {
       this.#callCount += 1;
       return pushUnreadable(exception, this.codec, results);
     }
-    if (!Array.isArray(decoded)) return this.#executeCall(decoded, batch, i, results);
-    const bundleResults = new BundleResults(this.#bundler, results, i, this.#callCount);
-    for (const call of decoded) this.#executeCall(call, batch, i, bundleResults);
-    bundleResults.end();
-  }
-
-  /** Executes one call. Command `i` of the batch is this call or the bundle that holds it. */
-  #executeCall(call: Invocation, batch: Batch, i: number, results: BatchResults): void {
-    const handler = this.#commands.find(call.name);
-    if (handler === undefined) throw unknownCommandError(`no command is named ${call.name}`);
-    let result: unknown;
-    try {
-      result = this.#runCommand(handler, call.args, batch, i);
-      checkSynchronous(call.name, result);
-    } catch (exception) {
-      if (pushApplicationError(exception, i, this.codec, results)) return;
-      if (this.#definition.onException === 'stop') throw exception;
-      return pushException(exception, batch.slot, this.codec, results);
-    }
-    // Encode the result outside the `try`, so that a failure is not recorded as the command's
-    // error. Replicas compare their recorded errors, but not every replica encodes the result.
-    if (results instanceof BundleResults) return results.pushValue(result);
+    if (Array.isArray(decoded)) return this.#executeBundle(decoded, batch, i, results);
+    const result = this.#executeCall(
+      this.#handlerOf(decoded.name),
+      decoded.args,
+      batch,
+      i,
+      results,
+    );
+    if (result === callFailed) return;
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
+  }
+
+  #executeBundle(calls: BundledCalls, batch: Batch, i: number, batchResults: BatchResults): void {
+    const results = new BundleResults(this.#bundler, batchResults, i, this.#callCount);
+    for (const { label, values } of calls) {
+      const handler = this.#handlerOf(label);
+      for (const args of values) {
+        const result = this.#executeCall(handler, args, batch, i, results);
+        if (result !== callFailed) results.pushValue(result);
+      }
+    }
+    results.end();
+  }
+
+  #handlerOf(name: string): Handler {
+    const handler = this.#commands.find(name);
+    if (handler === undefined) throw unknownCommandError(`no command is named ${name}`);
+    return handler;
+  }
+
+  /**
+   * Runs a handler for command `i` of the batch, and returns its result. If the handler throws,
+   * pushes the error to `results` and returns `callFailed`.
+   *
+   * The result must be encoded outside this method. Only some replicas encode it, so recording an
+   * encoding failure as the command's error would look like divergence.
+   */
+  #executeCall(handler: Handler, args: unknown, batch: Batch, i: number, results: BatchResults) {
+    try {
+      return checkSynchronous(handler.name, this.#runCommand(handler, args, batch, i));
+    } catch (exception) {
+      if (pushApplicationError(exception, i, this.codec, results)) return callFailed;
+      if (this.#definition.onException === 'stop') throw exception;
+      pushException(exception, batch.slot, this.codec, results);
+      return callFailed;
+    }
   }
 
   #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {

@@ -50,24 +50,44 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
   return Object.getOwnPropertySymbols(object).length === 0 ? tokens : undefined;
 }
 
+/** An encoded object starts with three tokens: null, the tag and the item count. */
+const objectPrefixTokens = 3;
+
 /**
- * Decodes the tokens from `position` to the end. Returns undefined unless they are a plain object
- * in which each key and each value is a single token.
+ * True if the tokens from `position` to the end are a plain object in which each key and each value
+ * is a single token.
  */
-export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
-  const first = position + 3; // Skip the null, the tag and the item count.
+function isFlatObject(tokens: readonly unknown[], position: number): boolean {
+  const first = position + objectPrefixTokens;
   const count = tokens.length - first;
-  if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return undefined;
-  if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return undefined;
-  const object: Record<string, unknown> = {};
+  if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return false;
+  if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return false;
   for (let i = first; i < tokens.length; i += 2) {
     const key = tokens[i];
     const value = tokens[i + 1];
-    if (typeof key !== 'string' || key === '__proto__') return undefined;
-    if (typeof value === 'object' || Number.isNaN(value)) return undefined;
-    object[recentKeyFor(key, (i - first) >> 1)] = value;
+    if (typeof key !== 'string' || key === '__proto__') return false;
+    if (typeof value === 'object' || Number.isNaN(value)) return false;
   }
+  return true;
+}
+
+/** Decodes the tokens from `position` to the end. Returns undefined unless `isFlatObject` holds. */
+export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
+  if (!isFlatObject(tokens, position)) return undefined;
+  const first = position + objectPrefixTokens;
+  const object: Record<string, unknown> = {};
+  for (let i = first; i < tokens.length; i += 2)
+    object[recentKeyFor(tokens[i] as string, (i - first) >> 1)] = tokens[i + 1];
   return object;
+}
+
+/** Like `readFlatObject`, but returns only the keys. */
+export function flatObjectKeys(tokens: readonly unknown[], position: number): string[] | undefined {
+  if (!isFlatObject(tokens, position)) return undefined;
+  const keys: string[] = [];
+  for (let i = position + objectPrefixTokens; i < tokens.length; i += 2)
+    keys.push(recentKeyFor(tokens[i] as string, keys.length));
+  return keys;
 }
 
 /** The first keys of the last flat object. Consecutive commands tend to have the same keys. */

@@ -1,9 +1,7 @@
 /** Tests that a call in a burst, which travels in a bundle, behaves like a call on its own. */
 import { ApplicationError, defineMachine } from '@rsl/core';
-import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { singleCallsPerBurst } from '../../src/machine/bundles/call-bundler.ts';
-import { readTokenLists, TokenListWriter } from '../../src/machine/bundles/token-lists.ts';
 import { packTokens } from '../../src/values/tokens.ts';
 import { clusterMode, until } from '../cluster.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
@@ -25,20 +23,6 @@ const recorder = defineMachine({
 
 const times = <T>(count: number, create: (i: number) => T): T[] =>
   Array.from({ length: count }, (_, i) => create(i));
-
-test('lists of tokens are restored exactly', () => {
-  const token = fc.constantFrom<unknown>(0, 1, 1n, '1', null, true);
-  const list = fc.constantFrom(1, 2, 30, 31).chain((length) => {
-    return fc.array(token, { minLength: length, maxLength: length });
-  });
-  fc.assert(
-    fc.property(fc.array(list), (lists) => {
-      const writer = new TokenListWriter('header');
-      for (const tokens of lists) writer.add(tokens);
-      expect(readTokenLists(writer.tokens, (tokens) => [...tokens])).toEqual(lists);
-    }),
-  );
-});
 
 test.each([1, 2])('a burst on replica %i executes in order, in few commands', async (id) => {
   const group = await new MachineGroup(recorder).bootstrap();
@@ -63,6 +47,29 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
     if (streamed.length >= values.length) break;
   }
   expect(streamed).toStrictEqual(values);
+});
+
+test('a burst of similar calls is split into bundles that every replica accepts', async () => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const commands = group.commands();
+  // Each call takes 3 KB, and a bundle holds at most 31 KiB.
+  const values = times(singleCallsPerBurst + 100, (n) => ({ n, text: '€'.repeat(1_000) }));
+  const calls = values.map((value) => commands.echo(value));
+  expect(group.replica(1).status().pendingCommands).toBeGreaterThanOrEqual(singleCallsPerBurst + 9);
+  expect(await Promise.all(calls)).toStrictEqual(values);
+});
+
+test('only the burst after a large burst is bundled from its first call', async () => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const commands = group.commands();
+  const commandCounts = [];
+  for (const count of [200, 5, 5]) {
+    const calls = times(count, (i) => commands.echo(i));
+    await Promise.resolve(); // Ends the burst.
+    commandCounts.push(group.replica(1).status().pendingCommands);
+    expect(await Promise.all(calls)).toEqual(times(count, (i) => i));
+  }
+  expect(commandCounts).toEqual([singleCallsPerBurst + 1, 1, 5]);
 });
 
 test('an argument is copied when the call is made', async () => {

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { flatObjectTokens, readFlatObject } from '../../src/values/flat-object.ts';
-import { tags } from '../../src/values/tokens.ts';
-import { tokensOf, writeValue } from '../../src/values/value-codec.ts';
+import { packTokens, tags, unpackTokens } from '../../src/values/tokens.ts';
+import { readValue, tokensOf, writeValue } from '../../src/values/value-codec.ts';
 import { ValueReader } from '../../src/values/value-reader.ts';
 import { classes, decode, describeValue, encode } from './fixture.ts';
 
@@ -22,12 +22,11 @@ test('a flat object gets the same tokens as from the general writer', () => {
   );
 });
 
-test('a primitive gets the same tokens as from the general writer', () => {
+test('a primitive survives the fast path and MessagePack', () => {
   fc.assert(
     fc.property(primitive, (value) => {
-      expect(tokensOf(0, value, 'result', classes)).toEqual(
-        writeValue([0], value, 'result', classes),
-      );
+      const bytes = packTokens(tokensOf(0, value, 'result', classes));
+      expect(readValue(unpackTokens(bytes, 0, bytes.length), 1, classes)).toBe(value);
     }),
   );
 });

@@ -8,12 +8,13 @@ import type { RslError } from '../../errors/errors.ts';
 import type { BatchResults } from '../../ports/state-machine.ts';
 import { packTokens } from '../../values/tokens.ts';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
-import { TokenListWriter } from './token-lists.ts';
+import { ValueListWriter } from './value-lists.ts';
 
 /** The error (or encoded error) of each failed call, by the call's index in the current slot. */
 export type CallFailures = Map<number, RslError | Uint8Array>;
 
-const failedCallTokens = [resultKinds.exception];
+/** The entry for a failed call. Its value, 0, is a placeholder. */
+const failedCallTokens = [resultKinds.exception, 0];
 const emptyBytes = new Uint8Array(0);
 
 export class BundleResults implements BatchResults {
@@ -21,7 +22,7 @@ export class BundleResults implements BatchResults {
   readonly #codec: MachineCodec;
   readonly #failures: CallFailures;
   /** Encodes the first call's index, then each result. Undefined if no results are needed. */
-  readonly #tokenWriter: TokenListWriter | undefined;
+  readonly #writer: ValueListWriter | undefined;
   /** The index of the current call among all calls in the slot. */
   #offset: number;
 
@@ -38,18 +39,20 @@ export class BundleResults implements BatchResults {
     this.#results = results;
     this.#codec = codec;
     this.#failures = failures;
-    this.#tokenWriter = results.isWanted(i) ? new TokenListWriter(offset) : undefined;
+    this.#writer = results.isWanted(i) ? new ValueListWriter(offset, Infinity) : undefined;
     this.#offset = offset;
   }
 
   isWanted(): boolean {
-    return this.#tokenWriter !== undefined;
+    return this.#writer !== undefined;
   }
 
   /** Adds the result of a call that succeeded. */
   pushValue(value: unknown): void {
     try {
-      this.#tokenWriter?.add(this.#codec.resultTokens(value));
+      const writer = this.#writer;
+      if (writer !== undefined && !writer.tryAddToRun(resultKinds.value, value))
+        writer.add(this.#codec.resultTokens(value));
       this.#offset += 1;
     } catch {
       // The value cannot be encoded. `encodeResult` returns an encoded error that explains why.
@@ -59,8 +62,8 @@ export class BundleResults implements BatchResults {
 
   /** Adds the result of a call that failed. Successful calls use `pushValue`. */
   push(result: Uint8Array, error?: RslError): void {
-    if (this.#tokenWriter !== undefined) {
-      this.#tokenWriter.add(failedCallTokens);
+    if (this.#writer !== undefined) {
+      this.#writer.add(failedCallTokens);
       this.#failures.set(this.#offset, error ?? new Uint8Array(result));
     }
     this.#offset += 1;
@@ -72,8 +75,6 @@ export class BundleResults implements BatchResults {
 
   /** Pushes the result of the whole bundle. */
   end(): void {
-    this.#results.push(
-      this.#tokenWriter === undefined ? emptyBytes : packTokens(this.#tokenWriter.tokens),
-    );
+    this.#results.push(this.#writer === undefined ? emptyBytes : packTokens(this.#writer.tokens));
   }
 }

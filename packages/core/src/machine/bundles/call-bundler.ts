@@ -12,22 +12,27 @@ import { alwaysFitsBytes } from '../../limits.ts';
 import { packTokens } from '../../values/tokens.ts';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
-import { bundleHeader, failedResult, type MachineCodec } from '../machine-codec.ts';
+import {
+  bundleHeader,
+  type MachineCodec,
+  resultKinds,
+  validateArgument,
+} from '../machine-codec.ts';
 import type { CallFailures } from './bundle-results.ts';
-import { TokenListWriter } from './token-lists.ts';
+import { bytesMaxOfEntry, ValueListWriter } from './value-lists.ts';
 
 /**
  * A *burst* lasts from its first call until a microtask that the call schedules. This many calls of
  * each burst are proposed individually, so that bundles form only under heavy load.
  */
 export const singleCallsPerBurst = 16;
+/** After a burst of this many calls, the next burst is bundled from its first call. */
+const largeBurstCalls = 128;
 /**
  * The maximum size of a bundle. Every replica can handle a command of this size, so a queued bundle
  * stays valid even if the group's size limit is lowered.
  */
 const bundleBytesMax = alwaysFitsBytes;
-/** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
-const tokenBytesMax = 9;
 
 /** A replica, as the bundler uses it. The methods declared here are not part of the public API. */
 export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
@@ -41,10 +46,9 @@ type Settle = (outcome: unknown) => void;
 
 interface Bundle {
   readonly target: BundleTarget;
-  readonly tokenWriter: TokenListWriter;
+  readonly writer: ValueListWriter;
   readonly resolves: Settle[];
   readonly rejects: Settle[];
-  bytes: number;
 }
 
 export class CallBundler {
@@ -54,6 +58,8 @@ export class CallBundler {
   readonly #commands: HandlerTable;
   #openBundle: Bundle | undefined;
   #callsInBurst = 0;
+  /** How many calls at the start of the current burst are proposed individually. */
+  #singleCallsMax = singleCallsPerBurst;
   /** The number of bundled calls that await their results. */
   #pendingCalls = 0;
   /** The number of proposed bundles that await their results. */
@@ -75,23 +81,31 @@ export class CallBundler {
     if (this.#callsInBurst === 0) queueMicrotask(this.#endBurst);
     this.#callsInBurst += 1;
     // Calls are not bundled while they are traced through the diagnostics channel.
-    if (this.#callsInBurst <= singleCallsPerBurst || commandChannel.hasSubscribers)
+    if (this.#callsInBurst <= this.#singleCallsMax || commandChannel.hasSubscribers)
       return undefined;
+    const handler = this.#commands.get(call.name);
     // Do not bundle a call that needs a later version. The group may have to reject that call, and
     // it cannot reject only part of a bundle.
-    if (this.#commands.get(call.name).version > version) return undefined;
+    if (handler.version > version) return undefined;
     if (this.#openBundle?.target !== target && !this.#measureRoom(target)) return undefined;
     if (this.#pendingCalls >= this.#pendingCallsMax)
       throw overloadedError(target.limits.pendingCommandsMax);
-    const tokens = this.codec.commandTokens(call);
-    const bytes = bytesMaxOf(tokens);
-    if (bytes > bundleBytesMax / 2) return undefined;
-    const bundle = this.#bundleFor(target, bytes);
-    if (bundle === undefined) return undefined;
-    bundle.tokenWriter.add(tokens);
-    bundle.bytes += bytes;
+    const args = validateArgument(handler, call.args);
+    const open = this.#openBundle;
+    const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
+    if (!isAdded && !this.#addEntry(this.codec.callTokens(call.name, args), target))
+      return undefined;
     this.#pendingCalls += 1;
     return new Promise(this.#addPromiseToBundle);
+  }
+
+  /** Adds the tokens of a call to a bundle. Returns false if no bundle can take them. */
+  #addEntry(tokens: readonly unknown[], target: BundleTarget): boolean {
+    const bytes = bytesMaxOfEntry(tokens);
+    if (bytes > bundleBytesMax / 2) return false;
+    const bundle = this.#bundleFor(target, bytes);
+    bundle?.writer.add(tokens);
+    return bundle !== undefined;
   }
 
   readonly #addPromiseToBundle = (resolve: Settle, reject: Settle): void => {
@@ -110,22 +124,16 @@ export class CallBundler {
 
   #bundleFor(target: BundleTarget, bytes: number): Bundle | undefined {
     const open = this.#openBundle;
-    if (open?.target === target && open.bytes + bytes <= bundleBytesMax) return open;
+    if (open?.target === target && bytes <= open.writer.freeBytes) return open;
     this.#flush();
     target.beforeNextProposal(this.#flush);
     if (!this.#measureRoom(target)) return undefined;
-    const tokenWriter = new TokenListWriter(bundleHeader);
-    return (this.#openBundle = {
-      target,
-      tokenWriter,
-      resolves: [],
-      rejects: [],
-      // So far, the bundle holds only its header token.
-      bytes: tokenBytesMax,
-    });
+    const writer = new ValueListWriter(bundleHeader, bundleBytesMax);
+    return (this.#openBundle = { target, writer, resolves: [], rejects: [] });
   }
 
   readonly #endBurst = (): void => {
+    this.#singleCallsMax = this.#callsInBurst >= largeBurstCalls ? 0 : singleCallsPerBurst;
     this.#callsInBurst = 0;
     this.#flush();
   };
@@ -142,7 +150,7 @@ export class CallBundler {
       for (const reject of bundle.rejects) reject(error);
     };
     try {
-      bundle.target.proposeMany([packTokens(bundle.tokenWriter.tokens)], {
+      bundle.target.proposeMany([packTokens(bundle.writer.tokens)], {
         result: (_, bytes) => {
           try {
             this.#settle(bundle, bytes);
@@ -160,36 +168,30 @@ export class CallBundler {
   };
 
   #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
-    const { firstIndex, values } = this.codec.decodeBundleResult(bytes);
+    const { firstIndex, results } = this.codec.decodeBundleResult(bytes);
     this.#pendingBundles -= 1;
     this.#pendingCalls -= resolves.length;
-    for (let i = 0; i < resolves.length; i += 1) {
-      const value = values[i];
-      try {
-        resolves[i]?.(value === failedResult ? this.#throwFailureAt(firstIndex + i) : value);
-      } catch (error) {
-        rejects[i]?.(error);
+    let i = 0;
+    for (const { label, values } of results) {
+      for (const value of values) {
+        if (label === resultKinds.value) resolves[i]?.(value);
+        else rejects[i]?.(this.#errorAt(firstIndex + i));
+        i += 1;
       }
     }
   }
 
-  /** Throws the error of the call at `offset`. An encoded error is thrown by `decodeResult`. */
-  #throwFailureAt(offset: number): unknown {
-    const failure = this.failures.get(offset);
-    if (failure instanceof Uint8Array) return this.codec.decodeResult(failure);
-    throw failure ?? new ResultGoneError('the command failed, but its error is no longer known');
+  /** Returns the error of the call that has this index within the slot. */
+  #errorAt(index: number): unknown {
+    const failure = this.failures.get(index);
+    if (!(failure instanceof Uint8Array))
+      return failure ?? new ResultGoneError('the command failed, but its error is no longer known');
+    try {
+      return this.codec.decodeResult(failure); // Throws the encoded error.
+    } catch (error) {
+      return error;
+    }
   }
-}
-
-function bytesMaxOf(tokens: readonly unknown[]): number {
-  let bytes = tokenBytesMax * (tokens.length + 1);
-  for (let i = 0; i < tokens.length; i += 1) {
-    const token = tokens[i];
-    // A UTF-16 code unit takes at most 3 bytes in UTF-8.
-    if (typeof token === 'string') bytes += 3 * token.length;
-    else if (typeof token === 'object' && token !== null) bytes += (token as Uint8Array).length;
-  }
-  return bytes;
 }
 
 const overloadedError = (max: number): OverloadedError =>
