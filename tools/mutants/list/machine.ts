@@ -217,19 +217,20 @@ const valueLists = inFile(source('bundles/value-lists'), tests('value-lists'), [
   {
     name: 'adds a call of another command to a run of values',
     rule: 'P7',
-    find: '    if (label !== this.#entry[0]) return false;\n',
+    find: '    if (label !== entry[0]) return false;\n',
     replace: '',
   },
   {
     name: 'adds an object with other keys to a run of values',
     rule: 'P7',
-    find: '      if (key !== expectedKeys[i]) return false;\n',
+    file: 'packages/core/src/values/flat-object.ts',
+    find: '      if (key !== keys[i]) return undefined;\n',
     replace: '',
   },
   {
-    name: 'leaves part of a refused object in a run of values',
+    name: 'lets a run of values exceed the size limit',
     rule: 'P7',
-    find: '    tokens.length = length;\n',
+    find: '    if (bytes > this.freeBytes) return false;\n',
     replace: '',
   },
 ]);

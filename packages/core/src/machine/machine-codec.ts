@@ -63,6 +63,17 @@ export function callNameOf(bytes: Uint8Array): string {
   return name;
 }
 
+/** A call whose argument is already the output of its schema, which must not be applied twice. */
+export class ValidatedCall implements Invocation {
+  readonly name: string;
+  readonly args: unknown;
+
+  constructor(name: string, args: unknown) {
+    this.name = name;
+    this.args = args;
+  }
+}
+
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
   /** The command handlers. Undefined in a client, which does not have the machine's definition. */
@@ -73,8 +84,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     this.#commands = commands;
   }
 
-  encodeCommand({ name, args }: Invocation): Uint8Array {
-    const handler = this.#commands?.get(name);
+  encodeCommand(call: Invocation): Uint8Array {
+    const { name, args } = call;
+    const handler = call instanceof ValidatedCall ? undefined : this.#commands?.get(name);
     const validArgs = handler === undefined ? args : validateArgument(handler, args);
     return packTokens(this.callTokens(name, validArgs));
   }

@@ -50,6 +50,31 @@ function encodeProperties(header: unknown, object: object): unknown[] | undefine
   return Object.getOwnPropertySymbols(object).length === 0 ? tokens : undefined;
 }
 
+/**
+ * Returns the property values of `object`. Returns undefined unless it is flat, has exactly these
+ * keys in this order, and each value is a single token.
+ */
+export function flatObjectValues(object: unknown, keys: readonly string[]): unknown[] | undefined {
+  if (typeof object !== 'object' || object === null) return undefined;
+  try {
+    if (Object.getPrototypeOf(object) !== Object.prototype) return undefined;
+    // To save an allocation, each name in this array is overwritten with its value.
+    const items: unknown[] = Object.getOwnPropertyNames(object);
+    if (items.length !== keys.length) return undefined;
+    for (let i = 0; i < items.length; i += 1) {
+      const key = items[i] as string;
+      if (key !== keys[i]) return undefined;
+      const descriptor = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
+      // This also refuses a getter, whose descriptor has no `value`.
+      if (descriptor.enumerable !== true || !isSingleToken(descriptor.value)) return undefined;
+      items[i] = descriptor.value;
+    }
+    return Object.getOwnPropertySymbols(object).length === 0 ? items : undefined;
+  } catch {
+    return undefined; // A Proxy threw.
+  }
+}
+
 /** An encoded object starts with three tokens: null, the tag and the item count. */
 const objectPrefixTokens = 3;
 

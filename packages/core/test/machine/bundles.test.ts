@@ -1,6 +1,6 @@
 /** Tests that a call in a burst, which travels in a bundle, behaves like a call on its own. */
 import { ApplicationError, defineMachine } from '@rsl/core';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { singleCallsPerBurst } from '../../src/machine/bundles/call-bundler.ts';
 import { packTokens } from '../../src/values/tokens.ts';
 import { clusterMode, until } from '../cluster.ts';
@@ -70,6 +70,34 @@ test('only the burst after a large burst is bundled from its first call', async 
     expect(await Promise.all(calls)).toEqual(times(count, (i) => i));
   }
   expect(commandCounts).toEqual([singleCallsPerBurst + 1, 1, 5]);
+});
+
+test.each([
+  ['a similar call', { n: -1 }, undefined],
+  ['a different call', 'inner', undefined],
+  ['an unbundled call', 'inner', {}],
+])('a Proxy argument can make %s while it is read', async (_, inner, options) => {
+  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  let innerCall: Promise<unknown> | undefined;
+  const ownKeys = (): string[] => {
+    innerCall ??= commands.echo(inner, options);
+    return ['n'];
+  };
+  const calls = times(40, (n) => commands.echo(n === 30 ? new Proxy({ n }, { ownKeys }) : { n }));
+  expect(await Promise.all([...calls, innerCall])).toEqual([...times(40, (n) => ({ n })), inner]);
+});
+
+test('a schema runs once for a call that is too large for a bundle', async () => {
+  const validate = vi.fn((value: unknown) => ({ value }));
+  const machine = defineMachine({
+    state: () => ({}),
+    schemas: { echo: { '~standard': { version: 1, vendor: 'test', validate } } },
+    commands: { echo: (_state, value: unknown) => value },
+  });
+  const commands = (await new MachineGroup(machine).bootstrap()).commands();
+  const values = times(30, (i) => String(i).padEnd(6_000));
+  expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
+  expect(validate).toHaveBeenCalledTimes(values.length);
 });
 
 test('an argument is copied when the call is made', async () => {

@@ -61,7 +61,7 @@ test.each([
   ['another key', { a: 1, c: 1 }],
   ['a function', { a: 1, b: () => 1 }],
   ['another prototype', Object.assign(new Map(), { a: 1, b: 1 })],
-  ['a Proxy around it', new Proxy({ a: 1, b: 1 }, {})],
+  ['a Proxy that throws', new Proxy({ a: 1, b: 1 }, { ownKeys: () => expect.unreachable() })],
   ['too many bytes', { a: 1, b: 'x'.repeat(bytesMax) }],
 ])('a run refuses an object with %s, and stays unchanged', (_, object) => {
   const writer = new ValueListWriter(true, bytesMax);
@@ -85,4 +85,13 @@ test.each([
   ['empty objects', [-4, 'x', null, tags.object, 0, true, 2 ** 30]],
 ])('a run with %s is malformed', (_, tokens) => {
   expect(() => readValueList(['header', ...tokens], classes)).toThrow('malformed');
+});
+
+test('a Proxy is encoded like its target, so that replicas with equal results agree', () => {
+  const encode = (value: object): unknown[] => {
+    const writer = new ValueListWriter(0, Infinity);
+    writer.add(tokensOf(0, value, 'result', classes));
+    return [writer.tryAddToRun(0, value), ...writer.tokens];
+  };
+  expect(encode(new Proxy({ a: 1 }, {}))).toEqual(encode({ a: 1 }));
 });

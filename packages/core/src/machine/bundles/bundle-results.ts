@@ -6,7 +6,6 @@
  */
 import type { RslError } from '../../errors/errors.ts';
 import type { BatchResults } from '../../ports/state-machine.ts';
-import { packTokens } from '../../values/tokens.ts';
 import { type MachineCodec, resultKinds } from '../machine-codec.ts';
 import { ValueListWriter } from './value-lists.ts';
 
@@ -75,6 +74,6 @@ export class BundleResults implements BatchResults {
 
   /** Pushes the result of the whole bundle. */
   end(): void {
-    this.#results.push(this.#writer === undefined ? emptyBytes : packTokens(this.#writer.tokens));
+    this.#results.push(this.#writer?.end() ?? emptyBytes);
   }
 }

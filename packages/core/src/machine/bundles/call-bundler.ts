@@ -9,13 +9,13 @@ import type { Replica } from '../../api.ts';
 import { commandChannel } from '../../diagnostics.ts';
 import { OverloadedError, ResultGoneError } from '../../errors/errors.ts';
 import { alwaysFitsBytes } from '../../limits.ts';
-import { packTokens } from '../../values/tokens.ts';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
 import {
   bundleHeader,
   type MachineCodec,
   resultKinds,
+  ValidatedCall,
   validateArgument,
 } from '../machine-codec.ts';
 import type { CallFailures } from './bundle-results.ts';
@@ -35,7 +35,8 @@ const largeBurstCalls = 128;
 const bundleBytesMax = alwaysFitsBytes;
 
 /** A replica, as the bundler uses it. The methods declared here are not part of the public API. */
-export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
+export interface BundleTarget
+  extends Pick<Replica<Invocation, unknown>, 'limits' | 'propose' | 'proposeMany'> {
   /** Returns how many more commands the replica would accept now, and how large one may be. */
   proposalRoom(): { readonly commands: number; readonly bytes: number };
   /** Calls `flush` once, before the replica accepts any other command. */
@@ -94,7 +95,7 @@ export class CallBundler {
     const open = this.#openBundle;
     const isAdded = open?.target === target && open.writer.tryAddToRun(call.name, args);
     if (!isAdded && !this.#addEntry(this.codec.callTokens(call.name, args), target))
-      return undefined;
+      return target.propose(new ValidatedCall(call.name, args));
     this.#pendingCalls += 1;
     return new Promise(this.#addPromiseToBundle);
   }
@@ -150,7 +151,7 @@ export class CallBundler {
       for (const reject of bundle.rejects) reject(error);
     };
     try {
-      bundle.target.proposeMany([packTokens(bundle.writer.tokens)], {
+      bundle.target.proposeMany([bundle.writer.end()], {
         result: (_, bytes) => {
           try {
             this.#settle(bundle, bytes);

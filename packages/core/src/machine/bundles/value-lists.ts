@@ -13,17 +13,15 @@
  * For example, after the full entry for `add({ x: 1, y: 2 })`, the run `true, 2, 3, 4, 5, 6` stands
  * for `add({ x: 3, y: 4 })` and `add({ x: 5, y: 6 })`.
  */
-import { types } from 'node:util';
 import type { ClassTable } from '../../values/class-table.ts';
-import { flatObjectKeys } from '../../values/flat-object.ts';
-import { isSingleToken } from '../../values/tokens.ts';
+import { flatObjectKeys, flatObjectValues } from '../../values/flat-object.ts';
+import { isSingleToken, packTokens } from '../../values/tokens.ts';
 import { readValue } from '../../values/value-codec.ts';
-
-const { isProxy } = types;
 
 /** The most tokens that a delta entry can describe. A 30-bit mask fits in a V8 small integer. */
 const maskedTokensMax = 30;
 const runMarker = true;
+const noEntry = [undefined];
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
@@ -45,19 +43,22 @@ function bytesMaxOfToken(token: unknown): number {
   return tokenBytesMax + (token as Uint8Array).length;
 }
 
-/** An upper bound on the bytes that `add(entry)` uses, including the start of a run after it. */
-export function bytesMaxOfEntry(entry: readonly unknown[]): number {
-  let bytes = 2 * tokenBytesMax;
-  for (let i = 0; i < entry.length; i += 1) bytes += bytesMaxOfToken(entry[i]);
+function bytesMaxOfTokens(tokens: readonly unknown[]): number {
+  let bytes = 0;
+  for (let i = 0; i < tokens.length; i += 1) bytes += bytesMaxOfToken(tokens[i]);
   return bytes;
 }
+
+/** An upper bound on the bytes that `add(entry)` uses, including the start of a run after it. */
+export const bytesMaxOfEntry = (entry: readonly unknown[]): number =>
+  2 * tokenBytesMax + bytesMaxOfTokens(entry);
 
 export class ValueListWriter {
   readonly tokens: unknown[];
   /** How many more bytes the encoded list may take. */
   freeBytes: number;
   /** The label and the tokens of the last value that was passed to `add`. */
-  #entry: readonly unknown[] = [undefined];
+  #entry: readonly unknown[] = noEntry;
   /** The shape of that value, computed on first use. */
   #shape: Shape | undefined;
   /** The index in `tokens` of the current run's count, or 0 if the last entry is not a run. */
@@ -96,43 +97,37 @@ export class ValueListWriter {
    * Otherwise, changes nothing and returns false. This is much faster than `add`.
    */
   tryAddToRun(label: unknown, value: unknown): boolean {
-    if (label !== this.#entry[0]) return false;
-    const shape = (this.#shape ??= shapeOf(this.#entry));
+    const entry = this.#entry;
+    if (label !== entry[0]) return false;
+    const shape = (this.#shape ??= shapeOf(entry));
     if (shape === undefined) return false;
-    const { freeBytes, tokens } = this;
-    const { length } = tokens;
-    const countIndex = this.#countIndex === 0 ? tokens.push(runMarker, 0) - 1 : this.#countIndex;
-    if (typeof shape === 'string' ? this.#pushScalar(value) : this.#pushProperties(shape, value)) {
-      this.#countIndex = countIndex;
-      (tokens[countIndex] as number) += 1;
+    const { tokens } = this;
+    if (typeof shape === 'string') {
+      if (!isSingleToken(value) || !this.#growRun(bytesMaxOfToken(value))) return false;
+      tokens[tokens.length] = value; // Faster than `push`, which V8 does not inline here.
       return true;
     }
-    tokens.length = length;
-    this.freeBytes = freeBytes;
-    return false;
+    const values = flatObjectValues(value, shape);
+    // Reading a Proxy runs user code, which may have caused a call to `add` or `end`.
+    if (values === undefined || this.#entry !== entry) return false;
+    if (!this.#growRun(bytesMaxOfTokens(values))) return false;
+    for (let i = 0; i < values.length; i += 1) tokens[tokens.length] = values[i];
+    return true;
   }
 
-  #pushScalar(value: unknown): boolean {
-    if (!isSingleToken(value)) return false;
-    this.tokens.push(value);
-    this.freeBytes -= bytesMaxOfToken(value);
-    return this.freeBytes >= 0;
+  /** Counts one more value in the current run, or starts a run. False if `bytes` do not fit. */
+  #growRun(bytes: number): boolean {
+    if (bytes > this.freeBytes) return false;
+    this.freeBytes -= bytes;
+    if (this.#countIndex === 0) this.#countIndex = this.tokens.push(runMarker, 0) - 1;
+    (this.tokens[this.#countIndex] as number) += 1;
+    return true;
   }
 
-  #pushProperties(expectedKeys: readonly string[], value: unknown): boolean {
-    // Reading a Proxy runs user code, which could add another value in the middle of this one.
-    if (typeof value !== 'object' || value === null || isProxy(value)) return false;
-    if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-    const keys = Object.getOwnPropertyNames(value);
-    if (keys.length !== expectedKeys.length) return false;
-    for (let i = 0; i < keys.length; i += 1) {
-      const key = keys[i] as string;
-      if (key !== expectedKeys[i]) return false;
-      const descriptor = Object.getOwnPropertyDescriptor(value, key) as PropertyDescriptor;
-      // The descriptor of a getter has no `value`, so `#pushScalar` refuses it.
-      if (descriptor.enumerable !== true || !this.#pushScalar(descriptor.value)) return false;
-    }
-    return Object.getOwnPropertySymbols(value).length === 0;
+  /** Returns the encoded list. Afterwards, `tryAddToRun` refuses every value. */
+  end(): Uint8Array {
+    this.#entry = noEntry;
+    return packTokens(this.tokens);
   }
 }
 
