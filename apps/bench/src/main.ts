@@ -22,7 +22,7 @@ else {
     runTyped,
     runTls,
     explain,
-    compare: compareWith,
+    compare: runComparison,
     runScenario,
   });
   await program.parseAsync().catch(reportError);
@@ -82,7 +82,7 @@ async function explain(options: RunOptions, output: ExplainOutputOptions): Promi
   if (output.json) console.log(JSON.stringify(breakdown));
 }
 
-async function compareWith(options: CompareOptions, isJson: boolean): Promise<void> {
+async function runComparison(options: CompareOptions, isJson: boolean): Promise<void> {
   const { compare } = await import('./compare.ts');
   const comparison = await compare(options);
   printComparison(comparison);

@@ -2,6 +2,7 @@
 
 const noBytes = Buffer.alloc(0);
 const initialCapacity = 64; // The number of arguments that `#spans` initially has space for.
+const retainedCapacityMax = 8 * initialCapacity;
 
 /**
  * The arguments after a command's name, as ranges of a borrowed buffer. Nothing is copied until a
@@ -18,7 +19,7 @@ export class Args {
     this.bytes = bytes;
     this.count = 0;
     // Free the memory that a command with many arguments has left behind.
-    if (this.#spans.length > 16 * initialCapacity)
+    if (this.#spans.length > 2 * retainedCapacityMax)
       this.#spans = new Int32Array(2 * initialCapacity);
   }
 

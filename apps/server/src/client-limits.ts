@@ -41,8 +41,8 @@ export const defaultClientLimits = {
    */
   bundleBytesMax: 64 * KiB,
   /**
-   * The server stops reading from a connection whose unanswered commands reach either limit. The
-   * limits shrink if more than 8 connections are busy: with 16, each connection gets half.
+   * The server stops reading from a connection whose unanswered commands reach either limit. Up to
+   * 8 busy connections get the full limits. With 16, each gets half, and so on.
    */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 192 * KiB,
@@ -58,14 +58,11 @@ export const defaultClientLimits = {
   subscriberBytesMax: 32 * MiB,
   /** The size limit of the queue of published messages that await delivery to subscribers. */
   messageQueueBytesMax: Math.min(64 * MiB, defaultBufferBytesMax()),
-  /** How often a server reports its subscriber counts to the group, so that they do not expire. */
+  /** How often a server reports its subscriber counts to the group. Old reports expire. */
   subscriptionRenewalMs: 2_000,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
-  /**
-   * How long a closing connection stays open after its last reply was sent. If the client reads
-   * nothing, the connection is destroyed after ten times this period.
-   */
+  /** How long a closing connection stays open after its last reply was sent. */
   lingerMs: 500,
   /** How long the server retries a command, including across leader changes. */
   timeoutMs: 10_000,

@@ -36,12 +36,12 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
 const resultBytesMax = 64 * 1024 * 1024;
 
 /**
- * Each millisecond without a query allows this many more *steps* (units of work) for queries.
- * 10,000 steps take about a millisecond, so costly queries use at most about half of the CPU time.
+ * The budget for queries grows by this many *steps* (units of work) per millisecond between
+ * queries. 10,000 steps take about a millisecond, so queries get at most about half of the CPU.
  */
 const queryStepsPerIdleMs = 10_000;
 
-/** Replaces replies that this replica does not need, or that exceed `resultBytesMax`. */
+/** A bundle's result if its replies are not needed here, or exceed `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
@@ -50,7 +50,7 @@ export class KeyValueMachine implements StateMachine {
   readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
   #isLive = true; // False during log replay.
   /** True once a snapshot or a valid bundle has shown that rsl-server wrote the stored data. */
-  #isOwnData = false;
+  #isFormatConfirmed = false;
   readonly #executor = new BundleExecutor((refusal) => {
     if (this.#isLive) this.refusals[refusal]++;
   });
@@ -114,14 +114,14 @@ export class KeyValueMachine implements StateMachine {
     this.#executor.beginSlot(batch.count);
     this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {
-      if (!this.#isOwnData) this.#checkIsOwnData(batch, i);
+      if (!this.#isFormatConfirmed) this.#confirmFormat(batch, i);
       const cursor = this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
       if (cursor.offset < cursor.end) writer.version = cursor.readByte() === 3 ? 3 : 2;
       const isWanted = results.isWanted(i);
       this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
       this.#checkCapacity(keyspace.usedBytes);
-      // Check `isWanted` again. If the replies were wanted only for comparison between replicas,
-      // the executor may have supplied a short summary instead.
+      // `results.isWanted(i)` can become false during execution, because the replies of a costly
+      // bundle are not compared between replicas.
       results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
     this.#isLive = true;
@@ -141,7 +141,7 @@ export class KeyValueMachine implements StateMachine {
     cursor.offset = offset;
     cursor.end = end;
     if (isFastCommandById[id] === true) return 0;
-    const work = this.#readWork.reset(0);
+    const work = this.#readWork.reset(/* stepsAvailable */ 0);
     estimateNextCommands(cursor, 1, this.keyspace, work);
     return work.steps > workLimits.stepsMax ? 0 : work.itemSteps;
   }
@@ -197,7 +197,7 @@ export class KeyValueMachine implements StateMachine {
         error.message += '; check whether another application wrote the snapshot';
       throw error;
     }
-    this.#isOwnData = true;
+    this.#isFormatConfirmed = true;
     this.keyspace.pubsub.listener = pubsub.listener;
     pubsub.listener?.onSnapshotLoaded();
   }
@@ -207,12 +207,13 @@ export class KeyValueMachine implements StateMachine {
    * wrote the log. A client cannot cause this error, because malformed bundles are refused before
    * they enter the log.
    */
-  #checkIsOwnData(batch: Batch, index: number): void {
+  #confirmFormat(batch: Batch, index: number): void {
     const [start, end] = [batch.start(index), batch.end(index)];
     try {
       const isKnown = this.commandVersion(batch.bytes, start, end) !== undefined;
       const respVersion = batch.bytes[start];
-      this.#isOwnData = isKnown && end - start > 1 && (respVersion === 2 || respVersion === 3);
+      this.#isFormatConfirmed =
+        isKnown && end - start > 1 && (respVersion === 2 || respVersion === 3);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       throw new IncompatibleError(

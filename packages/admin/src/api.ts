@@ -65,6 +65,9 @@ export interface AdminHandler {
    * into yours. `/metrics` also serves process metrics, which are not in this registry.
    */
   readonly registry: Registry;
-  /** Resolves with the document that `/status` serves. Waits up to about 1 s to reach a quorum. */
+  /**
+   * Resolves with the document that `/status` serves. This can take about 1 s, because it tests
+   * whether a quorum is reachable.
+   */
   overview(): Promise<GroupOverview>;
 }

@@ -56,8 +56,8 @@ export interface ChangeResult {
    * The members that still lack slots of earlier configurations; usually none. Until they catch up,
    * do not shut down removed members, which may hold the missing slots.
    *
-   * Before it resolves, `change` waits for members to catch up, until the timeout at most. It waits
-   * for members that are down only if the change removes a member.
+   * `change` waits for members to catch up, but not beyond its timeout. If the change removes no
+   * member, `change` does not wait for existing members that are down.
    */
   readonly waitingFor: readonly ReplicaId[];
 }

@@ -202,6 +202,7 @@ export class ChangeService implements ApplicationLayer {
 
 function noGroupError(): IllegalChangeError {
   const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
+  // The rule is that a change must be based on the newest configuration. This replica has none.
   return new IllegalChangeError('follows-the-newest', reason);
 }
 

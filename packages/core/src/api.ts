@@ -60,7 +60,7 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   readonly unskip?: readonly Slot[];
   /**
    * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Layers wrap the protocol like
-   * middleware, with the first one outermost. Each needs a distinct `channel` number. All members
+   * middleware, with the first one outermost. Each needs a distinct `Layer.channel`. All members
    * need the same layers, except while a rolling restart adds a layer; see docs/guide/upgrades.md.
    */
   readonly layers?: readonly Layer[];
@@ -98,8 +98,8 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
 export interface LeaseOptions {
   /**
    * How long a member refuses to help elect another leader after granting a lease. Must be at most
-   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. If
-   * the members' election timeouts differ, stay below the shortest, or some members grant no lease.
+   * 4,000 ms, less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. Each
+   * member grants only leases that are shorter than its own `electionTimeoutMsMin`.
    */
   readonly durationMs: number;
   /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */
@@ -227,7 +227,8 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different `layers`.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
-   * - `unknown-members`: an untrusted peer reports an unknown configuration; see `peers`.
+   * - `unknown-members`: a peer reports a configuration that no trusted replica confirms. If the
+   *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: the snapshot store has no room for `alarmFreeSnapshots` more snapshots.
@@ -260,9 +261,9 @@ export interface ReplicaStatus {
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
    *   members that its log has not been replaced by an older copy.
-   * - `non-voter`: replicates without voting, because no voter has this replica's `store`. A voter
-   *   that has lost its state also reports `non-voter` until it has fetched a snapshot. It still
-   *   votes meanwhile, but cannot lead.
+   * - `non-voter`: replicates without voting, because no voter has this replica's `store`. As an
+   *   exception, a voter reports `non-voter` while it fetches a snapshot to replace its lost state.
+   *   Such a voter still votes, but cannot lead.
    * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
@@ -611,7 +612,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
    * A replica with an empty log asks the replicas in `members` and `peers` whether the group
    * exists. Suppose that only 1, 2 and 3 are listed, and 4 was added later. If 1, 2 and 3 all lose
    * their logs, they may create a second group, even though 4 still has the data. To prevent this,
-   * list at least one member that is unlikely to lose its log together with this replica.
+   * list enough members that they are unlikely to all lose their logs at once.
    */
   bootstrap(
     members: readonly PeerAddress[],
@@ -673,8 +674,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   histograms(): ReplicaHistograms;
   /**
    * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
-   * resources. Unlike a `stopped` listener, a listener on this signal does not prevent a failure
-   * from becoming an uncaught exception.
+   * resources. To keep a failure from becoming an uncaught exception, you still need an `error` or
+   * `stopped` listener.
    */
   readonly ended: AbortSignal;
   /**

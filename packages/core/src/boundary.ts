@@ -123,7 +123,7 @@ export interface EngineCalls {
   /** Makes the `transfer` call with this ID fail now. */
   cancelTransfer(id: number): Promise<void>;
   /** Transfers leadership before the replica closes. Takes at most one second. */
-  handOver(): Promise<TransferOutcome>;
+  transferBeforeClose(): Promise<TransferOutcome>;
   bootstrap(
     members: readonly PeerAddress[],
     timeoutMs: number,
@@ -134,9 +134,9 @@ export interface EngineCalls {
   peerReports(): Promise<readonly PeerReport[]>;
   setElectionPolicy(policy: ElectionPolicy): Promise<void>;
   /**
-   * Resolves when a leader asks this replica to take over. The engine holds back the request, so
-   * that the caller can first get a fresh answer from the application's `canLead` hook. The request
-   * proceeds when this method is called again, or after one heartbeat interval.
+   * Resolves when a leader asks this replica to take over. The caller should then poll the
+   * `canLead` hook and call this method again. The engine delays the takeover until that next call,
+   * but for at most one heartbeat interval.
    */
   awaitTakeoverRequest(): Promise<void>;
 }

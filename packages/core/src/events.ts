@@ -27,8 +27,8 @@ export type EmitEvent = <E extends EventName>(event: E, payload: EventPayload<E>
 export type ReportedEvent = { [E in EventName]: { kind: E; payload: EventPayload<E> } }[EventName];
 
 /**
- * Publishes events through `node:diagnostics_channel`. `prepare` runs as soon as an event is
- * reported. The function that it returns, if any, runs later and does the publishing.
+ * Publishes events through `node:diagnostics_channel`. `prepare` is called synchronously with each
+ * event. It returns a callback that publishes the event later, or undefined to skip it.
  */
 export interface EventObserver {
   prepare(event: ReportedEvent): (() => void) | undefined;
@@ -154,6 +154,7 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
       // The error ends the process only if there is no `error` listener and no `stopped` listener.
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
       else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
+      // Node's `errorMonitor` lets monitoring tools see the error without ending the process.
       else runListeners(() => this.#untyped.emit(errorMonitor, error));
     }
     this.#stoppedEvent = stop;
@@ -161,9 +162,9 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   }
 
   /**
-   * Emits `error`, which may end the process, once the replica has closed or `closeMsMax` has
-   * passed. The wait lets a replica whose state has diverged mark its snapshots as unusable.
-   * Otherwise every restart would load those snapshots and fail again.
+   * Emits `error` once the replica has closed or `closeMsMax` has passed. Emitting it may end the
+   * process, so closing comes first: that is when a replica with a wrong state marks its snapshots
+   * as unusable. Otherwise every restart would load them and fail again.
    */
   #raiseOnceClosed(error: RslError, closing: Promise<void>): void {
     const raise = (): void => {

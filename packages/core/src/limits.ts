@@ -6,7 +6,7 @@ const MiB = 1024 * KiB;
 /** The part of a network frame reserved for headers, as opposed to the Paxos values it carries. */
 export const frameOverheadBytes = 64 * KiB;
 
-/** Every replica can replicate a command of this size, even if its `commandBytesMax` is lower. */
+/** Every replica accepts a command of this size from its peers, however low its own limits are. */
 export const alwaysFitsBytes = 31 * KiB;
 
 /** The limits that the `limits` option can set. Each is an integer from 1 to its stated maximum. */
@@ -143,7 +143,7 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
   const { slotsInFlightMax } = primary;
   const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;
   const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, pipelineBytesMax);
-  // Assume that the leader has at least the default pipeline depth, even if this replica has less.
+  // The leader's `slotsInFlightMax` may be higher than this replica's. Assume at least the default.
   const leaderPipelineSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
   // A frame can hold the largest value that the highest limits allow: a full batch plus one
   // command. A replica can therefore exchange values with members that have higher limits. It can

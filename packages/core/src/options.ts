@@ -45,13 +45,13 @@ export interface SkipOptions {
   readonly unskip: ReadonlySet<Slot>;
 }
 
-/** What a replica tells its peers about itself: mainly its versions and layers (plug-ins). */
+/** The versions and layers (plug-ins) that a replica supports, and its leader cookie. */
 export interface Support {
   readonly applicationVersion: number;
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
   readonly layers: readonly string[];
-  /** Whether a layer truncates the log. This field is not sent to peers. */
+  /** Whether a layer truncates the log. */
   readonly truncatesLog?: boolean;
   /**
    * Application-defined text that the replica sends while it campaigns or leads.
@@ -189,7 +189,7 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
 
 /** Validates the `leaderCookie` option. Returns undefined if it is absent or empty. */
 export function resolveLeaderCookie(cookie: unknown): string | undefined {
-  // Encode and decode the text, so that the leader holds exactly what its followers will receive.
+  // UTF-8 encoding replaces lone surrogates. Return the text as the followers will receive it.
   return encodeText('leaderCookie', cookie, leaderCookieBytesMax)?.toString();
 }
 

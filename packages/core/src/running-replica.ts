@@ -340,10 +340,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const { application, close, engine } = this.#context;
     this.#election.close();
     const { ballot, state } = engine.status();
-    // Hand over leadership. A candidate in phase 1 has already deposed the previous leader, so it
-    // first tries to win the election, and then hands over.
+    // Hand over leadership. A candidate's 1a messages may already have deposed the previous leader,
+    // so a candidate first tries to win the election, and then hands over.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
-      const handover = engine.call('handOver');
+      const handover = engine.call('transferBeforeClose');
       application.beginClosing();
       // Ignore errors: the call fails only if the engine stops first. The `stopped` event says why.
       await handover.catch(() => {});

@@ -63,7 +63,7 @@ export function openRuntime<T extends Transport>(options: RuntimeOptions<T>): Pr
 export class Runtime<T extends Transport = Transport> {
   /** The shared transport, for diagnostics such as TCP's `counters()`. The runtime closes it. */
   readonly transport: T;
-  /** The URL of `@rsl/core`. Used to detect an application that mixes two installed copies. */
+  /** Where `@rsl/core` was loaded from, to detect an application that mixes two copies of it. */
   readonly coreUrl = coreUrl;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;

@@ -151,10 +151,7 @@ async function startInline<C, R>(
   }
 }
 
-/**
- * Loads a snapshot and replays the log after it. Resolves with the last slot that the state
- * included before the replay.
- */
+/** Loads the saved state and replays the log after it. Resolves with the saved state's slot. */
 function restoreState(
   { metrics, progress }: LocalApplication,
   layers: ApplicationLayers,

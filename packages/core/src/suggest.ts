@@ -25,10 +25,8 @@ export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
 export function checkOptionNames(options: unknown, known: object, prefix = ''): void {
   if (typeof options !== 'object' || options === null) {
     const got = options === null ? 'null' : typeof options;
-    throw new InvalidOptionError(
-      prefix.slice(0, -1) || 'options',
-      `expected an object, got ${got}`,
-    );
+    const prefixWithoutDot = prefix.slice(0, -1);
+    throw new InvalidOptionError(prefixWithoutDot || 'options', `expected an object, got ${got}`);
   }
   for (const name in options) {
     if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;

@@ -165,7 +165,7 @@ describe('withheld votes', () => {
     });
   }
 
-  test('acceptLeader evicts by cookie, until the cookie changes', async () => {
+  test('acceptLeader rejects a leader until its cookie changes', async () => {
     await startLed({ election: () => ({ acceptLeader: ({ cookie }) => cookie !== 'old' }) });
     for (const replica of othersOf(0)) replica.setLeaderCookie('old');
     await until('no leader', () => othersOf(0).every((r) => r.status().leader === undefined));

@@ -41,11 +41,11 @@ describe('memoryLog', () => {
   for (const { name, run } of lostTailLogCases) {
     test(name, async () => {
       const disk = new MemoryDisk();
-      const markEnd = () => {
+      const prepareTailLoss = () => {
         const { length } = disk.records;
         return () => disk.loseTail(disk.records.length - length);
       };
-      await run({ open: () => memoryLog({ disk }).open(context(1)), markEnd });
+      await run({ open: () => memoryLog({ disk }).open(context(1)), prepareTailLoss });
     });
   }
   for (const { name, run } of failingLogStoreCases) {

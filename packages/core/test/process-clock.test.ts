@@ -1,10 +1,10 @@
 /** Tests that the clock of a simulated process is monotonic. */
 import { expect, test } from 'vitest';
-import { MachineClock, ProcessClock, SimWorld } from '../src/simulator/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../src/simulator/world.ts';
 
 test('time never decreases if the machine clock slows down while a process is paused', () => {
   const world = new SimWorld();
-  const machine = new MachineClock(world, 1.5);
+  const machine = new HostClock(world, 1.5);
   const clock = new ProcessClock(world, machine);
   world.nowMs = 1_000;
   clock.pause(10_000);

@@ -88,7 +88,7 @@ test('a stranger is told only that it is not admitted, whatever it sends', async
   const frames = heard.map(readFrame);
   expect(frames.map(({ group }) => group)).toEqual([noGroup]);
   expect(frames.map(readEngineMessage)).toEqual([
-    { kind: 'not-admitted', reason: 'not-first-member' },
+    { kind: 'not-admitted', reason: 'not-initial-member' },
   ]);
   expect(victim.status().alarms).toEqual([]);
 });

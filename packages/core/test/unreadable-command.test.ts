@@ -37,8 +37,7 @@ test('rejects only the undecodable command of a call, and no replica stops', asy
 test('the relay proposes the commands around an undecodable one, but not that one', () => {
   const proposed: unknown[] = [];
   const api = {
-    computeDeadline: () => 0,
-    guard: (results: unknown) => results,
+    guardListener: (results: unknown) => results,
     proposeMany: (run: Uint8Array[], _results: unknown, _options: unknown, tag: SessionTag) =>
       void proposed.push([tag.firstSessionSequence, ...run.map(([byte]) => byte)]),
   };

@@ -19,7 +19,7 @@ import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
 import { planStoreIdChange } from './write/store-id-change.ts';
 import { buildWriteGroup } from './format/record.ts';
-import { findIntactCopies } from './read/recover.ts';
+import { findIntactValues } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
 
 const modeDescriptions = {
@@ -32,7 +32,7 @@ const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
     const hasCorruptValues = state.lost.size > 0;
-    if (hasCorruptValues) await findIntactCopies(state);
+    if (hasCorruptValues) await findIntactValues(state);
   },
 };
 
@@ -66,8 +66,8 @@ export class FileLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // Peers detect a log restored from an old backup by its low position. Report the position as of
-    // `open`, because appends since then may have raised it.
+    // `position` counts the log's writes, and peers detect a restored backup by a drop in that
+    // count. Report the count as of `open`, because later appends could hide the drop.
     return { ...this.info(), position: this.#positionAtOpen };
   }
 
@@ -94,8 +94,8 @@ export class FileLogStore implements LogStore {
 
   /**
    * Durably assigns a new random store ID, which makes this replica a new acceptor. Earlier appends
-   * complete first, and later appends use the new ID. Discards the promised ballot and the votes
-   * that are not known to be decided, and keeps all other records.
+   * complete first, and later appends use the new ID. Discards the promised ballot, and every vote
+   * whose slot is not known to be decided. Keeps all other records.
    */
   changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());

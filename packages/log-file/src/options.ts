@@ -38,8 +38,8 @@ export interface FileLogOptions {
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default.
    *
    * - A `sharedFileLog` fails appends beyond the limit with `RSL_STORAGE_FULL`, but stays usable.
-   * - A `fileLog` fails permanently beyond the limit. To prevent that, it refuses to open if the
-   *   replica could queue more bytes than the limit allows. The error states the limit needed.
+   * - A `fileLog` cannot recover from exceeding the limit, so it opens only if the limit is high
+   *   enough for everything that the replica can queue. Otherwise the error states the minimum.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */

@@ -25,7 +25,7 @@ const losses: Record<string, (file: string, offset: number, before: Buffer) => v
   'replaced with an older version': (file, _, before) => fs.writeFileSync(file, before),
 };
 
-const markEnd = (directory: string, lose: (typeof losses)[string]) => () => {
+const prepareTailLoss = (directory: string, lose: (typeof losses)[string]) => () => {
   const older = segmentsOf(directory);
   const file = older.at(-1) as string;
   const before = fs.readFileSync(file);
@@ -40,12 +40,15 @@ describe.each(Object.entries(losses))('a tail that was %s', (_, lose) => {
   for (const { name, run } of lostTailLogCases) {
     test(`fileLog ${name}`, () => {
       const directory = createTempDirectory();
-      return run({ open: () => openFileLog(directory), markEnd: markEnd(directory, lose) });
+      return run({
+        open: () => openFileLog(directory),
+        prepareTailLoss: prepareTailLoss(directory, lose),
+      });
     });
     test(`sharedFileLog ${name}`, () => {
       const directory = createTempDirectory();
       const open = () => openGroup(createSharedLog(directory), 'a');
-      return run({ open, markEnd: markEnd(directory, lose) });
+      return run({ open, prepareTailLoss: prepareTailLoss(directory, lose) });
     });
   }
 });
@@ -95,7 +98,7 @@ test('restores a lost truncation, after which older segments were deleted', asyn
 
 test('restores a truncation that was the only thing in the lost tail', async () => {
   const directory = await createClosedLog();
-  const loseTail = markEnd(directory, (file, offset) => fillFrom(file, offset))();
+  const loseTail = prepareTailLoss(directory, (file, offset) => fillFrom(file, offset))();
   const log = await openFileLog(directory);
   const { position } = log.info();
   log.truncate(7);
@@ -172,7 +175,7 @@ test('in a shared log, only the groups that appended to the lost tail report it'
     return store;
   };
   await appendVote('idle');
-  const loseTail = markEnd(directory, (file, offset) => fillFrom(file, offset))();
+  const loseTail = prepareTailLoss(directory, (file, offset) => fillFrom(file, offset))();
   const store = await appendVote('created in the tail');
   loseTail();
   const shared = createSharedLog(directory);

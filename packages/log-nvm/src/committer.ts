@@ -30,8 +30,8 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /**
-   * If set, this entry is not an append. It replaces the log's identity record, which holds the
-   * store ID. The function is called once all earlier commits have finished.
+   * Set if this entry replaces the log's identity record (which holds the store ID) instead of
+   * appending. Builds the new record, once all earlier commits have finished.
    */
   readonly buildIdentity?: () => NvmIdentity;
 }
@@ -161,7 +161,7 @@ export class Committer {
     if (first?.buildIdentity !== undefined) return this.#replaceIdentity(first.buildIdentity);
     const count = this.#countAppendsThatFit();
     const newHead = this.#state.findHeadAfterTruncation();
-    const canAdvanceHead = newHead.from > this.#state.head;
+    const canAdvanceHead = newHead.position > this.#state.head;
     if (count === 0 && first !== undefined) {
       // The ring is full. A commit cannot write into space that it frees itself, so first advance
       // the head in a commit without appends.
@@ -222,9 +222,9 @@ export class Committer {
 
   #replaceIdentity(buildIdentity: () => NvmIdentity): void {
     const identity = buildIdentity();
-    const { from, metadata } = this.#state.currentHead();
+    const { position, metadata } = this.#state.currentHead();
     const isNewStore = identity.store !== this.#state.identity.store;
-    const newHead = { from, metadata: isNewStore ? withoutPromise(metadata) : metadata };
+    const newHead = { position, metadata: isNewStore ? withoutPromise(metadata) : metadata };
     const entryCount = 1;
     const appendedBytes = 0;
     const isStarted = this.#commit(entryCount, newHead, appendedBytes, identity);
@@ -238,7 +238,7 @@ export class Committer {
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
     if (area !== undefined && area.length > metadataBytesMax) return false;
-    const head = newHead?.from ?? this.#state.head;
+    const head = newHead?.position ?? this.#state.head;
     const { firstSlot } = this.#state;
     const onCommitted = (status: NativeStatus) => {
       if (status === 'ok') {

@@ -19,9 +19,9 @@ export async function createLog(
   try {
     return await createViaTempFile(file, ringBytes, openNative, (log, tempPath) => {
       const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(tempPath));
-      // The log ID is unrelated to the store ID. `generateStoreId` only supplies 64 random bits.
-      const logId = BigInt(`0x${generateStoreId(random)}`);
-      initializeLog(log, tempPath, ringBytes, logId, 0);
+      const logId = randomUint64(random);
+      const firstPosition = 0;
+      initializeLog(log, tempPath, ringBytes, logId, firstPosition);
       writeMetadataArea(log, tempPath, { identity, records: [] }, { head: 0, firstSlot: 1 });
       // Unlike a rename, a link fails if `file` exists, so only one process can succeed.
       fs.linkSync(tempPath, file);
@@ -33,6 +33,9 @@ export async function createLog(
     throw error;
   }
 }
+
+const randomUint64 = (random: OpenContext['random']): bigint =>
+  BigInt(`0x${generateStoreId(random)}`);
 
 /** Formats a zeroed file as an empty log whose first record will be at `position`, and opens it. */
 export function initializeLog(

@@ -36,7 +36,7 @@ export async function discardDamagedHead(
   const firstSlot = Math.max(committed.firstSlot, snapshotSlot + 1);
   const range = { ...committed, head: damageEnd, firstSlot };
   const state = readRing(path, native, { identity, records }, range);
-  // Give up if a slot from `firstSlot` on has no record left. A record with a corrupt value counts.
+  // Every slot from `firstSlot` on must still have a record, even if its value is corrupt.
   const neededThrough = Math.max(end.votes.through, highestSlot);
   for (let slot = firstSlot; slot <= neededThrough; slot += 1)
     if (state.find(slot) === undefined && !state.lostValues.isDamaged(slot)) return false;

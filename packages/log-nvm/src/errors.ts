@@ -2,7 +2,7 @@
 import { CorruptionError, DeviceUnavailableError, type RslError, StorageError } from '@rsl/core';
 import type { NativeStatus } from './native-log.ts';
 
-/** This error stops the log, because a failed commit is not retried. */
+/** This error is fatal: the log stops instead of retrying the commit. */
 export function commitFailedError(path: string, status: NativeStatus): RslError {
   const problems: Partial<Record<NativeStatus, string>> = {
     truncated: 'the file was deleted or truncated while in use, or has a bad page',

@@ -32,7 +32,7 @@ export interface NvmIdentity {
   /** The log position at which the store ID last changed. Earlier records belong to a former ID. */
   readonly lifeFrom: number;
   /**
-   * The slot through which the log was decided when the store ID last changed. Votes cast under a
+   * The last slot that was known to be decided when the store ID last changed. Votes cast under a
    * former ID remain valid only up to this slot.
    */
   readonly formerThrough: Slot;

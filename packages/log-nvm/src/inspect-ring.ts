@@ -44,8 +44,8 @@ class RingInspector {
     this.#metadata = readMetadataArea(log, path);
     const { identity } = this.#metadata;
     const { firstSlot, tail: position } = log.readState();
-    // The status `files` means that this is a copy of the file in which the log was created.
-    const copied = compareFileIds(identity.origin, fileIdOfPath(path)) === 'files';
+    const copyStatus = compareFileIds(identity.origin, fileIdOfPath(path));
+    const copied = copyStatus === 'files';
     this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
     this.#summary.lostTail = identity.lostTail;
   }
@@ -57,7 +57,7 @@ class RingInspector {
     await this.#flush(head);
     for (const { from, to, gap } of splitAtGaps({ head, tail }, this.#metadata.identity.gaps)) {
       if (gap !== undefined) {
-        // The records in this range were lost. Visit the saved copy of the metadata instead.
+        // The records in a gap were lost. Visit the metadata records that replace them.
         forEachRestoredRecord(gap, onRecord);
         await this.#flush(from);
         continue;

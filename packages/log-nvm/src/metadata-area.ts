@@ -30,9 +30,10 @@ export function encodeMetadataArea(
   const identityBytes = encodeIdentity(identity);
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
-  writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
-  // If the area is too large, omit `identity.end`. That field helps to repair a log that
-  // has lost its last records. Without the field, such a log refuses to open, which is safe.
+  const recordsOffset = writeKindAndValue(memory, 0, identityKind, identityBytes);
+  writePackedRecords(memory, recordsOffset, packed);
+  // If the area is too large, omit the optional `identity.end`. This is safe: if the log later
+  // loses its last records, it refuses to open instead of being repaired.
   if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
     return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;
@@ -51,7 +52,8 @@ export function writeMetadataArea(
   { head, firstSlot }: Pick<CommittedState, 'head' | 'firstSlot'>,
 ): void {
   const area = encodeMetadataArea(identity, records);
-  const status = log.commit(new Uint8Array(0), 0, head, firstSlot, area, area.length);
+  const noRecords = new Uint8Array(0);
+  const status = log.commit(noRecords, noRecords.length, head, firstSlot, area, area.length);
   if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
 }
 

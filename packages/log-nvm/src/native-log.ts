@@ -1,7 +1,7 @@
 /**
  * The TypeScript interface of the native addon. A log is a ring buffer of records from `head` to
- * `tail`, plus a metadata area for the state that survives truncation. A position is a byte offset
- * that keeps growing, instead of restarting, when the ring wraps around.
+ * `tail`, plus a metadata area for the state that is retained after truncation. A position is a
+ * byte offset that keeps growing, instead of restarting, when the ring wraps around.
  */
 import { loadAddon } from '@rsl/addon';
 

@@ -36,14 +36,14 @@ export class NvmLogStore implements LogStore {
     path: string,
     { assumePmem }: ResolvedOptions,
     context: OpenContext,
-    { native, state, created, copied }: OpenLogResult,
+    { native, state, created, copyStatus }: OpenLogResult,
   ) {
     this.#path = path;
     this.#context = context;
     this.#native = native;
     this.#state = state;
     this.#created = created;
-    this.#copyStatus = copied;
+    this.#copyStatus = copyStatus;
     this.#mode = describeMode(native, assumePmem);
     this.#committer = new Committer(path, native, state, context.clock);
   }
@@ -69,7 +69,6 @@ export class NvmLogStore implements LogStore {
     // First replay the metadata records, such as the promise, that are no longer in the ring.
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
-    // Emit a promise record if no replayed record has the promised ballot or a higher one.
     tracker.finish(this.#state.promise);
     return this.info();
   }
@@ -152,7 +151,7 @@ export class NvmLogStore implements LogStore {
   info(): LogInfo {
     const { identity, firstSlot, lastSlot, tail, lostValues, ringBytes } = this.#state;
     // Exclude truncated records, even if the ring's head has not yet advanced past them.
-    const bytesUsed = tail - this.#state.findHeadAfterTruncation().from;
+    const bytesUsed = tail - this.#state.findHeadAfterTruncation().position;
     return {
       store: identity.store,
       created: this.#created,

@@ -26,7 +26,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     throw new InvalidOptionError('path', reason);
   }
   return {
-    coreUrl,
+    coreUrl, // Lets the replica detect that `@rsl/core` is installed twice.
     open: (context) => NvmLogStore.open(path, resolved, context),
     location: resolve(path),
     remote: {

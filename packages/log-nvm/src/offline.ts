@@ -123,14 +123,16 @@ function copyRecords(
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // `readChunks` flags corrupt values. Clear that flag; the checksum still reveals the damage.
+    // Clear the flag that `readChunks` sets on corrupt values, so that it is not written to the new
+    // log. A corrupt value will still fail its checksum there.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
     // `growNvmLog` sets the real first slot and the metadata after the copy.
     const firstSlot = 1;
     const noMetadata = undefined;
-    const status = target.commit(memory.bytes, bytes, head, firstSlot, noMetadata, 0);
+    const metadataBytes = 0;
+    const status = target.commit(memory.bytes, bytes, head, firstSlot, noMetadata, metadataBytes);
     if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
   }
 }

@@ -23,7 +23,7 @@ export interface OpenLogResult {
   readonly state: RingState;
   readonly created: boolean;
   /** Whether the file is a copy, for example from a backup, rather than the original. */
-  readonly copied: CopyStatus;
+  readonly copyStatus: CopyStatus;
 }
 
 export async function openLog(
@@ -67,7 +67,7 @@ async function recoverState(
   native: NativeLog,
   { bytes, moved }: ResolvedOptions,
   context: OpenContext,
-): Promise<{ readonly state: RingState; readonly copied: CopyStatus }> {
+): Promise<{ readonly state: RingState; readonly copyStatus: CopyStatus }> {
   const status = native.open();
   if (status !== 'ok') throw openFailedError(path, status);
   checkIdentity(path, readMetadataArea(native, path).identity, context);
@@ -81,15 +81,15 @@ async function recoverState(
   }
   const state = await readOrRepairRing(path, native, context);
   const fileId = fileIdOfPath(path);
-  const copied = compareFileIds(state.identity.origin, fileId);
-  if (copied === 'no' && moved) warnNotMoved(context.logger, path);
-  const wasOnlyMoved = copied !== 'no' && moved;
-  if (!wasOnlyMoved) return { state, copied };
+  const copyStatus = compareFileIds(state.identity.origin, fileId);
+  if (copyStatus === 'no' && moved) warnNotMoved(context.logger, path);
+  const wasOnlyMoved = copyStatus !== 'no' && moved;
+  if (!wasOnlyMoved) return { state, copyStatus };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
   state.identity = { ...state.identity, origin: fileId };
   const { records } = readMetadataArea(native, path); // A repair may have replaced them.
   writeMetadataArea(native, path, { records, identity: state.identity }, state);
-  return { state, copied: 'no' };
+  return { state, copyStatus: 'no' };
 }
 
 /**
@@ -116,9 +116,10 @@ async function readOrRepairRing(
 
 /**
  * Repairs a ring that is unreadable from position `from` to its tail, and returns whether it did.
- * The range is recorded as a gap, which later scans skip. The promise and the other metadata are
- * restored from the *end marker*, which is written when the log is idle or closes. The repair is
- * possible only if nothing was appended after that.
+ * The range is recorded as a gap, which later scans skip.
+ *
+ * The repair needs the *end marker*: a copy of the promise and other metadata, written when the log
+ * is idle or closes. If records were appended after the marker was written, no repair is possible.
  */
 function repairLostTail(
   path: string,
@@ -131,13 +132,15 @@ function repairLostTail(
   const { end: endMarker, gaps = [] } = area.identity;
   if (endMarker?.position !== committed.tail) return false;
   const gap = { from, to: endMarker.position, records: endMarker.records };
+  const nextPossibleRecord = gap.from + layout.lineBytes; // Records are aligned to cache lines.
   // A later valid record shows that this is corruption within the log, and not a lost tail.
-  for (const { memory: validRecords } of readChunks(native, gap.from + layout.lineBytes, gap.to))
+  for (const { memory: validRecords } of readChunks(native, nextPossibleRecord, gap.to))
     if (validRecords !== undefined) return false;
   const fields = { path, position: gap.from, durablePosition: gap.to };
   logger.warn(fields, 'the log has lost its tail; check the device');
   const earlierGaps = gaps.filter(({ to }) => to <= gap.from);
-  const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: endMarker.votes };
+  const lostVoteBounds = endMarker.votes;
+  const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: lostVoteBounds };
   writeMetadataArea(native, path, { ...area, identity }, committed);
   return true;
 }

@@ -96,23 +96,23 @@ function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8
       return writeBallot(view, at, record.ballot);
     case 'vote':
       writeBallot(view, at, record.vote.ballot);
-      return writeSlot(view, at, record.slot, record.vote.value.checksum);
+      return writeSlotAndChecksum(view, at, record.slot, record.vote.value.checksum);
     case 'decided':
-      return writeSlot(view, at, record.slot, record.value.checksum);
+      return writeSlotAndChecksum(view, at, record.slot, record.value.checksum);
     case 'decided-through':
-      return writeSlot(view, at, record.slot);
+      return writeSlotAndChecksum(view, at, record.slot);
     case 'start':
       view.setUint32(at + layout.configurationAt, record.nonce % twoPow32, true);
       view.setUint32(at + layout.roundAt, Math.floor(record.nonce / twoPow32), true);
-      return writeSlot(view, at, record.count);
+      return writeSlotAndChecksum(view, at, record.count);
     case 'lease':
-      return writeSlot(view, at, record.leaseMs);
+      return writeSlotAndChecksum(view, at, record.leaseMs);
     default:
       writeValueChecksum(view, at, crc32(value));
   }
 }
 
-function writeSlot(view: DataView, at: number, slot: number, checksum = 0): void {
+function writeSlotAndChecksum(view: DataView, at: number, slot: number, checksum = 0): void {
   setUint53(view, at + layout.slotAt, slot);
   writeValueChecksum(view, at, checksum);
 }

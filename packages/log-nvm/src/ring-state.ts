@@ -20,7 +20,7 @@ const spansPerRing = 64;
 
 /** Consecutive records that are reclaimed together. */
 interface Span {
-  readonly from: number; // The byte position of the first record.
+  readonly position: number; // The byte position of the first record.
   /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
   /** The log's metadata, such as the promise, as it was at the start of this span. */
@@ -28,7 +28,7 @@ interface Span {
 }
 
 /** A possible head (start) of the log, and the log's metadata as of that position. */
-export type RingHead = Pick<Span, 'from' | 'metadata'>;
+export type RingHead = Pick<Span, 'position' | 'metadata'>;
 
 export class RingState {
   identity: NvmIdentity;
@@ -47,12 +47,12 @@ export class RingState {
   #lastDecidedSlot: Slot = 0;
 
   /** Starts from the saved metadata records. The caller then applies the records in the ring. */
-  constructor(identity: NvmIdentity, state: CommittedState, metadata: readonly LogRecord[]) {
+  constructor(identity: NvmIdentity, range: CommittedState, metadata: readonly LogRecord[]) {
     this.identity = identity;
-    this.head = state.head;
-    this.tail = state.tail;
-    this.firstSlot = state.firstSlot;
-    this.ringBytes = state.ringBytes;
+    this.head = range.head;
+    this.tail = range.tail;
+    this.firstSlot = range.firstSlot;
+    this.ringBytes = range.ringBytes;
     if (identity.lostTail !== undefined) this.#votes.addLostTail(identity.lostTail);
     for (const record of metadata) this.#metadata.apply(record);
   }
@@ -79,7 +79,8 @@ export class RingState {
 
   /** True if the record at `position` was written under the current store ID. */
   #hasCurrentStoreId(position: number): boolean {
-    return position >= this.identity.lifeFrom;
+    const { lifeFrom: positionAtIdChange } = this.identity;
+    return position >= positionAtIdChange;
   }
 
   /** Updates the state with one record from the ring. Returns false if the record is malformed. */
@@ -135,8 +136,8 @@ export class RingState {
 
   #getOrStartSpan(position: number): Span {
     const last = this.#spans.at(-1);
-    if (last !== undefined && position - last.from < this.ringBytes / spansPerRing) return last;
-    const span = { from: position, maxSlot: 0, metadata: this.#metadata.records() };
+    if (last !== undefined && position - last.position < this.ringBytes / spansPerRing) return last;
+    const span = { position, maxSlot: 0, metadata: this.#metadata.records() };
     this.#spans.push(span);
     return span;
   }
@@ -155,17 +156,17 @@ export class RingState {
   /** Returns how far the head can advance without discarding `firstSlot` or any later slot. */
   findHeadAfterTruncation(): RingHead {
     const firstNeededSpan = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return firstNeededSpan ?? { from: this.tail, metadata: this.#metadata.records() };
+    return firstNeededSpan ?? { position: this.tail, metadata: this.#metadata.records() };
   }
 
   currentHead(): RingHead {
     const [first] = this.#spans;
-    return { from: this.head, metadata: first?.metadata ?? this.#metadata.records() };
+    return { position: this.head, metadata: first?.metadata ?? this.#metadata.records() };
   }
 
   advanceHead(head: number): void {
     this.head = head;
-    this.#spans = this.#spans.filter(({ from }) => from >= head);
+    this.#spans = this.#spans.filter(({ position }) => position >= head);
   }
 
   /** Returns the identity record that must be written to change the store ID to `store`. */
@@ -176,9 +177,8 @@ export class RingState {
   }
 
   /**
-   * True if nothing was appended since the last end marker. An end marker records the position of
-   * the tail and the metadata at that point, so that a log that loses its last records can be
-   * repaired.
+   * True if nothing was appended since the last *end marker*: a saved copy of the tail position and
+   * the metadata, used to repair a log that has lost its last records.
    */
   get isEndMarked(): boolean {
     return this.tail === (this.identity.end?.position ?? 0);

@@ -81,8 +81,8 @@ export function scanRing(
 /**
  * Visits the metadata records, such as the promise, that replace a gap's lost records.
  *
- * `visit` receives the gap's last position. With an earlier position, the promise could appear to
- * predate a `changeStoreId` call, and recovery would discard it.
+ * They are reported as if written at the end of the gap. Recovery discards promises written before
+ * a change of the store ID, and such a change may lie inside the gap.
  */
 export function forEachRestoredRecord(
   { records, to }: Omit<Gap, 'from'>,

@@ -21,7 +21,7 @@ export async function createViaTempFile(
   const temp = `${file}.${randomUUID()}.new`;
   try {
     // The file holds the headers, two metadata areas and the ring of records.
-    const headersBytes = layout.retainedAt;
+    const headersBytes = layout.retainedAt; // The offset of the first metadata area.
     await writeZeros(temp, headersBytes + 2 * metadataBytesMax + ringBytes);
     const log = openNative(temp);
     try {

@@ -29,11 +29,11 @@ describe.each([
   for (const { name, run } of lostTailLogCases) {
     test(name, () => {
       const file = createTempFilePath();
-      const markEnd = () => {
+      const prepareTailLoss = () => {
         const tail = tailOf(file);
         return () => overwriteFrom(file, tail, byte);
       };
-      return run({ open: () => openLog(file, options), markEnd });
+      return run({ open: () => openLog(file, options), prepareTailLoss });
     });
   }
 });

@@ -15,7 +15,7 @@ const idMax = 65_535;
 /** The maximum number of addresses that a configuration can store for one member. */
 const addressesMax = 16;
 
-export const describe = (value: unknown): string =>
+export const describeValue = (value: unknown): string =>
   typeof value === 'string' ? `'${value}'` : Array.isArray(value) ? 'an array' : String(value);
 
 export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -23,14 +23,14 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
 
 export function checkId(option: string, id: unknown): asserts id is ReplicaId {
   if (typeof id === 'number' && Number.isInteger(id) && id >= 1 && id <= idMax) return;
-  const reason = `expected an ID, which is a number from 1 to ${idMax}, got ${describe(id)}`;
+  const reason = `expected an ID, which is a number from 1 to ${idMax}, got ${describeValue(id)}`;
   throw new InvalidOptionError(option, reason);
 }
 
 export function parseHostPort(option: string, text: unknown): HostPort {
   const address = typeof text === 'string' ? parseAddress(text) : undefined;
   if (address !== undefined) return address;
-  const reason = `expected host:port, such as '127.0.0.1:7001', got ${describe(text)}`;
+  const reason = `expected host:port, such as '127.0.0.1:7001', got ${describeValue(text)}`;
   throw new InvalidOptionError(option, reason);
 }
 
@@ -38,7 +38,7 @@ export function parseHostPort(option: string, text: unknown): HostPort {
 export function parseMembers(option: string, members: unknown): readonly PeerAddress[] {
   if (!isRecord(members)) {
     const expected = "addresses by ID, such as { 1: '127.0.0.1:7001' }";
-    throw new InvalidOptionError(option, `expected ${expected}, got ${describe(members)}`);
+    throw new InvalidOptionError(option, `expected ${expected}, got ${describeValue(members)}`);
   }
   const parsed = Object.entries(members).map(([key, address]) => {
     const id = /^[1-9]\d*$/.test(key) ? Number(key) : key;
@@ -70,7 +70,10 @@ function parseMemberAddress(option: string, address: unknown): Addresses {
   for (const [name, text] of entries) {
     if (name === 'tcp') parseHostPort(`${option}.tcp`, text);
     if (typeof text === 'string') continue;
-    throw new InvalidOptionError(`${option}.${name}`, `expected a string, got ${describe(text)}`);
+    throw new InvalidOptionError(
+      `${option}.${name}`,
+      `expected a string, got ${describeValue(text)}`,
+    );
   }
   return { ...address } as Addresses;
 }

@@ -100,8 +100,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly listen?: string;
   /**
    * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. Not
-   * allowed if `transport` or `clients` is a custom factory. With a custom transport, use
-   * `clients: { tls }` instead. With a custom client listener, use `transport: { tls }`.
+   * allowed if `transport` or `clients` is a custom factory. To encrypt only peer connections, use
+   * `transport: { tls }`. To encrypt only client connections, use `clients: { tls }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */
@@ -154,7 +154,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
  * once and asynchronously.
  */
 export interface NodeEvents extends ReplicaEvents {
-  /** This node was removed from the group, and no member needs it. It stops 5 s later. */
+  /**
+   * This node was removed from the group, and no member needs its log. The node stops 5 s later.
+   */
   retired: [];
 }
 

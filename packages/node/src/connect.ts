@@ -25,7 +25,7 @@ import {
   type TlsOptions,
   tcpConnector,
 } from '@rsl/transport-tcp';
-import { describe, isRecord, parseHostPort } from './addresses.ts';
+import { describeValue, isRecord, parseHostPort } from './addresses.ts';
 import { combineTlsControls } from './network.ts';
 import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
 
@@ -130,7 +130,10 @@ function resolveConnector(
   }
   if (isCustomConnector) return { connector: transport as ClientConnector, tlsControls: [] };
   if (!isRecord(transport))
-    throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
+    throw new InvalidOptionError(
+      'transport',
+      `expected an object, got ${describeValue(transport)}`,
+    );
   // Parse the addresses only to validate them.
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
   const options = { ...(transport as TcpClientOptions), ...(logger && { logger }), resolve, tls };

@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError, type Logger, type Replica, RslError } from '@rsl/core';
 import { checkOptionNames } from '@rsl/core/internal';
-import { describe, isRecord } from './addresses.ts';
+import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, ReportOptions } from './api.ts';
 
 type ReportedReplica = Pick<Replica, 'ended' | 'limits' | 'metrics' | 'status'>;
@@ -83,12 +83,13 @@ export class FailureReporter {
   }
 
   /**
-   * Writes a report if `replica` fails. Listens to the `ended` signal, which fires before the
-   * `error` and `stopped` events, because a listener for those events may end the process.
+   * Writes a report if `replica` fails. A listener for the `error` or `stopped` event may end the
+   * process, so this method uses the `ended` signal, which fires earlier.
    */
   watch(replica: ReportedReplica): void {
     replica.ended.addEventListener('abort', () => {
-      if (replica.status().reason !== undefined) this.write(replica.ended.reason, replica);
+      const hasFailed = replica.status().reason !== undefined;
+      if (hasFailed) this.write(replica.ended.reason, replica);
     });
   }
 
@@ -106,6 +107,7 @@ export class FailureReporter {
         ...(replica && describeReplica(replica)),
         process: describeProcess(),
       };
+      // For example, failure-1-2025-01-31T120000.000Z.json.
       const prefix = `failure-${this.#source.id}-`;
       const file = join(directory, `${prefix}${time.replaceAll(':', '')}.json`);
       mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -128,17 +130,17 @@ function checkReportOptions(reports: ReportOptions | false): ReportOptions {
   if (!isRecord(reports as unknown))
     throw new InvalidOptionError(
       'reports',
-      `expected an object or false, got ${describe(reports)}`,
+      `expected an object or false, got ${describeValue(reports)}`,
     );
   checkOptionNames(reports, { directory: true, keep: true }, 'reports.');
   const { directory, keep = defaultKeep } = reports;
   if (directory !== undefined && (typeof directory !== 'string' || directory === ''))
     throw new InvalidOptionError(
       'reports.directory',
-      `expected a path, got ${describe(directory)}`,
+      `expected a path, got ${describeValue(directory)}`,
     );
   if (Number.isInteger(keep) && keep >= 1 && keep <= 1_000) return reports;
-  throw new InvalidOptionError('reports.keep', `expected 1 to 1000, got ${describe(keep)}`);
+  throw new InvalidOptionError('reports.keep', `expected 1 to 1000, got ${describeValue(keep)}`);
 }
 
 /**

@@ -1,17 +1,15 @@
 /**
  * Creates the group in the background at the first start, and logs what the node is waiting for.
- *
- * Joining an existing group needs no code here. The replica keeps asking the listed members for
- * their configuration, and they answer once a membership change has begun to add the replica.
+ * Joining an existing group is handled by the replica itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
 /** The longest delay between two attempts to connect to a member, with the default transport. */
-export const reconnectDelayMsMax = 500;
+export const defaultReconnectMsMax = 500;
 /** How long a node without data waits for the members of an existing group to connect to it. */
-const contactWaitMs = 2 * reconnectDelayMsMax;
+const contactWaitMs = 2 * defaultReconnectMsMax;
 const attemptTimeoutMs = 5_000;
 const retryDelayMs = 200;
 /** The delay between "waiting" warnings doubles from the minimum to the maximum. */

@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import * as offline from '@rsl/snapshot/offline';
-import { describe } from './addresses.ts';
+import { describeValue } from './addresses.ts';
 import { defaultGroup } from './options.ts';
 
 /** The node that receives the state. */
@@ -49,7 +49,7 @@ async function targetOf({
   group = defaultGroup,
 }: NewNode): Promise<offline.RestoreTarget> {
   if (typeof dataDir !== 'string' || dataDir === '')
-    throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
+    throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
   const existingFile = await offline.findExistingFile(dataDir);
   if (existingFile === undefined) return { to: join(dataDir, 'snapshots'), group };
   throw new InvalidOptionError(

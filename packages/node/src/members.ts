@@ -12,7 +12,7 @@ import {
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
 import {
   checkId,
-  describe,
+  describeValue,
   haveSameAddresses,
   type MemberAddresses,
   parseMembers,
@@ -46,9 +46,9 @@ export interface MembersChangeResult {
   /** The number of the configuration (the set of members) that the group has now. */
   readonly configuration: number;
   /**
-   * The members that have not caught up, usually because they are down. Keep any removed nodes
-   * running until these members have caught up. If the change removes a member, the call waits
-   * until this list is empty or the timeout expires.
+   * The members that have not caught up, usually because they are down. A call that removes a
+   * member waits for them until its timeout. If any are still listed, keep the removed nodes
+   * running until the listed members have caught up.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -169,7 +169,7 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   checkOptionNames(options, optionNames);
   const { role = 'voter' } = options;
   if (role !== 'voter' && role !== 'observer')
-    throw new InvalidOptionError('role', `expected voter or observer, got ${describe(role)}`);
+    throw new InvalidOptionError('role', `expected voter or observer, got ${describeValue(role)}`);
   const parseIds = (name: 'demote' | 'promote' | 'remove' | 'renew'): readonly ReplicaId[] => {
     const ids = [change[name] ?? []].flat();
     for (const id of ids) checkId(name, id);

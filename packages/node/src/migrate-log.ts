@@ -1,7 +1,7 @@
 /** Moves the log of a stopped node to another store. */
 import { existsSync } from 'node:fs';
 import * as core from '@rsl/core';
-import { describe } from './addresses.ts';
+import { describeValue } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { recordLogLocation } from './log-location.ts';
 import { defaultGroup } from './options.ts';
@@ -22,18 +22,18 @@ export interface MigrateLogOptions
 }
 
 /**
- * Moves the log of a stopped node to another store. The node keeps its right to vote. Afterwards,
- * start the node with `to` as its `log` option. If the migration is interrupted, call this function
- * again. See `migrateLog` in @rsl/core for the guarantees and errors.
+ * Moves the log of a stopped node to another store. Afterwards, start the node with `to` as its
+ * `log` option. It votes as before, with no membership change. If the migration is interrupted,
+ * call this function again. See `migrateLog` in @rsl/core for the guarantees and errors.
  */
 export async function migrateLog(options: MigrateLogOptions): Promise<core.MigrationResult> {
   const { dataDir, from = {}, group = defaultGroup, id, to = {}, ...rest } = options;
   if (typeof dataDir !== 'string' || !existsSync(dataDir)) {
-    const reason = `expected the node's existing directory, got ${describe(dataDir)}`;
+    const reason = `expected the node's existing directory, got ${describeValue(dataDir)}`;
     throw new core.InvalidOptionError('dataDir', reason);
   }
   if (!Number.isInteger(id) || id < 1)
-    throw new core.InvalidOptionError('id', `expected the node's ID, got ${describe(id)}`);
+    throw new core.InvalidOptionError('id', `expected the node's ID, got ${describeValue(id)}`);
   const logs = {
     from: resolveLog({ dataDir, log: from }, 'from'),
     to: resolveLog({ dataDir, log: to }, 'to'),

@@ -13,7 +13,7 @@ import {
 } from '@rsl/transport-tcp';
 import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
-import { reconnectDelayMsMax } from './group-finder.ts';
+import { defaultReconnectMsMax } from './group-finder.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
 
 export interface Network {
@@ -132,10 +132,10 @@ function resolveTcpOptions(
     if (Object.hasOwn(given, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to startNode`);
   }
-  // The default maximum must not be below the user's minimum.
-  const defaultMsMax = Math.max(reconnectDelayMsMax, Number(given.reconnectDelayMsMin) || 0);
+  // If the user sets a minimum delay above the default maximum, raise the maximum to match.
+  const delayMsMax = Math.max(defaultReconnectMsMax, Number(given.reconnectDelayMsMin) || 0);
   return {
-    reconnectDelayMsMax: defaultMsMax,
+    reconnectDelayMsMax: delayMsMax,
     ...given,
     listen,
     resolve: options.resolve,

@@ -9,7 +9,7 @@ import {
   type StateMachine,
 } from '@rsl/core';
 import { checkOptionNames, type OptionNames } from '@rsl/core/internal';
-import { checkId, describe, isRecord, parseHostPort, parseMembers } from './addresses.ts';
+import { checkId, describeValue, isRecord, parseHostPort, parseMembers } from './addresses.ts';
 import type { NodeOptions, SharedReplicaOptions } from './api.ts';
 
 /** The default group name for `startNode` and `connect`. */
@@ -62,15 +62,18 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkId('id', id);
   for (const name of ['allowPlaintext', 'bootstrap', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
-    throw new InvalidOptionError(name, `expected true or false, got ${describe(options[name])}`);
+    throw new InvalidOptionError(
+      name,
+      `expected true or false, got ${describeValue(options[name])}`,
+    );
   }
   for (const name of ['log', 'transport', 'clients', 'snapshots'] as const) {
     const value = options[name];
     if (value === undefined || isRecord(value) || (name === 'clients' && value === false)) continue;
-    throw new InvalidOptionError(name, `expected an object, got ${describe(value)}`);
+    throw new InvalidOptionError(name, `expected an object, got ${describeValue(value)}`);
   }
   if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
-    throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
+    throw new InvalidOptionError('dataDir', `expected a path, got ${describeValue(dataDir)}`);
   if (listen !== undefined) parseHostPort('listen', listen);
   const members = parseMembers('members', options.members);
   const hasCustomTransport = hasMethod(options.transport, 'open');
@@ -118,7 +121,7 @@ export interface ResolvedMachine {
 }
 
 export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
-  // `hasMethod` would miss a state machine that is iterable, such as a subclass of Map.
+  // Do not use `hasMethod` here: it rejects iterables, and a state machine may extend Map.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
   if (!hasMethod(machine, 'create')) {

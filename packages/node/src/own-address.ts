@@ -22,7 +22,7 @@ const attemptsBeforeWarning = 30;
 const formerAddressesMax = 16;
 
 /** The address options with which a node was started. */
-export interface OwnAddress {
+export interface AddressSettings {
   /** The node's entry in `members`. Empty if it has none. */
   readonly listed: Addresses;
   /** The address on which the node listens for peers. */
@@ -30,14 +30,14 @@ export interface OwnAddress {
 }
 
 /** The content of the file `address.json`. */
-export interface AddressHistory extends OwnAddress {
+export interface AddressHistory extends AddressSettings {
   /** The peer addresses that `members` listed for this node at earlier starts. */
   readonly former: readonly string[];
 }
 
 /** True if the listed address is a deliberate change that should replace the stored address. */
 function isDeliberateChange(
-  { listed, listen }: OwnAddress,
+  { listed, listen }: AddressSettings,
   stored: Addresses,
   history: AddressHistory | undefined,
 ): boolean {
@@ -45,6 +45,7 @@ function isDeliberateChange(
   const wasListed = history !== undefined && Object.keys(history.listed).length > 0;
   const isSameEntry = !wasListed || haveSameAddresses(history.listed, listed);
   if (history !== undefined && isSameEntry && history.listen === listen) return false;
+  // Accept a listed address that the node listens on, or that the group already uses.
   if (listen === address || address === peerAddressOf(stored)) return true;
   // The node does not listen on the listed address, so it may be unreachable there. Treat that
   // address as outdated if it was already listed at an earlier start, or if the node listens on the
@@ -71,7 +72,7 @@ function replaceListenAddress(
  * the other members' addresses, taken from the `members` option where available.
  */
 export function chooseOwnAddresses(
-  own: OwnAddress,
+  own: AddressSettings,
   stored: Addresses,
   history: AddressHistory | undefined,
   others: readonly Addresses[],
@@ -101,9 +102,9 @@ type OwnReplica = Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>;
 
 export class OwnAddressUpdater {
   readonly #replica: OwnReplica;
-  readonly #layer: Pick<ConfigChange, 'change'>;
+  readonly #configChange: Pick<ConfigChange, 'change'>;
   readonly #options: OwnAddressOptions;
-  readonly #own: OwnAddress;
+  readonly #own: AddressSettings;
   readonly #file: string | undefined;
   #history: AddressHistory | undefined;
   /** The content of the file, once `#writeHistory` has run. */
@@ -111,11 +112,11 @@ export class OwnAddressUpdater {
 
   constructor(
     replica: OwnReplica,
-    layer: Pick<ConfigChange, 'change'>,
+    configChange: Pick<ConfigChange, 'change'>,
     options: OwnAddressOptions,
   ) {
     this.#replica = replica;
-    this.#layer = layer;
+    this.#configChange = configChange;
     this.#options = options;
     const listed = options.members.find(({ id }) => id === replica.id)?.addresses ?? {};
     this.#own = { listed, listen: options.listen ?? peerAddressOf(listed) };
@@ -192,7 +193,7 @@ export class OwnAddressUpdater {
         // A member that has lost its data cannot request a change until the configuration has its
         // new `store` ID.
         if (member.store === this.#replica.status().store) {
-          await this.#layer.change({ move: [{ id, addresses }] });
+          await this.#configChange.change({ move: [{ id, addresses }] });
           return logger.info(fields, 'stored the new address of this member');
         }
       } catch (err) {
@@ -229,7 +230,7 @@ export class OwnAddressUpdater {
     } catch (err) {
       // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
       if ((err as NodeJS.ErrnoException).code === 'ENOENT') return;
-      const message = 'failed to record the address, so a later change of it may not be stored';
+      const message = 'failed to write address.json; a later address change may go unnoticed';
       this.#options.logger.warn({ event: 'address', err }, message);
     }
   }

@@ -26,15 +26,15 @@ import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
 /**
- * A node's replica, typed as if its machine came from `defineMachine`. Byte-level state machines
- * work too, because the node forwards commands without reading them.
+ * A node's replica, typed as if its state machine came from `defineMachine`. A state machine whose
+ * commands are raw bytes works too, because the node forwards commands without reading them.
  */
 export type NodeReplica = Replica<Invocation, unknown>;
 
 export interface NodeParts {
   readonly logger: Logger;
   readonly replica: NodeReplica;
-  /** Undefined for a byte-level state machine. */
+  /** Undefined unless the state machine came from `defineMachine`. */
   readonly instance: MachineInstance | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;

@@ -31,7 +31,7 @@ import { resolveStorage } from './storage.ts';
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
-  checkNoDuplicateCore({ ...options });
+  checkNoDuplicateCore({ ...options }); // All options must use the same copy of @rsl/core.
   const { bootstrap, dataDir, group = defaultGroup, id, limits, listen } = options;
   const logger = resolveLogger(options.logger, group, id);
   const ownMember = members.find((member) => member.id === id);
@@ -44,7 +44,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const retired = new Promise<void>((resolve) => {
     onRetired = resolve;
   });
-  const changeLayer = configChange({
+  const membershipLayer = configChange({
     renewsLostStores: options.renewsLostStores ?? true,
     onRetired,
   });
@@ -58,7 +58,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     stateMachine,
     log,
     transport: network.transport,
-    layers: [snapshots, changeLayer],
+    layers: [snapshots, membershipLayer],
     peers: members.filter((member) => member !== ownMember),
   }).catch((error: unknown) => {
     reporter.write(error);
@@ -67,7 +67,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   reporter.watch(replica);
   const tls = combineTlsControls(network.tlsControls);
   // Create the node before the next await, so that it misses none of the replica's events.
-  const parts = { replica, instance, snapshots, configChange: changeLayer, tls, users, logger };
+  const parts = { replica, instance, snapshots, configChange: membershipLayer, tls, users, logger };
   const node = new RunningNode(parts);
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && ownMember !== undefined && members.length === 1;
@@ -80,7 +80,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   finder.start();
-  new OwnAddressUpdater(replica, changeLayer, { members, listen, dataDir, logger }).start();
+  new OwnAddressUpdater(replica, membershipLayer, { members, listen, dataDir, logger }).start();
   return node;
 }
 

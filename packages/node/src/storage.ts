@@ -4,7 +4,7 @@ import { type Factory, InvalidOptionError } from '@rsl/core';
 import type { LogStore, SnapshotStore } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
-import { describe, isRecord } from './addresses.ts';
+import { describeValue, isRecord } from './addresses.ts';
 import type { NodeOptions, NodeSnapshotOptions } from './api.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
 
@@ -50,7 +50,10 @@ function resolveSnapshots(options: NodeOptions): Snapshots {
 function resolveStore(options: NodeOptions, store: unknown): Factory<SnapshotStore> {
   if (hasMethod(store, 'open')) return store as Factory<SnapshotStore>;
   if (!isRecord(store))
-    throw new InvalidOptionError('snapshots.store', `expected an object, got ${describe(store)}`);
+    throw new InvalidOptionError(
+      'snapshots.store',
+      `expected an object, got ${describeValue(store)}`,
+    );
   const directory = directoryOf(options, 'snapshots');
   return withOptionPrefix('snapshots.store', () =>
     fileSnapshots(directory, store as FileSnapshotsOptions),

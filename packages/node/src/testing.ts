@@ -46,8 +46,8 @@ const createLayers: SimLayerFactory = ({ id, ioDelay, snapshotDisk }) => {
   const layer = snapshots({
     store: memorySnapshots(snapshotDisk, ioDelay),
     keep,
-    // Save at different slots on each replica, so that an incomplete snapshot makes the replicas'
-    // states differ.
+    // Save at different slots on each replica. If the machine's snapshots omit some state, the
+    // restored replicas then differ, which exposes the bug.
     everySlots: 10 + 3 * id,
     retainSlots: 0,
     retainBytes: 0,

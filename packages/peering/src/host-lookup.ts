@@ -56,7 +56,7 @@ class Resolver {
     this.#helper = helper;
     this.#timer = setTimeout(() => this.#close({ hasFailed: false }), silenceMsMax).unref();
     helper.on('message', (answer: Answer) => this.#onAnswer(answer));
-    // Use `disconnect`, because this process may end before the helper's `exit` event arrives.
+    // Do not wait for `exit`: this process could end before that event, with lookups unanswered.
     helper.once('disconnect', () => this.#close({ hasFailed: !this.#hasStarted }));
   }
 
@@ -135,13 +135,13 @@ function openResolver(): Resolver | undefined {
 
 /**
  * Kills this thread's helper, unless a caller is waiting for a lookup. A worker thread must call
- * this before it exits. No other thread can reap the helper, which would become a zombie.
+ * this before it exits, or its helper becomes a zombie process.
  */
 export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.closeIfUnused();
 
 /**
- * True if the application has patched `dns.lookup`. The helper would bypass such a patch. Node's
- * original is recognized by a name in its source, because the patch may predate this module.
+ * True if the application has patched `dns.lookup`. The helper would bypass such a patch. The
+ * source code of Node's own `dns.lookup` mentions the internal class `GetAddrInfoReqWrap`.
  */
 const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 

@@ -49,7 +49,7 @@ export {
 export {
   decodeJoin,
   decodeJoinIdentity,
-  decodeRefused,
+  decodeRefusalCode,
   encodeJoin,
   encodeJoinIdentity,
   encodeRefused,

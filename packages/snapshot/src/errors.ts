@@ -4,6 +4,7 @@ import { RslError, StorageError } from '@rsl/core';
 /** Wraps a failed system call in a `StorageError`. Returns any other error unchanged. */
 export function toStorageError(file: string, cause: unknown): unknown {
   const { code, message } = cause as NodeJS.ErrnoException;
+  // RSL_ codes come from this library and ERR_ codes from Node itself, not from a system call.
   if (code === undefined || code.startsWith('RSL_') || code.startsWith('ERR_')) return cause;
   if (code === 'ENOSPC' || code === 'EDQUOT') {
     const problem = `${file}: the disk is full; existing snapshots are intact`;

@@ -106,7 +106,7 @@ export type SnapshotRequest =
       readonly fromSlot: Slot;
       readonly membership: Membership;
     }
-  /** Sent when this replica gains or loses leadership. It starts as a follower. No response. */
+  /** Sent when this replica gains or loses leadership. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
   /** Reads a chunk for a peer, and leaves the snapshot open. Response: `read` or `read-failed`. */
   | {
@@ -139,14 +139,14 @@ export type SnapshotRequest =
       readonly shouldSave: boolean;
     }
   /**
-   * Verifies the newest snapshot before a log truncation that would make the older snapshots
-   * unusable. Response: `verified` on success, and otherwise none.
+   * Checks that the newest snapshot is intact. Sent before deleting log slots that a restart from
+   * an older snapshot would need. Response: `verified` on success, and otherwise none.
    */
   | { readonly kind: 'verify-newest' }
   /** Reports that states differ between members. Sent again if the details change. No response. */
   | ({ readonly kind: 'diverged' } & StateDifference)
   /** The `DivergenceVerdict` is still `unknown`, and no more digests are expected. No response. */
-  | { readonly kind: 'verdict-overdue' }
+  | { readonly kind: 'divergence-unresolved' }
   /** No member's state is known to differ from this replica's any more. No response. */
   | { readonly kind: 'divergence-ended' }
   /** Logs a warning: no peer has served a snapshot that covers `neededSlot` in time. */
@@ -180,7 +180,7 @@ export type SnapshotResponse =
    * the amount that the current save has written.
    */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
-  /** A `saveNow` call has succeeded. Sent only if the log and the snapshots may share a volume. */
+  /** A `saveNow` call has succeeded. Used only to manage a disk that also holds the log. */
   | { readonly kind: 'manual-save-done' }
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }

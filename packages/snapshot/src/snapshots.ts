@@ -95,7 +95,8 @@ export function snapshots(allOptions: SnapshotsOptions): Snapshots {
 
 /**
  * With `followersOnly`, the leader downloads its followers' snapshots instead of saving its own.
- * Returns options that make it download as often as it would have saved.
+ * Returns download intervals that match the save intervals. If `everySlots` is 0 (disabled),
+ * downloads use its default value.
  */
 const leaderDownloadOptions = ({
   everyBytes,

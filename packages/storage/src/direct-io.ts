@@ -28,8 +28,8 @@ export const allocateAlignedBytes = (bytes: number): Uint8Array =>
   new Uint8Array(allocateAlignedBuffer(bytes), 0, bytes);
 
 /**
- * Tests whether `file` supports direct I/O, by trying a read whose offset and length are both
- * `directBlockBytes`. The file must be at least two blocks long. Returns false on any error.
+ * Tests whether `file` supports direct I/O, by trying to read its second block. The file must be at
+ * least two blocks long. Returns false on any error.
  */
 export function supportsDirectIo(file: string): boolean {
   if (directFlag === 0) return false;

@@ -167,14 +167,15 @@ function socketPath(directory: string, fd: number, name: string): string {
 /** Deletes every `lock.<n>` below `ownNumber`, and every temporary socket name. */
 function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
-    const number = Number(lockPattern.exec(name)?.[1] ?? ownNumber);
-    if (number < ownNumber || tempPattern.test(name)) removeSocket(path.join(directory, name));
+    const match = lockPattern.exec(name);
+    const isOlderLock = match !== null && Number(match[1]) < ownNumber;
+    if (isOlderLock || tempPattern.test(name)) removeSocket(path.join(directory, name));
   }
 }
 
 /**
- * Deletes a socket file, if it exists. Avoids `rmSync`, which would stat the socket and trigger a
- * Node bug: the next import would not resolve symbolic links.
+ * Deletes a socket file, if it exists. Do not use `rmSync`: it calls `stat` on the socket, and a
+ * Node bug then stops the next `import` from resolving symbolic links.
  */
 function removeSocket(file: string): void {
   try {

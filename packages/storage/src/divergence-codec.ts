@@ -8,7 +8,10 @@ import { getUint53, setUint53 } from './byte-view.ts';
 
 type DivergenceRecord = Extract<LogRecord, { kind: 'divergence' }>;
 
-/** What can differ. The index is stored on disk, so do not reorder the entries. */
+/**
+ * What can differ: the decided values, the results and errors of commands, or the whole state. The
+ * index is stored on disk, so do not reorder the entries.
+ */
 const subjects = ['values', 'outcomes', 'state'] as const;
 const valueBytes = 17;
 

@@ -35,9 +35,9 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 
 /**
  * Wraps a visitor so that a replay always reports the log's promised ballot. A vote in ballot 7
- * also promises ballot 7, but the vote's record may be truncated or corrupt. After the replay, call
- * `finish` with the promise that the log keeps in memory. It emits a promise record unless a ballot
- * at least that high was replayed.
+ * also promises ballot 7, but the vote's record may since have been deleted or corrupted. After the
+ * replay, call `finish` with the promise that the log keeps in memory. It emits a promise record
+ * unless a ballot at least that high was replayed.
  */
 export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

@@ -51,7 +51,7 @@ export class LostValues {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
-      // A slot that lost its decided value is damaged even if its highest vote is intact.
+      // If the decided value is lost, the highest vote may be either a lost or an intact one.
       const { lostBallot, intactBallot, hasLostDecision } = state;
       const ballot =
         hasLostDecision && intactBallot ? maxBallot(lostBallot, intactBallot) : lostBallot;

@@ -35,9 +35,7 @@ export class MetadataRecords {
     }
   }
 
-  /**
-   * Forgets the promise. Called when the replica gets a new store ID and becomes a new acceptor.
-   */
+  /** Forgets the promise. Only for a replica that starts over with a new acceptor identity. */
   clearPromise(): void {
     this.#promise = undefined;
   }

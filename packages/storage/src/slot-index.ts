@@ -28,6 +28,8 @@ const noBallot = 0x7fff_ffff;
 const vacant = noBallot - 1;
 const relocatedBit = 0x8000_0000;
 const capacityMin = 16;
+const wordsPerSlot = 5;
+const ballotWordOffset = 4;
 
 export class SlotIndex {
   /** The entries in use are at indexes [#start, #end). */
@@ -39,7 +41,7 @@ export class SlotIndex {
    * Five 32-bit words per slot: segment, offset, length, checksum and ballot. The ballot word is an
    * index into `#ballots`, with `relocatedBit` set for a relocated value.
    */
-  #words = new Uint32Array(5 * capacityMin);
+  #words = new Uint32Array(wordsPerSlot * capacityMin);
   #ballots: Ballot[] = [];
 
   get size(): number {
@@ -106,12 +108,12 @@ export class SlotIndex {
   }
 
   #isVacant(i: number): boolean {
-    return this.#words[5 * i + 4] === vacant;
+    return this.#words[wordsPerSlot * i + ballotWordOffset] === vacant;
   }
 
   #entryAt(i: number): SlotIndexEntry {
-    const base = 5 * i;
-    const ballotWord = this.#words[base + 4] as number;
+    const base = wordsPerSlot * i;
+    const ballotWord = this.#words[base + ballotWordOffset] as number;
     const ballotIndex = ballotWord % relocatedBit;
     return {
       slot: this.#slots[i] as number,
@@ -128,16 +130,20 @@ export class SlotIndex {
     const { slot, ballot, segment, offset, length, checksum, relocated } = entry;
     const ballotWord = this.#internBallot(ballot) + (relocated ? relocatedBit : 0);
     this.#slots[i] = slot;
-    this.#words[5 * i] = segment;
-    this.#words[5 * i + 1] = offset;
-    this.#words[5 * i + 2] = length;
-    this.#words[5 * i + 3] = checksum;
-    this.#words[5 * i + 4] = ballotWord;
+    this.#words[wordsPerSlot * i] = segment;
+    this.#words[wordsPerSlot * i + 1] = offset;
+    this.#words[wordsPerSlot * i + 2] = length;
+    this.#words[wordsPerSlot * i + 3] = checksum;
+    this.#words[wordsPerSlot * i + ballotWordOffset] = ballotWord;
   }
 
   #move(from: number, to: number): void {
     this.#slots[to] = this.#slots[from] as number;
-    this.#words.copyWithin(5 * to, 5 * from, 5 * from + 5);
+    this.#words.copyWithin(
+      wordsPerSlot * to,
+      wordsPerSlot * from,
+      wordsPerSlot * from + wordsPerSlot,
+    );
   }
 
   /**
@@ -154,15 +160,19 @@ export class SlotIndex {
     const missingSlots = entriesAfter === 0 ? 1 : (this.#slots[i] as number) - slot;
     // Do not let vacant entries outnumber stored values.
     const vacantBudget = this.size - this.#vacantCount;
-    // `#resize` makes room for twice the current entries, so `entriesAfter` more always fit.
+    // The limit of `entriesAfter` ensures that the entries at most double, so one resize is enough.
     const count = Math.max(1, Math.min(missingSlots, entriesAfter, vacantBudget));
     if (this.#end + count > this.#slots.length) this.#resize();
     const gap = this.#start + entriesBefore;
     this.#slots.copyWithin(gap + count, gap, this.#end);
-    this.#words.copyWithin(5 * (gap + count), 5 * gap, 5 * this.#end);
+    this.#words.copyWithin(
+      wordsPerSlot * (gap + count),
+      wordsPerSlot * gap,
+      wordsPerSlot * this.#end,
+    );
     for (let n = 0; n < count; n++) {
       this.#slots[gap + n] = slot + n;
-      this.#words[5 * (gap + n) + 4] = vacant;
+      this.#words[wordsPerSlot * (gap + n) + ballotWordOffset] = vacant;
     }
     this.#end += count;
     this.#vacantCount += count;
@@ -174,8 +184,8 @@ export class SlotIndex {
     const capacity = Math.max(capacityMin, size * 2);
     const slots = new Float64Array(capacity);
     slots.set(this.#slots.subarray(this.#start, this.#end));
-    const words = new Uint32Array(5 * capacity);
-    words.set(this.#words.subarray(5 * this.#start, 5 * this.#end));
+    const words = new Uint32Array(wordsPerSlot * capacity);
+    words.set(this.#words.subarray(wordsPerSlot * this.#start, wordsPerSlot * this.#end));
     this.#slots = slots;
     this.#words = words;
     this.#start = 0;
@@ -196,7 +206,8 @@ export class SlotIndex {
     const oldBallots = this.#ballots;
     const newIndexes = new Map<number, number>();
     this.#ballots = [];
-    for (let i = 5 * this.#start + 4; i < 5 * this.#end; i += 5) {
+    const firstBallotWord = wordsPerSlot * this.#start + ballotWordOffset;
+    for (let i = firstBallotWord; i < wordsPerSlot * this.#end; i += wordsPerSlot) {
       const oldIndex = (this.#words[i] as number) % relocatedBit;
       if (oldIndex === noBallot || oldIndex === vacant) continue;
       const newIndex = newIndexes.get(oldIndex) ?? this.#ballots.length;

@@ -2,7 +2,7 @@
  * Runs the handshake on an RDMA connection, which is called a lane. Each side sends a hello message
  * with the number (`credits`) and size (`slotBytes`) of its receive buffers. Depending on the
  * security mode, the sides then verify the shared key and start encrypting ("sealing") messages.
- * The label 'dialed' stands for the side that connects, and 'answered' for the side that accepts.
+ * The connecting side is called 'dialed', and the accepting side 'answered'.
  */
 import { FrameError } from '@rsl/core';
 import {

@@ -11,8 +11,9 @@ import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto'
 import { FrameError } from '@rsl/core';
 
 export interface RdmaHello {
-  /** The sender has `credits` receive buffers of `slotBytes` each (unrelated to Paxos slots). */
+  /** The number of receive buffers that the sender has. */
   readonly credits: number;
+  /** The size of each receive buffer. */
   readonly slotBytes: number;
   readonly security: SecurityMode;
   readonly bytes: Uint8Array;

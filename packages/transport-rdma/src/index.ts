@@ -27,8 +27,8 @@ export interface RdmaTransport extends Transport {
 
 /**
  * Returns a factory for an RDMA transport on one device. Throws RSL_INVALID_OPTION for invalid
- * options. The factory's `open` method starts listening, and can reject with RSL_LISTEN_FAILED or
- * RSL_DEVICE_UNAVAILABLE. The message of the latter says which prerequisite is missing.
+ * options. The factory's `open` method starts listening. It can reject with RSL_LISTEN_FAILED, or
+ * with RSL_DEVICE_UNAVAILABLE and a message that says which prerequisite is missing.
  */
 export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);

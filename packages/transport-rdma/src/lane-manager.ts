@@ -122,7 +122,8 @@ export class LaneManager {
     const socket = this.#sockets.get(lane);
     if (socket === undefined) return;
     if (kind === eventKinds.message) {
-      const message = new Uint8Array(this.network.slab, arg1, arg2); // Offset and length.
+      // The arguments are the message's offset and length in `slab`, the addon's buffer memory.
+      const message = new Uint8Array(this.network.slab, arg1, arg2);
       if (socket.onMessage(message) === 'retained') events[offset] = eventKinds.retained;
     } else if (kind === eventKinds.writable) socket.onWritable();
     else if (kind === eventKinds.established) socket.onEstablished();

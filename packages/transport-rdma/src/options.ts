@@ -43,15 +43,15 @@ export interface RdmaOptions {
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
   readonly libraryFolder?: string;
   /**
-   * Maximum inbound connections, shared by all groups. Each peer process uses two. Defaults to 256,
-   * but each connection also counts towards `lanesMax`.
+   * Maximum inbound connections, shared by all groups. Each peer process uses two. Defaults to 256.
+   * Each connection needs a lane, so with the defaults `lanesMax` is reached first.
    */
   readonly connectionsMax?: number;
   /** Maximum pending inbound handshakes. At the limit, an older one is closed. Defaults to 8. */
   readonly handshakesMax?: number;
   /**
-   * Time allowed for a handshake. Also limits how long an unknown peer may stay connected. Defaults
-   * to 5000.
+   * Time allowed for a handshake. A peer that is not on the replica's list of allowed peers is also
+   * disconnected after this long. Defaults to 5000.
    */
   readonly handshakeTimeoutMs?: number;
   /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */

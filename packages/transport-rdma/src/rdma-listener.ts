@@ -139,13 +139,14 @@ export class RdmaListener implements PeerListener {
   }
 
   /**
-   * If too few lanes are free for another peer, closes a pending handshake or the connection of an
-   * unknown peer. This must happen in advance, because the addon rejects connect requests when no
-   * lane is free.
+   * Keeps enough lanes free for one more peer, because the addon rejects connect requests when no
+   * lane is free. Closes a pending handshake if possible, or else the connection of an unknown
+   * peer.
    */
   #keepLanesFree(): void {
     const freeLanes = this.#deps.settings.numericOptions.lanesMax - this.laneManager.openCount;
     if (freeLanes >= lanesPerPeer) return;
+    // Always spare as many connections as one peer needs.
     if (!this.#handshakes.evictConnectionIfMoreThan(lanesPerPeer))
       this.#handler.evictConnectionIfMoreThan(lanesPerPeer);
   }

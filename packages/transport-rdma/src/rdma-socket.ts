@@ -214,7 +214,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       this.#writeOffset += sentBytes;
       this.writableLength -= sentBytes;
       if (this.#writeOffset < first.bytes.length) {
-        // `#sendSome` sends all the plaintext that fits, but only one encrypted message per call.
+        // Without encryption, a partial send means that the lane is full. With encryption,
+        // `#sendSome` sends one message at a time, so continue until it sends nothing.
         const isLaneFull = sentBytes === 0 || this.encryption === undefined;
         if (isLaneFull) return; // Wait for `onWritable`.
         continue;

@@ -87,7 +87,7 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
   const { connectionsMax } = parseNumericOptions(listenerRanges, options, nonNumericNames, prefix);
   const withLimits = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
-    // Raise the replica's queue limit if it cannot hold a maximum-size frame plus its header.
+    // The queue must hold at least one maximum-size frame plus its header.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
     const ranges = {
       ...listenerRanges,
@@ -109,9 +109,8 @@ export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSe
   );
 }
 
-function validateSettings<Settings extends ConnectorSettings>(numbers: Settings): Settings {
-  const settings: ConnectorSettings = numbers;
-  validateNotGreater(settings, 'pingIntervalMs', 'deadAfterMs');
+function validateSettings<Settings extends ConnectorSettings>(settings: Settings): Settings {
+  validateNotGreater<keyof ConnectorSettings>(settings, 'pingIntervalMs', 'deadAfterMs');
   const { frameBytesMax, sendQueueBytesMax } = settings;
   if (sendQueueBytesMax < frameBytesMax + envelopeBytes) {
     throw new InvalidOptionError(
@@ -120,5 +119,5 @@ function validateSettings<Settings extends ConnectorSettings>(numbers: Settings)
         `(frameBytesMax + ${envelopeBytes}), got ${sendQueueBytesMax}`,
     );
   }
-  return numbers;
+  return settings;
 }

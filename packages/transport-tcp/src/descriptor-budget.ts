@@ -25,8 +25,8 @@ interface TrackedSocket {
   readonly descriptor: number;
   readonly socket: InboundSocket;
   /**
-   * The remote address plus the local port. `chooseEvicted` groups sockets by this field, so a
-   * flood on one port does not evict the same host's connections to another port.
+   * The key by which `chooseEvicted` groups sockets. It includes the local port, so that a flood on
+   * one port does not evict the same host's connections to another port.
    */
   readonly remoteAddress: string;
   readonly onEvicted: () => void;
@@ -92,10 +92,10 @@ export class DescriptorBudget {
    * Tracks a newly accepted socket. Until `protect` is called, the socket may be evicted (closed)
    * to free its descriptor, in which case `onEvicted` is called.
    *
-   * The higher the new descriptor, the fewer unprotected sockets are kept. With a limit of 1,024
-   * and a reserve of 256, the cap is 128 sockets from descriptor 640, and 32 from descriptor 896.
+   * As descriptors run out, fewer unprotected sockets are kept. With a limit of 1,024 open files,
+   * at most 128 are kept once 640 files are open, and at most 32 once 896 are open.
    *
-   * Above the cap, the host with the most sockets loses its oldest socket. Refusing the newest
+   * The evicted socket is the oldest one of the host with the most sockets. Refusing the newest
    * socket instead would let idle sockets keep a peer from connecting.
    */
   track(socket: InboundSocket, onEvicted: () => void): void {

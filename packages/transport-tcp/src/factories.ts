@@ -56,8 +56,8 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 /** The client's end of its connections, returned by {@link tcpConnector}. */
 export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
   /**
-   * True if the connector uses TLS, or if `address` is a loopback address and no `resolve` option
-   * can redirect it.
+   * True if the connector uses TLS. Without TLS, true only if `address` is a loopback address and
+   * the `resolve` option is not set.
    */
   isConfidential(address: string): boolean;
 }

@@ -43,8 +43,8 @@ export interface TcpOptions {
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
   /**
-   * If a second process claims a connected peer's ID, the peer is pinged and has this long to
-   * answer. Defaults to 1500.
+   * If a second process claims a connected peer's ID, the peer is pinged. Unless it answers within
+   * this time, the second process replaces it. Defaults to 1500.
    */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
@@ -85,8 +85,8 @@ export function parseTcpOptions(
   const listen = parseListenAddress(options, factoryName);
   validatePeeringSettings(peering);
   const { resolve: _, tls, ...rest } = options;
-  // The worker validates `workerOptions` again. Because they omit `tls`, a non-loopback address would
-  // be rejected without `allowPlaintext`.
+  // The worker validates `workerOptions` again, but `tls` is not among them. Set `allowPlaintext`
+  // so that a non-loopback address still passes.
   return { peering, listen, workerOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 

@@ -15,7 +15,7 @@ export interface CheckedClient {
   readonly isEncrypted: boolean;
 }
 
-/** An accepted connection whose bytes are all still unread. */
+/** An accepted connection. Reading `stream` starts at the connection's first byte. */
 export interface Inbound {
   readonly stream: Duplex & {
     readonly remoteAddress?: string | undefined;

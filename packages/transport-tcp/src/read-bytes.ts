@@ -14,10 +14,10 @@ let buffer: Uint8Array | undefined;
 const bufferBytes = 256 * 1024;
 
 /**
- * True if only one read is in progress at a time, which makes sharing the buffer safe. Deno, Bun
- * and Node on Windows have the same internal fields, but may run several reads at once.
+ * Sharing the buffer is safe only if one read is in progress at a time. Deno, Bun and Node on
+ * Windows have the same internal fields, but may run several reads at once.
  */
-const readsSynchronously =
+const canShareBuffer =
   !('deno' in process.versions || 'bun' in process.versions) && process.platform !== 'win32';
 
 type OnBytes = (bytes: Uint8Array) => void;
@@ -28,7 +28,7 @@ type OnBytes = (bytes: Uint8Array) => void;
  * bytes.
  */
 export function readBytes(stream: Readable, onBytes: OnBytes, bytesMax = bufferBytes): void {
-  let canSwitch = readsSynchronously && stream.constructor === Socket;
+  let canSwitch = canShareBuffer && stream.constructor === Socket;
   stream.on('data', (chunk: Buffer) => {
     // To keep the bytes in order, switch to the shared buffer only when no data is still buffered.
     if (canSwitch && stream.readableLength === 0) {

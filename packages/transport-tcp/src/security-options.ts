@@ -105,8 +105,9 @@ export class SecurityOptions implements SecuritySource {
   }
 
   /**
-   * The data to pass to a worker, or undefined if neither option is set. Every read of `channel`
-   * opens a new channel. Sending the data to a worker reads it once, so each worker gets its own.
+   * The data to pass to a worker, or undefined if neither option is set. `channel` is a getter that
+   * opens a new channel. It runs when the data is cloned for a worker, so each worker gets its own
+   * channel.
    */
   get spec(): SecuritySpec | undefined {
     if (this.#tls === undefined && this.#resolver === undefined) return undefined;

@@ -36,8 +36,8 @@ const word = {
   addressBytes: 3,
   /** The length of the name of the listener's group, or 0 while there is no listener. */
   groupBytes: 4,
-  /** The number of client connections that have not logged in, and may be closed to make room. */
-  evictable: 5,
+  /** The number of clients that have not logged in. New clients may take their places. */
+  unauthenticated: 5,
 } as const;
 const headerBytes = 24;
 /** Enough for any resolvable host name, plus a port. */
@@ -85,8 +85,8 @@ export class SharedPort {
     return Atomics.load(this.#words, word.isServing) === 1;
   }
 
-  get evictableCount(): number {
-    return Atomics.load(this.#words, word.evictable);
+  get unauthenticatedCount(): number {
+    return Atomics.load(this.#words, word.unauthenticated);
   }
 
   nextId(): number {
@@ -121,7 +121,8 @@ export class SharedPort {
     return {
       address,
       onServing: () => void Atomics.store(this.#words, word.isServing, 1),
-      setEvictableCount: (count) => void Atomics.store(this.#words, word.evictable, count),
+      setUnauthenticatedCount: (count) =>
+        void Atomics.store(this.#words, word.unauthenticated, count),
       tick: () => {},
       close: async (connectionsClosed) => {
         Atomics.store(this.#words, word.isServing, 0);
@@ -204,8 +205,8 @@ export class SharedPortRoute implements ClientRoute {
       this.#relay = { listenerId, streams: new StreamRelay(port.relayName(listenerId)) };
     }
     const { streams } = this.#relay;
-    if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
-    // Protect the socket from being closed if file descriptors run short.
+    if (streams.size - port.unauthenticatedCount >= this.clientsMax) return 'too-many-connections';
+    // When file descriptors run short, `descriptorBudget` closes sockets. Exempt this one.
     descriptorBudget.protect(stream);
     streams.forward(port.nextId(), stream, remote, client);
     return undefined;

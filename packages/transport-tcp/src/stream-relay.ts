@@ -1,7 +1,8 @@
 /**
  * Carries byte streams between two threads, because Node cannot move a socket to another thread.
- * The relay uses a BroadcastChannel, because the channel's name can be cloned to a worker with the
- * transport's options. A MessagePort cannot be cloned.
+ *
+ * The transport's options reach the worker thread by cloning, so they cannot hold a MessagePort.
+ * They hold the name of a BroadcastChannel instead.
  */
 import { Duplex } from 'node:stream';
 import { BroadcastChannel } from 'node:worker_threads';
@@ -61,9 +62,9 @@ export class RelayedStream extends Duplex {
   }
 
   /**
-   * Sends the chunks to the other thread. While fewer than `windowBytes` are in flight, `done` must
-   * be called synchronously, as on a socket whose kernel buffer has room. `Connection` assumes that
-   * a delayed `done` means that the buffer was full and the other end has since read from it.
+   * Sends the chunks to the other thread. Like a socket, this stream must call `done` synchronously
+   * unless it is full (has `windowBytes` in flight). `Connection` treats a delayed `done` as proof
+   * that the other end has read some data.
    */
   override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
     // Copy into an exactly sized buffer. Posting a chunk would clone its whole backing ArrayBuffer.

@@ -23,7 +23,7 @@ import { type Inbound, ProtocolDetector, type Refusal, type Router } from './pro
 import { readBytes } from './read-bytes.ts';
 import type { Security } from './security-options.ts';
 import { TlsHandshakes } from './tls/handshakes.ts';
-import { screenPlaintextPort, screenTlsPort } from './tls/screening.ts';
+import { findPlaintextPortRefusal, findTlsPortRefusal } from './tls/screening.ts';
 
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs };
 
@@ -71,7 +71,7 @@ function createPeerListener(
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
     const connection = startHandshake(pending, inbound);
-    // Until a group accepts the peer, its socket may be closed if file descriptors run short.
+    // Once a group accepts the peer, keep its socket open even if file descriptors run short.
     descriptorBudget.protect(inbound.stream, () => connection.isAdmitted);
     return undefined;
   });
@@ -171,13 +171,13 @@ export class SocketListener {
         : route(protocol, inbound);
     this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
       if (tls === undefined)
-        return screenPlaintextPort(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
+        return findPlaintextPortRefusal(protocol, inbound) ?? routeOrRefuse(protocol, inbound);
       const group = port.clientGroup();
       const { security: session } = inbound.stream;
-      const isEncrypted = session?.isEncrypted !== false;
+      const isEncrypted = session?.isEncrypted ?? true;
       const client = { group, identity: session?.clientOf(group), isEncrypted };
       return (
-        screenTlsPort(tls, protocol, inbound, group) ??
+        findTlsPortRefusal(tls, protocol, inbound, group) ??
         routeOrRefuse(protocol, { ...inbound, client })
       );
     });

@@ -58,13 +58,13 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   }
 
   connect(address: string, events: DialEvents, group?: string): ClientConnection {
-    const client = new TcpClientConnection(address, this);
-    client.setEventHandlers(events);
-    this.#connections.add(client);
+    const connection = new TcpClientConnection(address, this);
+    connection.setEventHandlers(events);
+    this.#connections.add(connection);
     const target = parseAddress(address);
-    if (target === undefined || target.port === 0) this.#rejectAddress(client, address);
-    else this.#dial(client, { address: target, security: this.#security, group }, events);
-    return client;
+    if (target === undefined || target.port === 0) this.#rejectAddress(connection, address);
+    else this.#dial(connection, { address: target, security: this.#security, group }, events);
+    return connection;
   }
 
   isConfidential(address: string): boolean {
@@ -83,49 +83,49 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
    * settings and resends its requests.
    */
   #closeOutdated(): void {
-    for (const client of this.#connections)
-      if (client.isOutdated) client.fail(new Error('reconnecting with new TLS settings'));
+    for (const connection of this.#connections)
+      if (connection.isOutdated) connection.fail(new Error('reconnecting with new TLS settings'));
   }
 
-  #rejectAddress(client: TcpClientConnection, address: string): void {
+  #rejectAddress(connection: TcpClientConnection, address: string): void {
     const message = `must be host:port or [IPv6]:port (port 1 to 65535), got '${address}'`;
-    this.#clock.defer(() => client.fail(new InvalidOptionError('address', message)));
+    this.#clock.defer(() => connection.fail(new InvalidOptionError('address', message)));
   }
 
-  #dial(client: TcpClientConnection, target: DialTarget, events: DialEvents): void {
+  #dial(connection: TcpClientConnection, target: DialTarget, events: DialEvents): void {
     const { context, limits } = this;
     const { time, counters, settings } = context;
     this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
-    this.#dialing.set(client, { events, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
+    this.#dialing.set(connection, { events, deadlineMs: time.nowMs + settings.handshakeTimeoutMs });
     counters.increment('dials');
     const protocol = { limits, createReader: () => new ClientHelloReader() };
-    const connection = dial(target, protocol, context, client, (connected) => {
+    const socketConnection = dial(target, protocol, context, connection, (connected) => {
       connected.sendHandshake(encodeClientHello(limits));
     });
-    client.markDialing(connection);
+    connection.markDialing(socketConnection);
   }
 
-  onClientConnected(client: TcpClientConnection): void {
-    const dialing = this.#dialing.get(client);
-    this.#dialing.delete(client);
+  onClientConnected(connection: TcpClientConnection): void {
+    const dialing = this.#dialing.get(connection);
+    this.#dialing.delete(connection);
     dialing?.events.open();
   }
 
-  onClientClosed(client: TcpClientConnection): void {
-    this.#connections.delete(client);
-    this.#dialing.delete(client);
+  onClientClosed(connection: TcpClientConnection): void {
+    this.#connections.delete(connection);
+    this.#dialing.delete(connection);
   }
 
   #tick(): void {
     const { time, sockets, counters, settings } = this.context;
     time.tick();
     this.#security.tls?.tick();
-    for (const [client, { deadlineMs }] of this.#dialing) {
+    for (const [connection, { deadlineMs }] of this.#dialing) {
       if (time.nowMs < deadlineMs) continue;
       counters.increment('handshakesTimedOut');
-      client.timeOut(settings.handshakeTimeoutMs);
+      connection.timeOut(settings.handshakeTimeoutMs);
     }
-    for (const client of this.#connections) client.tick();
+    for (const connection of this.#connections) connection.tick();
     sockets.tick(time.nowMs);
     if (sockets.size > 0) return;
     this.#stopTicking?.();

@@ -40,7 +40,7 @@ export interface ClientPort {
   readonly address: string;
   onServing(): void;
   /** Reports how many connections have not logged in, including evicted ones not yet closed. */
-  setEvictableCount?(count: number): void;
+  setUnauthenticatedCount?(count: number): void;
   tick(): void;
   /** Stops accepting clients. `connectionsClosed` resolves once no connections are left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
@@ -124,13 +124,11 @@ export class TcpClientListener
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
     const { group = this.group } = inbound.client ?? {};
-    // Refuse a client whose certificate was not checked for our group. A port shared with replica
-    // traffic does not know the group until this listener has opened.
+    // Refuse a client whose certificate was not checked for our group.
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
     const connection = startHandshake(this.#handshakes, inbound, {
-      // Keep reads small. Pausing a client that has reached its limits stops only the next read, so
-      // the client can exceed those limits by the size of one read.
+      // Keep reads small, because a client can exceed its limits by one read before it is paused.
       bytesMax: 64 * 1024,
       onRead() {
         if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
@@ -203,12 +201,12 @@ export class TcpClientListener
     const forget = (): void => {
       this.#unauthenticated.delete(connection);
       this.#evicted.delete(connection);
-      this.#port?.setEvictableCount?.(this.#unauthenticated.size + this.#evicted.size);
+      this.#port?.setUnauthenticatedCount?.(this.#unauthenticated.size + this.#evicted.size);
     };
     if (isAuthenticated) return forget();
     connection.onceClosed(forget);
     this.#unauthenticated.add(connection);
-    this.#port?.setEvictableCount?.(this.#unauthenticated.size + this.#evicted.size);
+    this.#port?.setUnauthenticatedCount?.(this.#unauthenticated.size + this.#evicted.size);
   }
 
   onClientClosed(client: TcpClientConnection): void {

@@ -1,7 +1,8 @@
 /**
- * Asynchronous calls in both directions between two threads. The calls use a BroadcastChannel,
- * because its name can be passed to a worker in the transport's options. Those options are cloned,
- * and a MessagePort cannot be cloned.
+ * Asynchronous calls in both directions between two threads.
+ *
+ * The transport's options reach the worker thread by cloning, so they cannot hold a MessagePort.
+ * They hold the name of a BroadcastChannel instead.
  */
 import { BroadcastChannel } from 'node:worker_threads';
 

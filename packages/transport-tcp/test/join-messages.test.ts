@@ -7,7 +7,7 @@ import {
   type ControlType,
   decodeJoin,
   decodeJoinIdentity,
-  decodeRefused,
+  decodeRefusalCode,
   encodeJoin,
   encodeJoinIdentity,
   encodeRefused,
@@ -65,7 +65,7 @@ test('control messages match the golden bytes', () => {
   const { group, ...identity } = local;
   expect(decodeJoin(messages[0]?.[2] ?? golden)).toEqual({ ...identity, group, targetId: 772 });
   expect(decodeJoinIdentity(messages[1]?.[2] ?? golden)).toEqual({ ...identity, targetId: 772 });
-  expect(decodeRefused(messages[2]?.[2] ?? golden)).toBe(3);
+  expect(decodeRefusalCode(messages[2]?.[2] ?? golden)).toBe(3);
 });
 
 test('joins round-trip, and arbitrary bytes decode to a valid join or throw FrameError', () => {

@@ -136,7 +136,7 @@ const voting = inFile(
     {
       name: 'does not advance the voting window by the decided slots in a 2a',
       rule: 'L6',
-      find: 'Math.max(start, base - 1, dispatchableThrough)',
+      find: 'Math.max(start, base - 1, votedAndDecidedThrough)',
       replace: 'Math.max(start, base - 1)',
     },
     {

@@ -45,13 +45,13 @@ export const admissionMutants: readonly Mutant[] = [
       {
         name: 'trusts removed members after the hand-over',
         rule,
-        find: 'number > this.#latestCompleteNumber ? previous',
-        replace: 'number >= this.#latestCompleteNumber ? previous',
+        find: 'number > this.#latestCaughtUpNumber ? previous',
+        replace: 'number >= this.#latestCaughtUpNumber ? previous',
       },
       {
         name: 'trusts a removed member that the operator still lists',
         rule,
-        find: 'for (const { id } of removed) this.#supersededSeeds.add(id);',
+        find: 'for (const { id } of removed) this.#excludedSeedIds.add(id);',
         replace: 'void removed;',
       },
       {

@@ -52,7 +52,7 @@ export const clientAccessMutants: readonly Mutant[] = [
     ],
     [
       'lets a read-only client open a session',
-      "checkRole(role, 'read-write', 'a command');\n        const openOptions",
+      "checkRole(role, 'read-write', 'opening a session');\n        const openOptions",
       'const openOptions',
     ],
     [

@@ -196,7 +196,7 @@ const replicaConnection = inFile(
       name: 'dials only the first address',
       rule: 'L6',
       find:
-        "if (this.#redirect === '') this.#nextIndex = " +
+        "if (this.#redirectAddress === '') this.#nextIndex = " +
         '(this.#nextIndex + 1) % addresses.length;',
       replace: '',
     },
@@ -253,14 +253,14 @@ const gatewayConnection = inFile(
     {
       name: 'keeps reading from a client that does not read its messages',
       rule: 'bounds',
-      find: 'this.#backlog.length > 0 ||\n      this.#hasResultBacklog;',
-      replace: 'this.#hasResultBacklog;',
+      find: 'this.#unsent.length > 0 ||\n      this.#hasUnsentResults;',
+      replace: 'this.#hasUnsentResults;',
     },
     {
       name: 'keeps reading from a client that does not read its results',
       rule: 'bounds',
-      find: 'this.#backlog.length > 0 ||\n      this.#hasResultBacklog;',
-      replace: 'this.#backlog.length > 0;',
+      find: 'this.#unsent.length > 0 ||\n      this.#hasUnsentResults;',
+      replace: 'this.#unsent.length > 0;',
     },
     {
       name: 'does not report a failed command to the client',
@@ -392,8 +392,8 @@ const admission = inFile(
     {
       name: 'proposes a client’s argument instead of the output of its schema',
       rule: 'P7',
-      find: 'else run.push(validated);',
-      replace: 'else run.push(commandAt(commands, i));',
+      find: 'else range.push(validated);',
+      replace: 'else range.push(commandAt(commands, i));',
     },
     {
       name: 'reuses session sequence numbers after a rejected command',

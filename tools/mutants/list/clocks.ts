@@ -112,7 +112,7 @@ export const clockMutants: readonly Mutant[] = [
     {
       name: 'keeps leading with a skewed clock',
       rule: 'L3',
-      find: 'if (!cannotProgress && !skewed.includes(this.#proposer.ballot.proposer)) return;',
+      find: 'if (!cannotProgress && !isOwnClockSkewed) return;',
       replace: 'if (!cannotProgress) return;',
     },
     {

@@ -163,7 +163,7 @@ export const compatibilityMutants: readonly Mutant[] = [
     {
       name: "sends a large command before the group's size limit is known",
       rule: 'V4',
-      find: 'this.#isPausedForGroupLimit = this.#options.awaitsGroupSizeLimit === true;',
+      find: 'this.#isPausedForGroupLimit = this.#options.awaitsCommandSizeLimit === true;',
       replace: 'this.#isPausedForGroupLimit = false;',
     },
     {

@@ -46,8 +46,8 @@ const gateway = inFile(
     {
       name: 'runs queries for a client that does not read',
       rule: 'bounds',
-      find: 'while (this.#backlog.length > 0) {\n      await',
-      replace: 'while (this.#backlog.length < 0) {\n      await',
+      find: 'while (this.#unsent.length > 0) {\n      await',
+      replace: 'while (this.#unsent.length < 0) {\n      await',
     },
     {
       name: 'closes the largest client connection instead of a stalled one',

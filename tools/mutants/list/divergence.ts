@@ -274,7 +274,7 @@ const machine = inFile(
       name: 'stops on a command that cannot be decoded',
       rule: 'P7',
       file: 'packages/core/src/machine/command-errors.ts',
-      find: 'results.push(codec.encodeResult(resultKinds.unreadable, 0), error);',
+      find: 'results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);',
       replace: 'void codec;',
     },
     {

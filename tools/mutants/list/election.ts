@@ -117,8 +117,8 @@ const idle = inFile('packages/core/src/paxos/idle-check.ts', clusterTests, [
   {
     name: 'quiesces while it is a vetoed leader',
     rule: 'L2',
-    find: 'proposer.isLeading ? !willingness.canLead :',
-    replace: 'proposer.isLeading ? false :',
+    find: '? !willingness.canLead',
+    replace: '? false',
   },
 ]);
 

@@ -16,15 +16,15 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'reports a record group that is being written as corrupt during inspection',
         rule: 'S1',
-        find: 'if (retriedOffset !== scan.end && !this.#damage.isFull) {',
-        replace: 'if (retriedOffset < 0) {',
+        find: 'if (lastRereadOffset !== scan.end && !this.#damage.isFull) {',
+        replace: 'if (lastRereadOffset < 0) {',
         killers: [inUseTest],
       },
       {
         name: 'reports a value that is being written as lost during inspection',
         rule: 'S3',
-        find: 'if (lost.size === 0 || this.#damage.isFull) return this.#visit(',
-        replace: 'if (lost.size >= 0) return this.#visit(',
+        find: 'if (!shouldReread) return this.#visit(',
+        replace: 'if (corruptRecords.size >= 0) return this.#visit(',
         killers: [inUseTest],
       },
       {

@@ -42,13 +42,13 @@ const leadership = inFile(
     {
       name: 'grants a pre-vote while leading with a quorum',
       rule: 'L1',
-      find: 'if (this.#electionHold.hasQuorumContact(nowMs)) return;',
+      find: 'if (this.#electionHold.hasQuorumCountingCongested(nowMs)) return;',
       replace: '',
     },
     {
       name: 'keeps leading without contact with a quorum',
       rule: 'L2',
-      find: 'if (!hasContact && !this.#electionHold.hasQuorumContact(nowMs)) {',
+      find: 'if (!hasContact && !this.#electionHold.hasQuorumCountingCongested(nowMs)) {',
       replace: 'if (!hasContact && nowMs < 0) {',
     },
     {

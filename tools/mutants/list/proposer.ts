@@ -96,13 +96,13 @@ const proposer = inFile(
     {
       name: 'does not limit the slots in flight',
       rule: 'L6',
-      find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
-      replace: 'voteAheadSlotsMax - ahead',
+      find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - slotsAhead)',
+      replace: 'voteAheadSlotsMax - slotsAhead',
     },
     {
       name: 'proposes arbitrarily far ahead of the dispatched slots',
       rule: 'L6',
-      find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
+      find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - slotsAhead)',
       replace: 'slotsInFlightMax - this.#proposed.size',
     },
     {
@@ -122,7 +122,7 @@ const proposer = inFile(
     {
       name: 'never campaigns again when the slots below the base cannot be learned',
       rule: 'R7',
-      find: 'return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;',
+      find: 'return this.msSinceLearned(nowMs) > this.#options.settings.timings.learnStallMs;',
       replace: 'return false;',
       killers: [truncationTest],
     },
@@ -210,7 +210,7 @@ const leadershipTransfer = inFile(
     {
       name: 'does not transfer leadership when the leader needs a snapshot',
       rule: 'L3',
-      find: 'isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
+      find: 'isFarBehind || this.#proposer.msSinceLearned(nowMs) > this.#stallMsMax;',
       replace: 'false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },

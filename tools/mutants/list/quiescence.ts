@@ -109,7 +109,7 @@ const waking: readonly Mutant[] = [
       {
         name: 'does not check timers as a quiescent leader',
         rule: 'P9, P10',
-        find: "if (this.#context.protocol()?.view.role === 'phase2') this.#pollLeaderTimers();",
+        find: 'if (isLeader) this.#pollLeaderTimers();',
         replace: '',
       },
       {

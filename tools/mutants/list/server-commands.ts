@@ -43,8 +43,8 @@ const versions = inFile(
     {
       name: 'ignores the versions of the commands in a transaction',
       rule: 'P7',
-      find: 'version = Math.max(version, versionOfNextCommand(cursor, /* isInTransaction */ true));',
-      replace: 'versionOfNextCommand(cursor, true);',
+      find: 'Math.max(version, versionOfNextCommand(cursor, /* isInTransaction */ true));',
+      replace: '(versionOfNextCommand(cursor, true), version);',
     },
     {
       name: 'treats an unknown Redis command as part of version 1',

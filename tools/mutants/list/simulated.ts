@@ -37,8 +37,8 @@ export const simulatedMutants: readonly Mutant[] = inFile(
     {
       name: 'in a simulation, serves reads although all replicas differ',
       rule: 'P7',
-      find: 'const mustRefuse = undecidedMs >=',
-      replace: 'const mustRefuse = -Math.abs(undecidedMs) >=',
+      find: 'const mustRefuse = unresolvedMs >=',
+      replace: 'const mustRefuse = -Math.abs(unresolvedMs) >=',
     },
     {
       name: 'in a simulation, stops a correct replica that differs from one member',

@@ -42,8 +42,8 @@ const fileSnapshotStore = inFile(
     {
       name: 'truncates a deleted snapshot while it is being read',
       rule: 'S6',
-      find: 'const isUnthrottled = isBeingRead ||',
-      replace: 'const isUnthrottled =',
+      find: 'const skipsThrottling = isBeingRead ||',
+      replace: 'const skipsThrottling =',
     },
     {
       name: 'truncates a deleted snapshot while it is being opened',

@@ -93,7 +93,7 @@ const replicatedState = inFile(
     {
       name: 'saves a snapshot while the state machine is ahead of execution',
       rule: 'P9',
-      find: 'return !this.isLoading && !this.#runner.isMachineAhead;',
+      find: 'return !this.isLoading && !this.#runner.isMachineAheadOfExecution;',
       replace: 'return !this.isLoading;',
       killers: [snapshotSourceTest],
     },

@@ -30,8 +30,8 @@ const rollbackDetector: readonly Mutant[] = inFile(
       rule: 'S2a',
       find:
         'if (quorum.isMetBy(new Set([...this.#confirmingVoters, ' +
-        'this.#context.self.id]))) this.#admit();',
-      replace: 'this.#admit();',
+        'this.#context.self.id]))) this.#passCheck();',
+      replace: 'this.#passCheck();',
     },
     {
       name: 'accepts a version reply meant for an earlier start',
@@ -74,14 +74,14 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'records store versions while the disk is low on space',
       rule: 'S5',
-      find: "if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;",
-      replace: "if (this.#state !== 'admitted') return false;",
+      find: "if (this.#state !== 'passed' || !this.#context.hasFreeSpace()) return false;",
+      replace: "if (this.#state !== 'passed') return false;",
     },
     {
       name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
       find:
-        "if (this.#positionGrowth > 0 && this.#state === 'admitted') " +
+        "if (this.#positionGrowth > 0 && this.#state === 'passed') " +
         'this.#persistVersions(Infinity);',
       replace: '',
     },

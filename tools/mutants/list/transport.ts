@@ -203,9 +203,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'sends no keep-alives while reading is paused',
         rule: 'bounds',
-        find: `if (this.#liveness.isPingDue(nowMs))
-        this.#sendPong`,
-        replace: 'if (this.#closed) this.#sendPong',
+        find: 'if (this.#liveness.isPingDue(nowMs)) this.#sendKeepalive',
+        replace: 'if (this.#closed) this.#sendKeepalive',
       },
     ],
   ),
@@ -314,7 +313,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'relays clients beyond connectionsMax to the application thread',
         rule: 'bounds',
-        find: 'streams.size - port.evictableCount >= this.clientsMax',
+        find: 'streams.size - port.unauthenticatedCount >= this.clientsMax',
         replace: 'streams.size < 0',
       },
     ],
@@ -403,8 +402,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'does not fail the votes lane over to the other transport',
         rule: 'L6',
-        find: "this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;",
-        replace: "this.transportByLane.votes = votes ? 'votes' : undefined;",
+        find: 'this.transportByLane.votes = votesIfUp ?? bulkIfUp;',
+        replace: 'this.transportByLane.votes = votesIfUp;',
       },
     ],
   ),

@@ -217,8 +217,8 @@ export const valueMutants: readonly Mutant[] = [
       {
         name: 'drops the symbol keys of a flat object',
         rule: 'P7',
-        find: 'Object.getOwnPropertySymbols(object).length === 0',
-        replace: 'Object.getOwnPropertySymbols(object).length >= 0',
+        find: 'Object.getOwnPropertySymbols(object).length === 0 ? tokens',
+        replace: 'Object.getOwnPropertySymbols(object).length >= 0 ? tokens',
       },
       {
         name: 'accepts an untagged NaN in a flat object',

@@ -17,7 +17,7 @@ export interface BaselineClientOptions {
 /** Entries that were sent in one write. */
 interface PendingWrite {
   /** The total number of entries sent, including those of this write. */
-  readonly end: number;
+  readonly sentCount: number;
   readonly startMs: number;
 }
 
@@ -85,7 +85,7 @@ class BaselineClient {
   #send(count: number, startMs: number): void {
     if (count === 0) return;
     this.#sentCount += count;
-    this.#pending.push({ end: this.#sentCount, startMs });
+    this.#pending.push({ sentCount: this.#sentCount, startMs });
     this.#socket.write(this.#filler.subarray(0, count * this.#payloadBytes));
   }
 
@@ -97,11 +97,12 @@ class BaselineClient {
     const ackedCount = Math.floor(ackedBytes / this.#payloadBytes);
     const previousCount = this.#completedCount;
     const nowMs = performance.now();
-    for (let [first] = this.#pending; first !== undefined && this.#completedCount < ackedCount; ) {
-      const end = Math.min(first.end, ackedCount);
+    let [first] = this.#pending;
+    while (first !== undefined && this.#completedCount < ackedCount) {
+      const end = Math.min(first.sentCount, ackedCount);
       this.#latencies.record(nowMs - first.startMs, end - this.#completedCount);
       this.#completedCount = end;
-      if (end === first.end) this.#pending.shift();
+      if (end === first.sentCount) this.#pending.shift();
       [first] = this.#pending;
     }
     return this.#completedCount - previousCount;

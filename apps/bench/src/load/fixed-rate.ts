@@ -3,7 +3,7 @@
 const tickMs = 1;
 
 export interface FixedRateSchedule {
-  /** The send rate, computed from the scheduled times, so that a late timer does not lower it. */
+  /** The number of commands sent per second, as if every tick had run on time. */
   offeredPerSecond(): number;
   stop(): void;
 }

@@ -126,7 +126,8 @@ export class LoadGenerator {
 
   #refill(): void {
     this.#isRefillScheduled = false;
-    if (this.#onDrained !== undefined) return;
+    const isDraining = this.#onDrained !== undefined;
+    if (isDraining) return;
     while (this.#refillCount > 0) {
       this.#refillCount -= this.#sendBatch(this.#refillCount, performance.now(), 'closed-loop');
     }

@@ -76,6 +76,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
       snapshots({
         store: fileSnapshots(join(folder, 'snapshots')),
         ...(workload.store === 'nvm' ? nvmSnapshotOptions : defaultSnapshotOptions),
+        // Turn off the periodic comparison of the replicas' states.
         compareEverySlots: 0,
         compareEveryMs: 0,
       }),

@@ -78,7 +78,7 @@ function startLoad(client: Client, inFlight: number): () => number {
   function refill(): void {
     isRefillScheduled = false;
     const batch = commands.slice(0, refillCount);
-    // `resultRange` is the allocation-free form of `result`. It is also called once per command.
+    // Each result arrives through either `result` or the allocation-free `resultRange`.
     const listener = { result: onResult, resultRange: onResult, error: onError };
     refillCount = 0;
     client.proposeMany(batch, listener, { timeoutMs: 30_000 });

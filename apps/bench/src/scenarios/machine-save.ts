@@ -23,7 +23,7 @@ interface Options {
 const entriesPerFill = 1_000;
 const warmUpMs = 500;
 /** The length of the `quiet` phase, which measures the same load without a save. */
-const baselineMs = 1_000;
+const quietPhaseMs = 1_000;
 const openingBalance = 1_000;
 const callOptions = { timeoutMs: 120_000 };
 
@@ -154,7 +154,7 @@ async function saveUnderLoad(folder: string, entries: number, inFlight: number) 
       };
     };
     await sleep(warmUpMs);
-    const quiet = await measurePhase(() => sleep(baselineMs));
+    const quiet = await measurePhase(() => sleep(quietPhaseMs));
     const { result, ...saving } = await measurePhase(() => layer.saveNow());
     await stop();
     return { quiet, saving, snapshotBytes: result.meta.bytes, ...counts };

@@ -78,7 +78,7 @@ async function start(group: Group, id: number): Promise<void> {
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(directoryOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
-    // Keep little of the log before each snapshot, because no replica lags for long here.
+    // No replica lags for long here, so a small `retainBytes` is enough.
     layers: [snapshots({ store, ...saveBySizeOnly, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },

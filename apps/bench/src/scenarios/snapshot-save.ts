@@ -116,8 +116,7 @@ async function runPhases(
   const startPhase = (name: string) => leader.rpc.startPhase(name);
   const saves: Save[] = [];
   await leader.rpc.startLoad(load);
-  // Warm up every replica with one save. Otherwise the first quiet phase could be slow, which would
-  // make the saves look cheap by comparison.
+  // Warm up every replica with one save, which is not measured.
   await Promise.all(replicas.map((replica) => replica.rpc.save()));
   await sleep(settlingMs);
   for (const round of [1, 2]) {

@@ -36,7 +36,7 @@ export function nthEarliest(n: number, sources: readonly SlotTimes[]): SlotTimes
 /** For each decided slot, returns how many slots were in flight just after it was proposed. */
 export function slotsInFlight(proposed: SlotTimes, decided: SlotTimes): number[] {
   const slots = [...proposed.keys()].filter((slot) => decided.has(slot)).sort((a, b) => a - b);
-  let oldest = 0;
+  let oldest = 0; // The index in `slots` of the oldest slot still in flight.
   return slots.map((slot, i) => {
     const atMs = proposed.get(slot) ?? NaN;
     while (oldest < i && (decided.get(slots[oldest] ?? NaN) ?? NaN) <= atMs) oldest += 1;

@@ -76,8 +76,8 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // A command ID can occur in several slots. Keep the slot that went through all stages, in
-    // order, between `sentMs` and `completedMs`.
+    // Command IDs are not unique. Of the slots that contain this ID, keep the one that went through
+    // all stages, in order, between `sentMs` and `completedMs`.
     const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),

@@ -9,7 +9,7 @@ const paxosChannel = 0;
 const [phase2aKind, phase2bKind] = [3, 4];
 /** The offset of the last voted slot in a 2b: after the frame header (32) and the ballot (10). */
 const votedThroughOffset = 32 + 10;
-/** The offset of the slot in a 2a: after the header (32), ballot (10) and `base` field (8). */
+/** The offset of the slot in a 2a: after the header (32), ballot (10) and one other field (8). */
 const proposedSlotOffset = 32 + 10 + 8;
 
 /** Records when each vote is appended and when it becomes durable. */

@@ -23,7 +23,7 @@ export interface RecordedTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** Returns the sampling interval. An interval of n traces one command in n. */
+/** Returns n, such that one command in n is traced. Under light load, every command is traced. */
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**

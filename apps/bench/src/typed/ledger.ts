@@ -49,7 +49,7 @@ export class LedgerCallers {
 
   measureDeposits(ms: number): Promise<Measurement> {
     return this.#measure(ms, (account) => {
-      const amount = 1 + (account.balance % depositMax);
+      const amount = 1 + (account.balance % depositMax); // An arbitrary, varying amount.
       account.balance += amount;
       return this.#calls.commands.deposit({ id: account.id, amount });
     });

@@ -11,7 +11,10 @@ import type { Verdict } from '../verdict.ts';
 import type { Measurement, Workload } from '../workload.ts';
 
 /**
- * The `remote` loads come from a client process. `bytes` and `typed` are generated on the leader.
+ * The kinds of calls that are measured:
+ * - `bytes`: the leader calls `proposeMany` with raw bytes.
+ * - `typed`: the leader calls the commands of a machine from `defineMachine`.
+ * - `remoteWrites` and `remoteQueries`: a client process calls that same machine.
  */
 export const loadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
 export type LoadName = (typeof loadNames)[number];

@@ -1,7 +1,7 @@
 /**
  * The HTTP server for `--admin`. It adds TLS and connection limits to the handler of @rsl/admin.
  * Each stage of a connection has a `SocketPool`, which limits how many sockets may be in that stage
- * and for how long.
+ * (`guestsMax`) and for how long (`guestMsMax`).
  */
 import { once } from 'node:events';
 import * as http from 'node:http';
@@ -24,7 +24,7 @@ import { PacedSocket } from './paced-socket.ts';
 import { Pacer } from './pacer.ts';
 
 export const adminLimits = {
-  /** The maximum number of connections in each stage: awaiting a handshake, request or response. */
+  /** Applies separately to the connections that await a handshake, a request and a response. */
   connectionsMax: 128,
   requestsPerSecond: 200,
   handshakesPerSecond: 50,
@@ -131,7 +131,7 @@ export class AdminServer {
 
   /**
    * Identifies the user of a request that has no password, by the same rules as the Redis port.
-   * Returns undefined if the caller is anonymous or has only a replica's certificate.
+   * Returns undefined if the caller is anonymous, or is a replica rather than a user.
    */
   readonly authenticate = ({ socket }: http.IncomingMessage): AdminUser | undefined => {
     const { level, name } = principalOf(this.#connectionOf(socket), this.#security.users);
@@ -247,13 +247,14 @@ export class AdminServer {
     const connection = this.#connectionOf(socket);
     const { bytesReadAtLastResponse, pendingResponses, stream } = connection;
     const { connectionsMax, requestTimeoutMs } = this.#limits;
+    const isIdleAfterResponse = stream.bytesRead === bytesReadAtLastResponse;
     const crowded = `more than ${connectionsMax} connections were waiting`;
     if (pendingResponses > 0) {
       const outcome = 'The request may still take effect.';
       const message = `The response took too long, or ${crowded}. ${outcome}`;
       this.#logRefusal(connection, 503);
       if (stream.writable) stream.end(formatResponse(503, message));
-    } else if (stream.bytesRead !== bytesReadAtLastResponse) {
+    } else if (!isIdleAfterResponse) {
       const late = `The request did not arrive within ${requestTimeoutMs} ms`;
       this.#refuse(connection, 408, `${late}, or ${crowded}.`);
     }

@@ -16,18 +16,18 @@ import type { AdminServer } from './admin-server.ts';
 export function createAdminHandler(
   { members, replica, snapshots }: RslNode<StateMachine>,
   { tlsAcceptor, users }: ServerSecurity,
-  settings: Pick<StartSettings, 'admin' | 'adminHost'>,
-  server: AdminServer | undefined,
+  { admin, adminHost: allowedHosts }: Pick<StartSettings, 'admin' | 'adminHost'>,
+  adminServer: AdminServer | undefined,
   logger: Logger,
 ): AdminHandler {
   const add: typeof members.add = (added, addOptions) =>
     members.add(parseAddresses(added), addOptions);
-  const listenHost = settings.admin?.host ?? 'localhost';
+  const listenHost = admin?.host ?? 'localhost';
   const isHostName = isIP(listenHost) === 0;
-  const hosts = [...settings.adminHost, ...(isHostName ? [listenHost] : [])];
+  const hosts = [...allowedHosts, ...(isHostName ? [listenHost] : [])];
   return adminHandler(
     { replica, snapshots, members: { ...members, add }, users, tlsStatus: tlsAcceptor?.tlsStatus },
-    { authenticate: server?.authenticate, hosts, logger, version: serverVersion.rsl },
+    { authenticate: adminServer?.authenticate, hosts, logger, version: serverVersion.rsl },
   );
 }
 

@@ -43,7 +43,7 @@ export class BlockedCommand implements Waiter {
   readonly #abortController = new AbortController();
   #listener: BlockedCommandListener | undefined;
   /** The state is `busy` while an attempt, a read barrier or a deferred reply is pending. */
-  #state: 'queued' | 'busy' | 'waiting' | 'done' = 'queued';
+  #state: 'not-started' | 'busy' | 'waiting' | 'done' = 'not-started';
   #timer: NodeJS.Timeout | undefined;
   #hasTimedOut = false;
 
@@ -67,6 +67,7 @@ export class BlockedCommand implements Waiter {
   }
 
   get memoryBytes(): number {
+    // The keys are held twice: encoded in `#bundle`, and as strings in `request`.
     return 2 * this.#bundle.capacity + keyOverheadBytes * this.request.keys.length;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Keeps blocking commands, such as BLPOP, fair across servers. A *claim* announces that a client of
- * some server has been blocked on a key since a given slot. Its only effect is to briefly delay
+ * Keeps blocking commands, such as BLPOP, fair across servers. A server sends a *claim* to say, for
+ * example, "my client has waited for key `jobs` since slot 40". The only effect is to briefly delay
  * clients that blocked later, so servers need not agree on claims or persist them.
  */
 import { encodeServerBundle } from '../bundle/server-bundle.ts';

@@ -24,10 +24,13 @@ export class BundleBudget {
   #meter = new WorkMeter();
 
   /**
-   * Starts a new bundle. A command of at most `workLimits.cheapStepsMax` steps is paid for from
-   * `cheapSteps`, while those last. For all other commands, the bundle gets one free step per byte,
-   * and `meter`, which is shared with other bundles, pays the rest. For example, a 1,000-step
-   * command in a 100-byte bundle costs `meter` 900 steps.
+   * Starts a new bundle. Its work is paid for from three allowances, in this order:
+   *
+   * 1. `cheapSteps`, only for commands of at most `workLimits.cheapStepsMax` steps.
+   * 2. One free step for each byte of the bundle.
+   * 3. `meter`, which is shared with other bundles.
+   *
+   * For example, a 1,000-step command in a 100-byte bundle costs `meter` 900 steps.
    */
   begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number): void {
     this.steps = 0;
@@ -52,8 +55,8 @@ export class BundleBudget {
    * charged for the cost of estimating it.
    */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    // Charge for the replies of scripts that have run since the last check. This can exceed
-    // `replyBytesMax` by up to 13 MB. The size limit on a bundle's result allows for that excess.
+    // Charge for the replies of scripts that have run since the last check. The total may then
+    // exceed `replyBytesMax`. The size limit on a bundle's result allows for that excess.
     this.#replyBytes += keyspace.scripts.unchargedReplyBytes;
     keyspace.scripts.unchargedReplyBytes = 0;
     const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);

@@ -28,15 +28,15 @@ export const isFastCommandById = hasFlagById('fast').map(
 const scratchArgs = new Args();
 
 /**
- * True if the command's steps must be estimated. A SET without options takes zero steps, and so
- * does a command whose cost depends only on the size of its arguments.
+ * False if the command is known to take zero steps, so that its estimate can be skipped. Plain
+ * `SET key value` is such a command: SET takes steps only for its GET option.
  */
 export const mayTakeSteps = (command: StateCommand, args: Args): boolean =>
   command.estimate !== 'argument-size-only' && (command !== setStringCommand || args.count > 2);
 
-/** A round number above `memoryModel.setMemberBytes`. */
+/** An upper bound on the overhead of one item. Must be at least `memoryModel.setMemberBytes`. */
 const itemBytesMax = 256;
-/** An upper bound on the memory that `growthBytesMaxOf` counts per argument, excluding its text. */
+/** The most overhead that one argument can add: a new key, a new collection and a new item. */
 const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + itemBytesMax;
 
 /** True if storing `args` cannot push the keyspace over its memory limit, whatever the command. */

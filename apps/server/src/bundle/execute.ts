@@ -1,8 +1,7 @@
 /**
  * Decodes and executes bundles, which are sequences of encoded Redis commands from one client.
  * Every command passes through here, so this is where memory and work are limited. Work is measured
- * in *steps*. Besides the budget of steps for all commands, there is an extra budget for *cheap*
- * commands, which take few steps.
+ * in *steps*. *Cheap* commands, of at most `cheapStepsMax` steps, have an extra budget.
  */
 import { type BatchResults, IncompatibleError } from '@rsl/core';
 import { Args } from '../args.ts';
@@ -44,8 +43,8 @@ export class BundleExecutor {
    */
   #isSummarized = false;
   /**
-   * True while executing a read in a summarized bundle. Other replicas may skip that read, so its
-   * errors are not recorded for comparison.
+   * True while executing a read in a summarized bundle. Replicas that do not need the reply skip
+   * such a read, so its errors are not recorded for comparison.
    */
   #isSkippableRead = false;
   #fastCommandsSkipCostCheck = false;
@@ -78,7 +77,7 @@ export class BundleExecutor {
     this.#budget.begin(keyspace.workMeter, cursor.end - cursor.offset, this.#cheapStepsPerBundle);
     this.#begin(reply, results);
     this.#index = index;
-    for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor, false);
+    for (; cursor.offset < cursor.end; this.commandsInSlot++) this.#executeNext(cursor);
     // Add the change count and size of the keyspace to the summary.
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
   }
@@ -87,7 +86,7 @@ export class BundleExecutor {
   executeQuery(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
     this.#budget.begin(meter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
     this.#begin(reply, undefined);
-    while (cursor.offset < cursor.end) this.#executeNext(cursor, false);
+    while (cursor.offset < cursor.end) this.#executeNext(cursor);
   }
 
   /**
@@ -95,10 +94,10 @@ export class BundleExecutor {
    * the cost check. The caller limits the size of `reply`.
    */
   executeOneRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
-    this.#budget.begin(meter, 0, 0);
+    this.#budget.begin(meter, /* bundleBytes */ 0, /* cheapSteps */ 0);
     this.#begin(reply, undefined);
     this.#fastCommandsSkipCostCheck = true;
-    this.#executeNext(cursor, false);
+    this.#executeNext(cursor);
   }
 
   #begin(reply: ReplySink, results: BatchResults | undefined): void {
@@ -113,7 +112,7 @@ export class BundleExecutor {
    * Executes the command at the cursor and advances past it. Writes exactly one reply, which is an
    * error if the command throws. If the command's length is invalid, skips the rest of the bundle.
    */
-  #executeNext(cursor: Cursor, isInTransaction: boolean): void {
+  #executeNext(cursor: Cursor, isInTransaction = false): void {
     const { end: outerEnd, offset: start } = cursor;
     const replyStart = this.#reply.length;
     let end = outerEnd;
@@ -163,8 +162,7 @@ export class BundleExecutor {
     const { keyspace } = this;
     const command = stateCommandById[id];
     if (command === undefined) throw new MalformedError(`unknown command ID ${id}`);
-    // Only a read that bypasses the log can fail this check. The replica has already checked the
-    // version of commands in the log.
+    // This check is for reads that bypass the log. Logged commands have already been checked.
     if (command.version > keyspace.groupVersion) {
       throw new CommandError(
         `RSL_VERSION_NOT_ACTIVE '${command.name}' needs application version ${command.version}, ` +
@@ -264,6 +262,6 @@ export class BundleExecutor {
     this.#stepsLeft.writes = 2 * workLimits.stepsMax;
     keyspace.scripts.resetStepsLeft();
     this.#reply.array(count);
-    for (let i = 0; i < count; i++) this.#executeNext(cursor, true);
+    for (let i = 0; i < count; i++) this.#executeNext(cursor, /* isInTransaction */ true);
   }
 }

@@ -154,7 +154,7 @@ function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): 
 /** Returns the group that the certificates are for. Throws unless they all name the same group. */
 function findGroup(directory: CertificateDirectory): string {
   const uris = directory.readIssued().flatMap(({ request }) => request.uris);
-  // A URI looks like `rsl:member/GROUP/ID`.
+  // A URI looks like `rsl:member/GROUP/ID`. A GROUP of `*` means any group.
   const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
   if (group !== undefined && group !== '*' && others.length === 0) return decodeURIComponent(group);
   throw new InvalidOptionError('--group', 'required, since the certificates name no single group');

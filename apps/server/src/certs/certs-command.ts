@@ -36,11 +36,11 @@ export function addCertsCommands(root: Command): void {
       .addOption(daysOption())
       .option('--group <name>', 'group name (default: from existing certificates)', parseGroupName)
       .option('--replace', 'overwrite an existing certificate and its key', false);
-  add('init', 'The default: creates a CA, and certificates for the members and two clients.')
+  add('init', 'Creates a CA, and certificates for the members and two clients (default command).')
     .addOption(daysOption())
     .option('--group <name>', 'group name', parseGroupName, 'default')
     .addOption(
-      new Option('--members <list>', 'the --members of `start`')
+      new Option('--members <list>', 'the members, in the same format as for `start`')
         .argParser(parseMemberList)
         .default(parseMemberList(defaultMembers), defaultMembers),
     )
@@ -78,7 +78,7 @@ const daysOption = (): Option =>
     .default(365);
 
 const hostOption = (): Option =>
-  new Option('--host <name>', 'another name or IP address that clients connect to; repeatable')
+  new Option('--host <name>', 'extra host name or IP address that clients dial; repeatable')
     .argParser(collectHost)
     .default([], 'none');
 

@@ -28,6 +28,7 @@ const pollIntervalMs = 250;
 const replyBytesMax = 16 * 1024 * 1024;
 const lineBytesMax = 4_096;
 
+type NeededBytes = number;
 type RequestArgs = readonly (string | number)[];
 
 /** Supports one request at a time. A reply is a simple string, an integer or a bulk string. */
@@ -124,7 +125,7 @@ export class AdminClient {
  * Returns the reply, or undefined if it is invalid. If the reply is incomplete, returns the minimum
  * number of bytes that the whole reply needs.
  */
-function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
+function parseReply(bytes: Buffer): Buffer | Error | NeededBytes | undefined {
   const lineEnd = bytes.indexOf('\r\n');
   if (lineEnd < 0) return bytes.length < lineBytesMax ? bytes.length + 1 : undefined;
   const text = bytes.toString('utf8', 1, lineEnd);

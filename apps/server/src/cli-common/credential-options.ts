@@ -64,11 +64,11 @@ export function toDialAddress({ host, port }: HostPort): HostPort {
  * if the flags are invalid or would expose the password.
  */
 export function withCredentials(
-  listenAddress: HostPort,
+  givenAddress: HostPort,
   flags: CredentialFlags,
   { dialsTls = true } = {},
 ): ServerAddress {
-  const address = toDialAddress(listenAddress);
+  const address = toDialAddress(givenAddress);
   const tls = dialsTls && usesTls(flags) ? readTlsFiles(flags) : undefined;
   const credentials = readCredentials(flags);
   if (credentials && !tls && !flags.allowPlaintext && !isLoopback(address.host)) {

@@ -4,7 +4,7 @@ import { lockLog } from '@rsl/log-file';
 import { checkLogOwner, inspectLog, openDecidedLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import { type LockedNvmLog, lockNvmLog } from '@rsl/log-nvm';
 
-/** A locked log of either kind. Both kinds have the same methods. */
+/** A locked log of either kind. `withLockedLog` gives a file log the methods of `LockedNvmLog`. */
 export type LockedLog = LockedNvmLog;
 export type LogReader = Omit<LockedLog, 'abandon' | 'release'>;
 

@@ -6,18 +6,15 @@ import type { FileLogOptions } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import type { StartSettings } from './start-settings.ts';
 
-/**
- * Returns the `log` option of `startNode`. `settings.log`, if set, is the path of a file on
- * persistent memory.
- */
+/** Returns the `log` option of `startNode`. */
 export function selectLog(settings: StartSettings): FileLogOptions | Factory<LogStore> {
-  const { direct, log, logBytes: bytes, moved } = settings;
-  return log === undefined ? { direct, moved } : nvmLog(log, { bytes, moved });
+  const { direct, log: nvmPath, logBytes: bytes, moved } = settings;
+  return nvmPath === undefined ? { direct, moved } : nvmLog(nvmPath, { bytes, moved });
 }
 
 /**
  * Whether the replica already has a log. The directory of a file log may be an empty mount point,
  * so this looks for the `identity` file in it.
  */
-export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): boolean =>
-  existsSync(log ?? join(data, 'log', 'identity'));
+export const hasLog = ({ data, log: nvmPath }: Pick<StartSettings, 'data' | 'log'>): boolean =>
+  existsSync(nvmPath ?? join(data, 'log', 'identity'));

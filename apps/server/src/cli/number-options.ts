@@ -33,7 +33,7 @@ export const numberOptions = {
     min: 1,
     max: 65_536,
     defaultValue: 4_096,
-    description: 'maximum connections to --client, and separately to --session-listen',
+    description: 'maximum connections per listener (--client and --session-listen)',
   },
   maxCommandBytes: {
     flags: '--max-command-bytes <n>',
@@ -80,7 +80,7 @@ export const numberOptions = {
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // The log reserves space for batches, and that space must fit in the smallest --log-bytes.
+    // A larger value would need more log space than the smallest --log-bytes provides.
     max: 4 * MiB,
     defaultValue: 256 * KiB,
     description: 'maximum bytes of commands per log slot',
@@ -118,7 +118,7 @@ export const numberOptions = {
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
     defaultValue: defaultSaveOptions.alarmBytes,
-    description: 'raise an alarm while the newest snapshot is larger (0 disables this)',
+    description: 'raise an alarm while the newest snapshot exceeds this size (0 disables this)',
   },
   snapshotBytesPerSecond: {
     flags: '--snapshot-bytes-per-second <n>',

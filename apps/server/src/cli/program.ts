@@ -73,7 +73,7 @@ export function createProgram(actions: CliActions): Command {
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
-    .description('Runs a replica that keeps up with a group until `members add` makes it a member.')
+    .description('Runs a new replica that follows a group. Use `members add` to make it a member.')
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
@@ -83,7 +83,7 @@ export function createProgram(actions: CliActions): Command {
   addDoctorCommand(root, [start, join]);
   root
     .command('reset-time')
-    .description('Sets replicated time back, after you correct clocks that were ahead.')
+    .description("Moves the group's time back. Run it after correcting clocks that were ahead.")
     .addOption(clientOption('client address of any server in the group'))
     .action(({ client }: { client: HostPort }) => actions.resetTime(client));
   addMembersCommands(root, actions);

@@ -56,6 +56,8 @@ export interface StartSettings extends SecuritySettings {
   readonly maxMemory?: number;
   readonly logLevel: string;
   readonly logFormat: LogFormat;
+  /** If true, a leader that has followers downloads their snapshots instead of saving its own. */
+  readonly snapshotFollowersOnly: boolean;
   // Each numeric setting below is described, with its flag and range, in number-options.ts.
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
@@ -67,8 +69,6 @@ export interface StartSettings extends SecuritySettings {
   readonly window: number;
   readonly batchCommands: number;
   readonly batchBytes: number;
-  /** If true, a leader that has followers downloads their snapshots instead of saving its own. */
-  readonly snapshotFollowersOnly: boolean;
   readonly snapshotEverySlots: number;
   readonly snapshotEveryBytes: number;
   readonly snapshotEveryMs: number;

@@ -83,9 +83,9 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const stop = installShutdown(node, server, adminServer, stopped, logger);
   node.once('retired', () => {
     server.drain(drainMs);
-    const exitForRestart = (): void => void stop('added back to the group', 1);
+    const exitForRestart = (): void => void stop('added back to the group', /* exitCode */ 1);
     setTimeout(exitForRestart, removedStopTimeoutMs).unref();
-    // Clients of @rsl/core/client need no draining, because they retry on another replica.
+    // The clients on `--session-listen` need no draining, because they retry on another replica.
     void sessionServer?.close();
   });
   const endpoints = {

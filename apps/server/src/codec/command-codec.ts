@@ -19,7 +19,7 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
 /**
  * The `connectClient` codec for `rsl-server --session-listen`. It supports PING, ECHO and commands
  * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. Send TTL and
- * PTTL with `propose`, because they need the current time, which only a replicated command gets.
+ * PTTL with `propose`, because they need the current time, which is not available to queries.
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.

@@ -14,8 +14,8 @@ export class WatchedKeys {
   hasFailed = false;
 
   /**
-   * A conservative estimate of heap use. `bytes` counts 16 bytes of overhead per key, whereas the
-   * overhead on the heap is about 80 bytes.
+   * A conservative estimate of heap use. Each key has about 80 bytes of overhead on the heap, five
+   * times the 16 that are included in `bytes`.
    */
   get memoryBytes(): number {
     return 5 * this.bytes;

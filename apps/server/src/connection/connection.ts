@@ -332,15 +332,17 @@ export class Connection implements ClientContext {
   }
 
   /**
-   * Throws ProtocolError if a guest has sent too much. `exemptBytes` are not counted. This lets a
-   * client pipeline AUTH and many commands after it.
+   * Throws ProtocolError if a guest has sent too much. The last `unparsedBytes` of input are not
+   * counted, because they may hold AUTH and many commands pipelined after it.
    */
-  #checkGuestUsage(exemptBytes: number): void {
+  #checkGuestUsage(unparsedBytes: number): void {
     const usage = this.#guestUsage;
     if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
     const { guestBytesMax, guestCommandsMax } = this.server.limits;
-    if (usage.bytes - exemptBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
-    throw new ProtocolError(`at most ${guestCommandsMax} commands and ${guestBytesMax} bytes`);
+    if (usage.bytes - unparsedBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
+    throw new ProtocolError(
+      `at most ${guestCommandsMax} commands and ${guestBytesMax} bytes are allowed`,
+    );
   }
 
   #closeGuest(reason: string): void {
@@ -390,8 +392,8 @@ export class Connection implements ClientContext {
   #endIfIdle(): void {
     // Keep reading and discarding input. Closing with unread input could lose the last replies.
     this.#socket.resume();
-    // Start no linger timer if the client has closed its sending side. Such a client may keep
-    // reading its replies until `closeIfStalled` times it out.
+    // If the client has closed its sending side, let it keep reading its replies until
+    // `closeIfStalled` times it out.
     if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.server.broker.remove(this.subscriber);
@@ -618,7 +620,10 @@ export class Connection implements ClientContext {
     const args = new Args();
     args.resetTo(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
-    for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));
+    for (const { length } of this.#parser.args.texts(0)) {
+      args.add(end, end + length);
+      end += length;
+    }
     const bytes = end + overheadBytes.argument * args.count;
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }

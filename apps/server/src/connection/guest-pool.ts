@@ -7,7 +7,7 @@ import type { ClientLimits } from '../client-limits.ts';
 
 type GuestLimits = Pick<ClientLimits, 'guestMsMax' | 'guestsMax'>;
 
-/** A set of sockets with limits on its size and on how long each socket may stay. */
+/** A set of guest sockets, with limits on its size and on how long each socket may stay. */
 export class SocketPool {
   readonly #limits: GuestLimits;
   readonly #onExpelled: (socket: Socket, reason: string) => void;

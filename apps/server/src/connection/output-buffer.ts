@@ -66,7 +66,7 @@ export class OutputBuffer {
 
   /**
    * The memory held by unsent replies, including the large buffers (slabs) that they keep alive.
-   * One slab is subtracted, because connections usually share the newest slab.
+   * The newest slab is usually shared with other connections, so one slab's size is not counted.
    */
   get memoryBytes(): number {
     const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
@@ -131,7 +131,7 @@ export class OutputBuffer {
 
   flush(): void {
     this.#isFlushScheduled = false;
-    // True if `isFull` may have returned true, even if only while memory was scarce.
+    // The threshold of `isFull` may have changed since it was last read, so use the lower one.
     const mayBeFull = this.memoryBytes > this.#lowMemoryPauseBytes;
     this.#finishChunk();
     this.#writeChunks();

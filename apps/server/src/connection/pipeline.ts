@@ -74,8 +74,9 @@ export class Pipeline implements ResultListener {
   /** The number of runs in `#runs`, excluding runs of kind `reply`. */
   #queuedRuns = 0;
   /**
-   * The error of the last run, if it timed out. While this is set, `queuedRunsMax` is ignored, so
-   * that during an outage the remaining runs time out together instead of a few at a time.
+   * The error of the last run, if it timed out. While this is set, `queuedRunsMax` is ignored.
+   * Otherwise, during an outage, a client that sent 80 runs would wait for about ten timeouts in a
+   * row, because only 8 runs are queued at a time.
    */
   #timeoutError: unknown;
   /** True while waiting for the client to read its replies. Timeouts exclude this time. */
@@ -238,7 +239,7 @@ export class Pipeline implements ResultListener {
     this.#isWaitingForClient = false;
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    // Check again that the replica is readable. It may have diverged or stopped during the pause.
+    // Resume through `#whenReadable`, which fails if the replica has since diverged or stopped.
     if (run !== undefined) {
       this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
     }
@@ -495,7 +496,7 @@ export class Pipeline implements ResultListener {
     this.#propose(bundle, receivedAtMs);
   }
 
-  /** The time left until the timeout, which starts when the run's first command is received. */
+  /** The time left until a run times out. `receivedAtMs` is when its first command arrived. */
   #remainingMs(receivedAtMs: number): number {
     return Math.max(1, Math.ceil(this.#limits.timeoutMs - this.#elapsedMs(receivedAtMs)));
   }

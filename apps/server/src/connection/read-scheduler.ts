@@ -1,6 +1,7 @@
 /**
- * Spreads reads that bypass the log over turns of the event loop, so that clients cannot starve
- * heartbeats and votes. Each turn has an allowance of *steps*, an abstract unit of work.
+ * Limits the read work in each turn of the event loop, so that clients cannot starve heartbeats and
+ * votes. The limit applies to reads that do not go through the log. Each turn has an allowance of
+ * *steps*, an abstract unit of work.
  */
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
 import { bytesPerStep } from '../state/work.ts';

@@ -50,7 +50,7 @@ export class RespServer {
   /**
    * The connections that count towards `connectionsMax`. Every other connection is in a pool:
    * - `#guests`: clients that have not authenticated yet.
-   * - `#surplus`: clients beyond the limit, kept briefly in case they turn out to be operators.
+   * - `#surplus`: clients beyond the limit. They get a short time to qualify for `#operators`.
    * - `#operators`: clients beyond the limit that logged in as an admin or sent an admin command.
    */
   readonly #admitted = new Set<Socket>();
@@ -87,8 +87,8 @@ export class RespServer {
       // Send no error, because the client would mistake it for the reply to its next command.
       socket.destroy();
     });
-    this.#surplus = this.#createSurplusPool(limits.surplusConnectionsMax, limits.surplusMsMax);
-    this.#operators = this.#createSurplusPool(limits.operatorConnectionsMax, limits.stallMs);
+    this.#surplus = this.#createOverLimitPool(limits.surplusConnectionsMax, limits.surplusMsMax);
+    this.#operators = this.#createOverLimitPool(limits.operatorConnectionsMax, limits.stallMs);
     const budget = new BufferBudget(limits.bufferedBytesMax);
     this.#shared = { slab: new Slab(), budget, workShare: new WorkShare() };
     const bound = server.address();
@@ -125,8 +125,8 @@ export class RespServer {
     warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
   }
 
-  #createSurplusPool(guestsMax: number, guestMsMax: number): SocketPool {
-    return new SocketPool({ guestsMax, guestMsMax }, (socket) =>
+  #createOverLimitPool(socketsMax: number, timeoutMs: number): SocketPool {
+    return new SocketPool({ guestsMax: socketsMax, guestMsMax: timeoutMs }, (socket) =>
       this.#connections.get(socket)?.refuse(),
     );
   }

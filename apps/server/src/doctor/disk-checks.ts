@@ -114,10 +114,7 @@ async function newestSnapshotBytes(directory: string): Promise<number> {
   }
 }
 
-/**
- * Returns an existing directory on the same volume as `data/name`. If `log` and `snapshots` are
- * both on the volume of `data`, the result is the same for both.
- */
+/** Returns an existing directory on the same volume as `data/name`, preferring `data` itself. */
 function directoryOnVolumeOf(data: string, name: string): string {
   const outer = nearestExistingDirectory(data);
   const inner = nearestExistingDirectory(join(data, name));

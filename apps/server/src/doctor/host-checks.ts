@@ -58,7 +58,7 @@ function compareClock({ offsetMs, status, uncertaintyMs }: RunningServer): Findi
   );
 }
 
-/** Checks that the clock is synchronized by NTP. Returns no findings without systemd. */
+/** Asks systemd whether the clock is synchronized by NTP. Skips the check if that fails. */
 function checkNtp(): readonly Finding[] {
   const args = ['show', '--property=NTPSynchronized', '--value'];
   const { status, stdout } = spawnSync('timedatectl', args, { timeout: networkTimeoutMs });

@@ -55,9 +55,9 @@ export async function checkPorts(
   return Promise.all(checks);
 }
 
-/** Whether listening on `host` also listens on `other.host`. 0.0.0.0 and :: are wildcards. */
-const includesHost = ({ host }: HostPort, other: HostPort): boolean =>
-  host === other.host || host === '::' || (host === '0.0.0.0' && !isIPv6(other.host));
+/** Whether listening on the host of `a` includes the host of `b`. 0.0.0.0 and :: are wildcards. */
+const includesHost = (a: HostPort, b: HostPort): boolean =>
+  a.host === b.host || a.host === '::' || (a.host === '0.0.0.0' && !isIPv6(b.host));
 
 const overlaps = (a: HostPort, b: HostPort): boolean =>
   a.port !== 0 && a.port === b.port && (includesHost(a, b) || includesHost(b, a));
@@ -82,9 +82,9 @@ async function checkPort(
       'free the port, or if this member is running, pass its --client, --id, --group and TLS flags';
     return fail(`${name} is in use${reason}`, advice);
   }
-  // The port is free. Check that this machine can listen on the host, using an ephemeral port so
-  // that a starting server can still take the real one. Only a privileged port is bound itself, to
-  // check that this user has permission.
+  // The port is free. Now check that this machine can listen on the host. Use port 0, so that a
+  // starting server can still take the real port. If the real port is privileged, use it after all,
+  // to check that this user has permission.
   const port = address.port < unprivilegedPortMin ? address.port : 0;
   const server = createServer().listen({ host: address.host, port });
   try {
@@ -103,8 +103,8 @@ export async function checkReachability(
 ): Promise<readonly Finding[]> {
   const { local, memberError, peers } = servers;
   const findings = await Promise.all(peers.map((peer) => checkPeer(peer, settings, servers)));
-  // `--member` is needed only to join the group, so for a running server its error is just a
-  // warning.
+  // The address in `--member` is needed only to join the group, so just warn if the server is
+  // already running.
   const failOrWarn = local === undefined ? fail : warn;
   if (memberError) findings.push(failOrWarn(memberError.message, 'check --member and --group'));
   if (findings.length > 0) return findings;

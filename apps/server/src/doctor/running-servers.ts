@@ -11,7 +11,7 @@ export const networkTimeoutMs = 3_000;
 interface ServerStatus extends ReplicaStatus {
   readonly server: {
     readonly clockMs: number;
-    /** `limit` is null if unlimited. `reserve` is the part of it that clients may not use. */
+    /** `limit` is null if unlimited. `reserve` is the number of files that clients may not use. */
     readonly openFiles: { readonly limit: number | null; readonly reserve: number };
   };
 }
@@ -28,7 +28,7 @@ export interface RunningServers {
   readonly local: RunningServer | undefined;
   /** Why `local` is undefined. */
   readonly localError: Error | undefined;
-  /** Why the request to the server at `--member` failed. */
+  /** Why the request to the address given by the `--member` flag failed. */
   readonly memberError: Error | undefined;
   /** The addresses of all other members, whether or not they are running. */
   readonly peers: readonly PeerAddress[];
@@ -51,8 +51,8 @@ export async function findRunningServers(settings: DoctorSettings): Promise<Runn
   const peerQueries = peers.map(async (peer) => {
     if (peer.id === memberAnswer.server?.status.self) return memberAnswer;
     const host = peerHostOf(peer);
-    const published = peer.id === knownStatus?.leader ? knownStatus.leaderCookie : undefined;
-    const port = (parseAddress(published ?? '') ?? client)?.port;
+    const leaderAddress = peer.id === knownStatus?.leader ? knownStatus.leaderCookie : undefined;
+    const port = (parseAddress(leaderAddress ?? '') ?? client)?.port;
     return queryServer(host && port ? { host, port } : undefined, settings, peer.id);
   });
   const others = [...new Set([memberAnswer, ...(await Promise.all(peerQueries))])]

@@ -69,7 +69,7 @@ function* formatStore(store: InspectedStore): Generator<string> {
   yield `  promise ${promise === undefined ? 'none' : formatBallot(promise)}`;
   if (configuration !== undefined) yield `  configuration ${formatMembership(configuration)}`;
   if (bootstrap !== undefined) yield `  bootstrap ${formatMembership(bootstrap)}`;
-  if (start !== undefined) yield `  start ${start.count}, nonce ${start.nonce}`;
+  if (start !== undefined) yield `  start count ${start.count}, nonce ${start.nonce}`;
   for (const { count, position, store: peerStore } of store.storeVersions) {
     yield `  last reported by peer store ${peerStore}: start count ${count}, position ${position}`;
   }

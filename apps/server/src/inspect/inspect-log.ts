@@ -16,7 +16,7 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
   const { directory, group, json } = options;
   const visit = (writeGroup: InspectedWriteGroup): Promise<void> =>
     printRecords(writeGroup, options, output);
-  // Show no progress bar if the records may reach the terminal, where the bar would garble them.
+  // A progress bar would garble records that go to the terminal, directly or as in `| less`.
   const onProgress = process.stdout.isTTY || isStdoutPipe() ? undefined : showLogProgress;
   const fullReport = await withProgress(() =>
     withLogReader(parseLogPath(directory), (log) => log.inspectLog({ visit, onProgress })),
@@ -88,5 +88,5 @@ function formatLine(file: string, entry: InspectedRecord, options: InspectLogOpt
   return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }
 
-// Keep `bigint`. Without it, this call triggers a Node bug that can break the next `import`.
+// `bigint` avoids a Node bug: a plain `fstatSync` of a pipe can break the next `import`.
 const isStdoutPipe = (): boolean => fstatSync(1, { bigint: true }).isFIFO();

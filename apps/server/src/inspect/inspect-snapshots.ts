@@ -1,7 +1,7 @@
 /** `inspect snapshots`: prints the contents of a snapshot directory. */
 import path from 'node:path';
 import {
-  type InspectedCopy,
+  type InspectedDownload,
   type InspectedSnapshot,
   inspectSnapshots,
   type SnapshotsReport,
@@ -55,7 +55,7 @@ function* formatSnapshot(snapshot: InspectedSnapshot): Generator<string> {
   yield `  configuration ${formatMembership(membership)}`;
 }
 
-function formatPartialCopy({ bytes, digest, file, fileBytes, slot }: InspectedCopy): string {
+function formatPartialCopy({ bytes, digest, file, fileBytes, slot }: InspectedDownload): string {
   const validNote = bytes === undefined ? '' : ` (${bytes} bytes of valid content)`;
   // Shorten `copy-<16-digit slot>-<digest>` by dropping the digest, which is printed separately.
   const name = `${path.basename(file).slice(0, 'copy-'.length + 16)}…`;

@@ -165,7 +165,7 @@ export class LuaReplyWriter implements ReplySink {
 
   #writeHeader(tag: number, count: number, contentBytes = 0): void {
     const end = this.length + headerBytes + contentBytes;
-    // Grow the buffer, with room to spare. `concat` pads the copy to the given length.
+    // Grow the buffer, leaving `this.length` spare bytes. `concat` pads the copy to the given size.
     if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.bytes], end + this.length);
     this.#bytes[this.length] = tag;
     this.length = this.#bytes.writeUInt32LE(count, this.length + 1);

@@ -33,7 +33,7 @@ const op = {
 } as const;
 const types = { none: 0x40, i32: 0x7f, f32: 0x7d, f64: 0x7c } as const;
 const sections = { memory: 5, global: 6, export: 7, code: 10 } as const;
-const memoryCount = 1;
+const memoryCount = 1; // The number of entries in the memory section.
 const hasMaximumFlag = 1;
 const mutableFlag = 1;
 const globalExportKind = 3;
@@ -91,7 +91,7 @@ export function instrument(original: Uint8Array): Buffer {
   reader.read(); // The module header.
   const parts = [original.subarray(0, reader.position)];
   while (reader.position < original.length) {
-    reader.read();
+    reader.read(); // The section header.
     const id: number = (reader.result as WasmParser.ISectionInformation).id;
     const body = id === sections.code ? rewriteCode(reader) : rewriteSection(id, reader);
     parts.push(Buffer.of(id), withLength(body));
@@ -101,7 +101,7 @@ export function instrument(original: Uint8Array): Buffer {
 
 function rewriteSection(id: number, reader: WasmParser.BinaryReader): Uint8Array {
   reader.fetchSectionRawData();
-  reader.read();
+  reader.read(); // The contents of the section.
   const body = reader.result as Uint8Array;
   reader.read(); // The end of the section.
   // Appends entries to the section. The entry count is small enough to fit in the first byte.
@@ -147,6 +147,7 @@ function rewriteCode(reader: WasmParser.BinaryReader): Buffer {
 function rewriteFunction(reader: WasmParser.BinaryReader, index: number): Buffer {
   const { locals } = reader.result as WasmParser.IFunctionInformation;
   const output = leb(locals.length);
+  // The parser returns negative type codes. The mask restores the byte: -1 becomes 0x7f (i32).
   for (const { count, type } of locals) output.push(...leb(count), type.code & 0x7f);
   output.push(...trapIfBelow(globals.fuel, 0), ...trapIfBelow(globals.depthLeft, 0));
   let unchargedInstructions = 0;

@@ -74,7 +74,7 @@ export class LuaEngine {
     wasm.set_compat(0); // No `os`, `print` or `server`.
     // Disable the engine's built-in instruction limit, whose error a script could catch. Fuel
     // limits scripts instead.
-    wasm.set_limits(2 ** 32 - 1, 0, 0);
+    wasm.set_limits(/* instructions */ 2 ** 32 - 1, 0, 0);
     wasm.init();
     // Run the setup code in prelude.ts, and save the resulting memory.
     this.#evaluate(
@@ -187,13 +187,15 @@ export class LuaEngine {
     const provided: Record<string | symbol, (...values: number[]) => unknown> = {
       host_redis_call: call,
       host_redis_pcall: call,
+      // Returns an empty result: address 0, length 0.
       host_redis_props: (resultAddress) => void this.#view(resultAddress, 8).fill(0),
       host_redis_setresp: (version) => this.#host?.setRespVersion(version === 3 ? 3 : 2),
-      // `redis.log` never logs. Calls from scripts are ignored. The setup code in prelude.ts
-      // borrows the function to make tables read-only: `redis.log(1, 'table: 0x1a2b')` sets the
-      // read-only flag of the table at address 0x1a2b.
+      // Implements `redis.log`, which does nothing in a script. The setup code in prelude.ts uses
+      // it to make tables read-only: `redis.log(1, 'table: 0x1a2b')` sets the read-only flag of the
+      // table at address 0x1a2b.
       host_redis_log: (flag, address, length) => {
-        if (this.#host !== undefined) return;
+        const isInScript = this.#host !== undefined;
+        if (isInScript) return;
         const table = Number(String(this.#view(address, length)).slice('table: '.length));
         this.#memory[table + engineLayout.readOnlyOffset] = flag;
       },

@@ -1,5 +1,5 @@
 /**
- * Lua code that completes the `redis` table and defines how a script is run. This code runs once.
+ * Lua code that extends the `redis` table and defines how a script is run. This code runs once.
  * The Lua engine's memory is then saved, and every script starts from that saved memory.
  *
  * To run a script, the server calls the globals table `_G` as a function (see `meta.__call`). The

@@ -3,8 +3,8 @@
  * WebAssembly, so the original functions silently clamp larger numbers, such as a time in
  * milliseconds.
  *
- * - `string.format` formats negative and large integers itself.
- * - `tonumber` parses large non-decimal numbers itself. `parse` is the original `tonumber`.
+ * - `string.format` formats negative and large integers in Lua instead of C.
+ * - `tonumber` parses large non-decimal numbers in Lua instead of C.
  * - `struct` rejects the formats `l`, `L` and `T`, and sizes above 4 bytes, such as `i8` or `I16`.
  */
 export const wideIntegerWrappers = `

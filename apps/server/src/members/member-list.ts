@@ -30,7 +30,7 @@ export function parseMemberList(text: string): readonly PeerAddress[] {
 export function parseMember(part: string): PeerAddress {
   const [, id = '', peerText = '', clientText] = /^(\d{1,5})=([^/]+)(?:\/(.+))?$/.exec(part) ?? [];
   const isRdma = peerText.startsWith('rdma:');
-  const peer = normalizeAddress(isRdma ? peerText.slice(5) : peerText);
+  const peer = normalizeAddress(isRdma ? peerText.slice('rdma:'.length) : peerText);
   const client = clientText === undefined ? undefined : normalizeAddress(clientText);
   const isInvalid = peer === undefined || (clientText !== undefined && client === undefined);
   if (isInvalid || Number(id) < 1 || Number(id) > 65_535) {

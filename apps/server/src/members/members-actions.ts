@@ -72,15 +72,17 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
 /** Shows the progress of the member that is furthest behind. */
 async function showCatchUp(server: AdminClient): Promise<void> {
   const {
-    changeWaitingFor: delayingChange = [],
+    changeWaitingFor: behindBeforeChange = [],
     members = [],
     waitingFor: idsBehindAfterChange = [],
   } = (await fetchMembersReport(server)) ?? {};
-  const catchingUp = members
+  const behindAfterChange = members
     .filter(({ id }) => idsBehindAfterChange.includes(id))
     .map(({ id, lagSlots }) => ({ id, behindSlots: lagSlots }));
   const lagOf = ({ behindSlots = Number.MAX_SAFE_INTEGER }: LaggingMember): number => behindSlots;
-  const [slowest] = [...delayingChange, ...catchingUp].toSorted((a, b) => lagOf(b) - lagOf(a));
+  const [slowest] = [...behindBeforeChange, ...behindAfterChange].toSorted(
+    (a, b) => lagOf(b) - lagOf(a),
+  );
   if (slowest === undefined) return showProgress({ label: 'changing the members' });
   const { behindSlots, id } = slowest;
   if (behindSlots === undefined)

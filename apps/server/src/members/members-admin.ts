@@ -20,7 +20,7 @@ export interface MembersState extends GroupStatus {
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
   readonly members: readonly (MembersState['members'][number] & {
-    /** The member's limit on the group's application version. Undefined until it replies. */
+    /** The highest application version that the member allows. Undefined until it replies. */
     readonly applicationVersion: number | undefined;
   })[];
 }
@@ -41,7 +41,7 @@ export class MembersAdmin {
   get state(): MembersState | undefined {
     const { group } = this.layer;
     if (group === undefined) return undefined;
-    // A member has reported having every slot up to `through`.
+    // `through` is the member's reported progress: it has all slots up to that one.
     const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
     const members = group.members.map((member) => {
       return { ...member, lagSlots: highestSlot - member.through };

@@ -63,9 +63,8 @@ export function addMembersCommands(root: Command, actions: MembersActions): void
       .action((...params: unknown[]) => {
         const args = params.slice(0, argNames.length) as string[];
         const { client, force, timeout } = params[argNames.length] as Flags & { force: boolean };
-        // Reject invalid arguments before contacting the server. The group's status is not known
-        // yet, so pass `undefined` for it.
-        parse(args, undefined);
+        // Reject invalid arguments before contacting the server.
+        parse(args, /* status */ undefined);
         return actions.changeMembers({ client, name, args, force, timeoutMs: 1_000 * timeout });
       });
   }

@@ -60,7 +60,8 @@ export class LimitMonitor {
           : { event: 'work-refused' };
       this.#logger.warn({ ...fields, count }, refusalMessages[refusal]);
     }
-    // Also warn if the stored data has outgrown this member's heap.
+    // Also warn if the stored data is well above both this member's limit and the size that its
+    // heap can safely hold.
     const { bytesMax, safeBytesMax } = this.#plan;
     const plannedBytes = Math.max(bytesMax, safeBytesMax);
     const isWithinPlan = usedBytes <= hardLimitBytesOf(plannedBytes);

@@ -4,14 +4,15 @@ import { getHeapStatistics } from 'node:v8';
 
 const MiB = 1024 * 1024;
 
-/** Heap space reserved for code, connections and sessions, on top of an eighth of the heap. */
+/** Code, connections and sessions get an eighth of the heap plus this many bytes. */
 const reservedHeapBytes = 16 * MiB;
 /** The maximum memory reserved outside the heap for client, session, peer and log buffers. */
 const bufferBytesMax = 1024 * MiB;
 /**
  * The heap capacity divided by this number is a safe memory limit. At worst, the heap holds three
  * copies of the data: the live copy, one being saved to a snapshot, and one being loaded or checked
- * for divergence. Each copy may exceed the limit by an eighth, and 3 × 9/8 rounds up to 4.
+ * for divergence. Each copy may grow to 9/8 of the limit (see `hardLimitBytesOf`), and 3 × 9/8
+ * rounds up to 4.
  */
 const capacityToLimitRatio = 4;
 

@@ -10,8 +10,8 @@ import { parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts'
 import { printJson, printToStderr, stderrLogger } from '../cli-common/output.ts';
 import { showProgress, withProgress } from '../cli-common/progress.ts';
 
-/** Where a log is stored: on persistent memory at the path `log`, or else in the data directory. */
 interface Store {
+  /** The log's path on persistent memory. If omitted, the log is in the data directory. */
   readonly log?: string;
 }
 
@@ -54,7 +54,7 @@ async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions):
     dataDir: data,
     from: from.log === undefined ? {} : nvmLog(from.log),
     to: to.log === undefined ? {} : nvmLog(to.log, { bytes: logBytes }),
-    logger: { ...stderrLogger, warn: warnOnce(new Set()) },
+    logger: { ...stderrLogger, warn: createWarningPrinter() },
     onProgress: ({ firstSlot, lastSlot, slot, step }) =>
       showProgress({
         label: `${step} the log`,
@@ -72,8 +72,11 @@ async function migrate({ data, from, group, id, logBytes, to }: MigrateOptions):
  * Returns a function that prints each distinct warning once. Warnings would otherwise repeat,
  * because a migration opens each store twice.
  */
-const warnOnce = (printed: Set<string>) => (fields: object, message: string) => {
-  const line = `rsl-server: ${message} ${JSON.stringify(fields)}`;
-  if (!printed.has(line)) printToStderr(line);
-  printed.add(line);
-};
+function createWarningPrinter(): (fields: object, message: string) => void {
+  const printed = new Set<string>();
+  return (fields, message) => {
+    const line = `rsl-server: ${message} ${JSON.stringify(fields)}`;
+    if (!printed.has(line)) printToStderr(line);
+    printed.add(line);
+  };
+}

@@ -50,6 +50,7 @@ const pendingMatchStepsMax = 50_000_000;
 /** Estimates the memory of a queued message, including a fixed overhead. */
 const memoryBytesOf = ({ channel, payload }: Message): number =>
   channel.length + payload.length + 128;
+const nameOfTopic = (id: TopicId): string => id.slice(1);
 
 export class Broker implements PubSubListener {
   readonly #replica: Replica;
@@ -82,7 +83,8 @@ export class Broker implements PubSubListener {
     // not expire. Also renew right away, to clear any counts from before a restart.
     const renew = (): void => {
       const registration = machine.keyspace.pubsub.counts.registrations.get(replica.id);
-      if (this.#topics.size + (registration?.counts.size ?? 0) > 0) this.#registrar.update();
+      const hasReplicatedCounts = (registration?.counts.size ?? 0) > 0;
+      if (this.hasSubscribers || hasReplicatedCounts) this.#registrar.update();
     };
     this.#timer = setInterval(renew, limits.subscriptionRenewalMs).unref();
     renew();
@@ -111,8 +113,9 @@ export class Broker implements PubSubListener {
   }
 
   /** Queues the confirmations for an update from the `Registrar` that has just been applied. */
-  onCountsUpdated(token: string, sequence: number): void {
-    for (const confirm of this.#registrar.takeCallbacks(token, sequence)) this.#enqueue(confirm);
+  onCountsUpdated(registrarToken: string, sequence: number): void {
+    for (const confirm of this.#registrar.takeCallbacks(registrarToken, sequence))
+      this.#enqueue(confirm);
   }
 
   onSnapshotLoaded(): void {
@@ -143,7 +146,7 @@ export class Broker implements PubSubListener {
           if (subscriber.confirmPendingChange !== confirm) return; // The subscriber was removed.
           const topic = this.#topics.get(id);
           if (topic !== undefined) this.#applySubscription(subscriber, topic);
-          subscriber.pushConfirmation(command, kind, id.slice(1));
+          subscriber.pushConfirmation(command, kind, nameOfTopic(id));
         }
         subscriber.confirmPendingChange = undefined;
         if (!subscriber.isSubscribed) this.#subscribers.delete(subscriber);
@@ -186,7 +189,8 @@ export class Broker implements PubSubListener {
     if (ids.some((id) => id.length - 1 > nameBytesMax)) {
       throw new CommandError(`ERR a channel or pattern may have at most ${nameBytesMax} bytes`);
     }
-    const pendingWeightMax = 2 * weightMax; // Enough to remove all topics and add as many.
+    // Allow for replacing every topic: `weightMax` to unsubscribe, plus `weightMax` to subscribe.
+    const pendingWeightMax = 2 * weightMax;
     if (this.#registrar.pendingWeight > pendingWeightMax) {
       throw new CommandError('RSL_OVERLOADED too many pending subscriptions; retry with backoff');
     }
@@ -250,7 +254,7 @@ export class Broker implements PubSubListener {
    */
   #disconnectCostliestIfBehind(): void {
     const stepsOf = ({ id }: Topic): number =>
-      globSteps(id.slice(1), this.#matchableMessages, this.#matchableChannelBytes);
+      globSteps(nameOfTopic(id), this.#matchableMessages, this.#matchableChannelBytes);
     let pendingMatchSteps = 0;
     for (const pattern of this.#patterns) pendingMatchSteps += stepsOf(pattern);
     if (pendingMatchSteps <= pendingMatchStepsMax) return;
@@ -314,7 +318,7 @@ export class Broker implements PubSubListener {
     if (topic) yield* fanOut(topic, [isShard ? 'smessage' : 'message', channel, payload]);
     if (isShard) return;
     for (const pattern of this.#patterns) {
-      const glob = pattern.id.slice(1);
+      const glob = nameOfTopic(pattern.id);
       const steps = globSteps(glob, 1, channel.length);
       if (steps > workLimits.stepsMax)
         disconnect(pattern.confirmed, 'a pattern is too costly to match');

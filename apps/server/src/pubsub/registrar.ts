@@ -15,7 +15,7 @@ const updateBytesTarget = 32 * 1024;
 const retryDelayMs = 50;
 
 export class Registrar {
-  /** How much the topics in `#pendingCounts` count toward the limit on topics; see `weightOf`. */
+  /** The sum of `weightOf` over the topics in `#pendingCounts`. The broker limits this sum. */
   pendingWeight = 0;
   /** Distinguishes this registrar's updates from those of earlier registrars on this replica. */
   readonly #token = randomUUID();
@@ -79,8 +79,8 @@ export class Registrar {
       this.#pendingCallbacks.clear();
       for (const topicCounts of updates) {
         if (topicCounts === updates.at(-1)) this.#proposedCallbacks = callbacks;
-        // Once topics are registered, use UPDATE, which fails if their counts have expired. OPEN
-        // would silently start a new registration without them.
+        // Once topics are registered, use UPDATE, which fails if the registration has expired. OPEN
+        // would start a new registration, and the earlier topics would be lost unnoticed.
         const mode = this.#hasRegisteredTopics ? 'UPDATE' : 'OPEN';
         const args = [this.#replica.id, this.#token, ++this.#sequence, mode, ...topicCounts];
         const reply = await this.#propose(encodeServerBundle(subscriberCountsCommand, args));

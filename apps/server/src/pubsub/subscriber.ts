@@ -38,7 +38,7 @@ export class Subscriber {
     return this.topics.size > 0;
   }
 
-  /** The estimated memory of this subscriber's entries in `topics`, `requested` and `confirmed`. */
+  /** The estimated memory used to track this connection's subscriptions. */
   get memoryBytes(): number {
     return bytesPerSubscription * this.topics.size;
   }

@@ -10,6 +10,8 @@ const reserveBytesMin = 128;
 const loopCopyLengthMax = 24;
 /** Enough for a type byte, a number and the line endings. */
 const framingBytesMax = 24;
+/** Like `framingBytesMax`, with room for the `txt:` prefix of a verbatim string. */
+const verbatimFramingBytesMax = 32;
 const [cr, lf, zero, minus] = [0x0d, 0x0a, 0x30, 0x2d];
 const noBytes = Buffer.alloc(0);
 
@@ -95,8 +97,8 @@ export class ReplyWriter implements ReplySink {
 
   verbatim(text: string): void {
     if (this.version === 2) return this.bulk(text);
-    if (!this.#reserve(text.length + 32)) return;
-    this.#writeNumber(0x3d, text.length + 4); // '='
+    if (!this.#reserve(text.length + verbatimFramingBytesMax)) return;
+    this.#writeNumber(0x3d, 'txt:'.length + text.length); // '='
     this.#writeText('txt:');
     this.#writeText(text);
     this.#endLine();

@@ -55,7 +55,7 @@ export class RequestParser {
 
   /** The estimated memory of the input buffer and argument offsets, including unused capacity. */
   get memoryBytes(): number {
-    // Each argument has two 4-byte offsets. Count them twice, as their array may be half empty.
+    // 16 bytes per argument: two 4-byte offsets, in an array that may be half empty.
     return this.#bytes.length + 16 * this.args.count;
   }
 

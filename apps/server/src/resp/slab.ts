@@ -23,7 +23,7 @@ export class Slab {
 
   /**
    * Grows or shrinks the range that ends at offset `end` in `bytes`. Returns false if it is not the
-   * most recently reserved range, or if the slab is too small.
+   * most recently reserved range, if it would not fit, or if its slab is larger than `slabBytes`.
    */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
     // A slab above the normal size holds one large range. Shrinking that range would make room for

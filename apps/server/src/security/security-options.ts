@@ -45,7 +45,8 @@ export function checkSecuritySettings(
   addresses: Readonly<Record<string, HostPort | undefined>>,
 ): void {
   const { tlsCert, tlsClientCerts, tlsMode, usersFile } = settings;
-  if (tlsCert === undefined && (usesTls(settings) || (tlsMode ?? tlsClientCerts) !== undefined)) {
+  const hasTlsOption = usesTls(settings) || tlsMode !== undefined || tlsClientCerts !== undefined;
+  if (hasTlsOption && tlsCert === undefined) {
     throw new InvalidOptionError('--tls-cert', 'required by the other --tls options');
   }
   if (tlsClientCerts === 'optional' && usersFile === undefined) {

@@ -15,8 +15,9 @@ import type {
   LoginCommand,
 } from './command-types.ts';
 
+const noKeys = [0, 0, 0] as const;
 const commonFields = {
-  keys: [0, 0, 0],
+  keys: noKeys,
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth'],
   group: 'connection',
   role: 'anyone',
@@ -49,7 +50,7 @@ export const aclCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'acl',
   arity: -2,
-  keys: [0, 0, 0],
+  keys: noKeys,
   flags: ['noscript', 'loading', 'stale'],
   group: 'server',
   role: 'read-only',

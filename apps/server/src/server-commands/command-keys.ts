@@ -16,11 +16,13 @@ export const hasKeys = ({ flags, group, keys, name }: CommandSpec): boolean =>
 /** Returns the keys in `words`, which holds the command name followed by the arguments. */
 export function keysOfCommand(command: CommandSpec, words: readonly string[]): string[] {
   if (keyFollowsSubcommand(command.name)) return words.slice(2, 3);
+  // For example, MSET has [1, -1, 2]: every second word, from the first argument to the end.
   const [first, last, step] = command.keys;
   const end = last < 0 ? words.length + last : last;
   const keys = words.filter(
     (_, i) => first > 0 && i >= first && i <= end && (i - first) % step === 0,
   );
+  // `movablekeys` marks commands with keys at variable positions. SORT_RO has no STORE key to add.
   if (!command.flags.includes('movablekeys') || command.name === 'sort_ro') return keys;
   return keys.concat(
     command.name === 'sort' ? sortDestination(words) : keysAfterNumkeys(command, words),

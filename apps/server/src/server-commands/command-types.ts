@@ -127,6 +127,7 @@ export interface ServerContext {
   readonly users: Users | undefined;
   /** Undefined without TLS. */
   readonly tls: TlsControl | undefined;
+  /** Counts and logs the clients that the server refuses or disconnects. */
   readonly refusals: RefusalLog;
   /** The blocking commands, such as BLPOP, that are waiting for an item. */
   readonly waiters: Waiters;

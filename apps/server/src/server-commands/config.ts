@@ -8,18 +8,20 @@ import { eventFlagsCommand } from '../state-commands/pubsub.ts';
 import type { AsyncCommand, DeferredReply, ServerContext } from './command-types.ts';
 
 const eventsSetting = 'notify-keyspace-events';
+const noKeys = [0, 0, 0] as const;
 
 export const configCommand: AsyncCommand = {
   kind: 'async',
   name: 'config',
   arity: -2,
-  keys: [0, 0, 0],
+  keys: noKeys,
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
   role: 'admin',
   summary: 'Returns settings, or sets `notify-keyspace-events` for the whole group.',
   differenceFromRedis:
-    'Supports only `GET`, for a few settings, and `SET notify-keyspace-events`, which is durable. ' +
+    'Supports only `GET`, for a few settings, and `SET notify-keyspace-events`, ' +
+    'which is durable. ' +
     'Eviction (`e`), key-miss (`m`), stream (`t`) and module (`d`) events never fire.',
   async run(server, args) {
     if (args.is(0, 'GET')) return await getSettings(server, args.texts(1));

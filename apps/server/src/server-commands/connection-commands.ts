@@ -4,7 +4,8 @@ import { CommandError } from '../state-commands/command.ts';
 import { requireInteger } from '../state-commands/values.ts';
 import type { ConnectionCommand, SlotCommand } from './command-types.ts';
 
-const commonFields = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
+const noKeys = [0, 0, 0] as const;
+const commonFields = { kind: 'connection', keys: noKeys, group: 'connection' } as const;
 
 export const connectionCommands: readonly ConnectionCommand[] = [
   {
@@ -85,14 +86,14 @@ export const connectionCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-/** Needs no `run`, because the connection answers it after the client's earlier commands. */
+/** Has no `run`, because the connection writes the reply itself. */
 export const slotCommand: SlotCommand = {
   kind: 'slot',
   name: 'rsl.slot',
   arity: 1,
-  keys: [0, 0, 0],
+  keys: noKeys,
   flags: ['loading', 'stale', 'fast'],
   group: 'connection',
   role: 'read-only',
-  summary: 'Returns a slot at least as new as any earlier reply, for CLIENT RSL-READ AT-LEAST.',
+  summary: 'Returns a slot for CLIENT RSL-READ AT-LEAST. No earlier reply saw a later slot.',
 };

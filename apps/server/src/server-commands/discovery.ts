@@ -90,7 +90,7 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     name: 'sentinel',
     summary: 'Names this server as the master, if it can reach a majority.',
     differenceFromRedis:
-      'Only lets clients find a server. Accepts any master name, and lists no other servers.',
+      'Supports only server discovery. Accepts any master name, and lists no other servers.',
     run: createRunner('sentinel', sentinelSubcommands),
   },
   {
@@ -98,7 +98,7 @@ export const discoveryCommands: readonly AsyncCommand[] = [
     name: 'cluster',
     summary: 'Names this server as the owner of all hash slots, if it can reach a majority.',
     differenceFromRedis:
-      'Only lets clients find a server. Each server reports itself as the only cluster node.',
+      'Supports only server discovery. Each server reports itself as the only cluster node.',
     run: createRunner('cluster', clusterSubcommands),
   },
 ];

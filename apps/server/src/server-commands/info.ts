@@ -52,7 +52,7 @@ export const infoCommands: readonly (AsyncCommand | ConnectionCommand)[] = [
     ...commonSpec,
     name: 'rsl.status',
     arity: 1,
-    role: 'member', // The minimum: a group member's certificate. Every client role ranks higher.
+    role: 'member', // Allows the group's members, and clients with any role.
     summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
       const { counters, address, machine, refusals, snapshots, tls } = server;
@@ -286,7 +286,9 @@ function membersInfoFields(state: MembersState | undefined): InfoFields {
     rsl_members_configuration: number,
     rsl_members_first_slot: firstSlot,
     rsl_members_cookie_bytes: Buffer.byteLength(cookie ?? ''),
+    // The members that are still catching up after the last change.
     rsl_members_waiting_for: formatIds(waitingFor),
+    // The pending change: its members, and those that must catch up before it takes effect.
     rsl_members_change: formatIds(change?.members ?? []),
     rsl_members_change_waiting_for: formatIds(changeWaitingFor.map(({ id }) => id)),
     ...Object.fromEntries(

@@ -35,6 +35,7 @@ function parseOperation(name: string, words: readonly string[]): LeaderOperation
   if (subcommand === undefined)
     throw new CommandError(`ERR unknown subcommand '${name}'. Try ${subcommandNames}.`);
   const { argNames, parse } = subcommand;
+  // As in a usage line, `<name>` is required and `[name]` is optional.
   const requiredCount = argNames.filter((argName) => argName.startsWith('<')).length;
   if (words.length < requiredCount || words.length > argNames.length)
     throw new CommandError(`ERR wrong number of arguments for 'rsl.leader|${name.toLowerCase()}'`);

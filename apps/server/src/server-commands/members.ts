@@ -100,7 +100,8 @@ async function change(
     const { group } = admin.layer;
     // Setting a member's address (`move`) to its current value is not an error. This case is
     // common, because a member registers its new address itself when it restarts.
-    const isUnchanged = error instanceof IllegalChangeError && error.rule === 'is-change';
+    const violatedRule = error instanceof IllegalChangeError ? error.rule : undefined;
+    const isUnchanged = violatedRule === 'is-change';
     if (!isUnchanged || edit.move === undefined || group === undefined) throw error;
     return { waitingFor: group.waitingFor, membership: group };
   });

@@ -11,6 +11,7 @@ const families = [
   ['s', topicKinds.shard, 'shard channels'],
 ] as const;
 
+// Which arguments are keys, as in COMMAND INFO: [first, last, step]. -1 is the last argument.
 const noKeys = [0, 0, 0] as const;
 const everyArgument = [1, -1, 1] as const;
 

@@ -103,8 +103,8 @@ function findConfigKey(
   flag: string,
   file: ConfigFile,
 ): Setting | undefined {
-  // Variables override the config file, so ignore its `password-file` if RSL_PASSWORD is set. The
-  // exception is `users add`, where `--password-file` holds the new user's password.
+  // RSL_PASSWORD overrides the config file's `password-file`. This does not apply to `users add`,
+  // whose `--password-file` holds the new user's password and has no global scope.
   const isLoginPasswordFile = flag === 'password-file' && scopes.includes(globalScope);
   if (isLoginPasswordFile && readVariable('RSL_PASSWORD') !== undefined) return undefined;
   return scopes

@@ -23,7 +23,7 @@ const unsharedFlags = new Set([
   'from',
   'through',
   'slot',
-  // In these commands, the flag does not have its usual meaning.
+  // These have the same name as a flag of other commands, but a different meaning.
   'recover --id',
   'recover --group',
   'inspect log --group',

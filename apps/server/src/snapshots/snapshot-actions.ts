@@ -87,7 +87,7 @@ function requestWithProgress(client: ServerAddress, subcommand: 'SAVE' | 'FETCH'
   });
 }
 
-/** Checks the start of the message, where the server's error replies carry their code. */
+/** The server's error replies start with their code. */
 const isSnapshotGone = (error: unknown): boolean =>
   error instanceof Error && error.message.startsWith('RSL_SNAPSHOT_GONE');
 

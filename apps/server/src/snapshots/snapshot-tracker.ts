@@ -19,7 +19,8 @@ export interface SnapshotStatus {
   /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
   /**
-   * Totals since startup. `copied` counts downloads, and `quarantined` counts unusable snapshots.
+   * How many snapshots were saved, failed to save, were copied from a peer, were loaded, or were
+   * set aside as unusable since startup.
    */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>

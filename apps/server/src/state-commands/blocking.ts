@@ -60,7 +60,7 @@ function blockingPop<Request extends PopRequest>(
     group,
     parseBlocking: parse,
     estimate(keyspace, args, work) {
-      work.itemSteps += longDoubleSteps(timeoutOf(args));
+      work.itemSteps += longDoubleSteps(timeoutOf(args)); // The cost of parsing the timeout.
       estimateItems(keyspace, args, work);
     },
     execute(keyspace, args, reply) {
@@ -91,8 +91,8 @@ function parseSeconds(text: string): number | undefined {
 }
 
 /**
- * Returns a parser for `key... timeout`. `end` is the end to pop from. In a sorted set, `left`
- * means the lowest score.
+ * Returns a parser for the arguments `key... timeout`. In a sorted set, the `left` end has the
+ * lowest score.
  */
 const parseKeys =
   (end: ListEnd) =>

@@ -46,7 +46,10 @@ export interface StateCommand extends CommandSpec {
   readonly kind: 'write' | 'timed-read' | 'read' | 'pure';
   /** Identifies the command in the log (1 to 255). Never change or reuse an ID. */
   readonly id: number;
-  /** The application version that introduced the command. Lower versions refuse it. */
+  /**
+   * The application version that introduced the command. The command is refused until the group
+   * runs at least this version.
+   */
   readonly version: number;
   /** The role required to run the command, if it differs from the default for `kind`. */
   readonly role?: Role;
@@ -113,7 +116,8 @@ export function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): num
 export function findSubcommandError(command: CommandSpec, args: Args): string | undefined {
   const { name, subcommandArities } = command;
   if (subcommandArities === undefined) return undefined;
-  const given = args.text(0).slice(0, 128);
+  const quotedLengthMax = 128;
+  const given = args.text(0).slice(0, quotedLengthMax);
   const subcommand = given.toLowerCase();
   const arity = subcommandArities[subcommand];
   if (typeof arity !== 'number') {

@@ -7,7 +7,7 @@ import type { Args } from '../args.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { computeExpireAtMs, expiryCapDifference, type TimeFormat } from './parsing/expiry-time.ts';
+import { computeExpireAtMs, expiryLimitNote, type TimeFormat } from './parsing/expiry-time.ts';
 import { requireInteger } from './values.ts';
 
 const writeDefaults = {
@@ -30,7 +30,7 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Sets the time to live of a key in seconds.',
     estimate: 'argument-size-only',
     execute: createExpire('expire', 'EX'),
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
   },
   {
     ...writeDefaults,
@@ -41,7 +41,7 @@ export const expiryCommands: readonly StateCommand[] = [
     summary: 'Sets the time to live of a key in milliseconds.',
     estimate: 'argument-size-only',
     execute: createExpire('pexpire', 'PX'),
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
   },
   {
     ...timedReadDefaults,
@@ -51,8 +51,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
     estimate: 'argument-size-only',
-    execute: (keyspace, args, reply) =>
-      reply.integer(toSeconds(expiryRelativeTo(keyspace.timeMs, keyspace, args))),
+    execute: (keyspace, args, reply) => reply.integer(toSeconds(timeToLiveMs(keyspace, args))),
   },
   {
     ...timedReadDefaults,
@@ -62,8 +61,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
     estimate: 'argument-size-only',
-    execute: (keyspace, args, reply) =>
-      reply.integer(expiryRelativeTo(keyspace.timeMs, keyspace, args)),
+    execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
   },
   {
     ...writeDefaults,
@@ -84,7 +82,7 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 90,
     version: 1,
     arity: -3,
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
     summary: 'Sets the expiry of a key to a Unix time in seconds.',
     estimate: 'argument-size-only',
     execute: createExpire('expireat', 'EXAT'),
@@ -95,7 +93,7 @@ export const expiryCommands: readonly StateCommand[] = [
     id: 91,
     version: 1,
     arity: -3,
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
     summary: 'Sets the expiry of a key to a Unix time in milliseconds.',
     estimate: 'argument-size-only',
     execute: createExpire('pexpireat', 'PXAT'),
@@ -108,8 +106,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in seconds.',
     estimate: 'argument-size-only',
-    execute: (keyspace, args, reply) =>
-      reply.integer(toSeconds(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args))),
+    execute: (keyspace, args, reply) => reply.integer(toSeconds(unixExpiryMs(keyspace, args))),
   },
   {
     ...readDefaults,
@@ -119,8 +116,7 @@ export const expiryCommands: readonly StateCommand[] = [
     arity: 2,
     summary: 'Returns the expiry of a key as a Unix time in milliseconds.',
     estimate: 'argument-size-only',
-    execute: (keyspace, args, reply) =>
-      reply.integer(expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args)),
+    execute: (keyspace, args, reply) => reply.integer(unixExpiryMs(keyspace, args)),
   },
 ];
 
@@ -187,5 +183,11 @@ function expiryRelativeTo(originMs: number, keyspace: Keyspace, args: Args): num
   if (entry === undefined) return -2;
   return entry.expireAtMs === 0 ? -1 : entry.expireAtMs - originMs;
 }
+
+const timeToLiveMs = (keyspace: Keyspace, args: Args): number =>
+  expiryRelativeTo(keyspace.timeMs, keyspace, args);
+
+const unixExpiryMs = (keyspace: Keyspace, args: Args): number =>
+  expiryRelativeTo(keyspace.timeOffsetMs, keyspace, args);
 
 const toSeconds = (ms: number): number => (ms < 0 ? ms : Math.round(ms / 1_000));

@@ -9,7 +9,7 @@ import { framingBytes, type Work } from '../state/work.ts';
 import { finishChange, openForAdding, removeItems } from './collections/changes.ts';
 import { planListAll, planScan } from './collections/listing.ts';
 import { planned } from './collections/plan.ts';
-import { planRandom } from './collections/random.ts';
+import { planRandomPick } from './collections/random.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { addLongDoubles, longDoubleSteps, notAFloat, parseLongDouble } from './parsing/floats.ts';
 import { estimateAllItems, hashOf, requireInteger } from './values.ts';
@@ -203,7 +203,7 @@ export const hashCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses fields of a hash at random.',
-    ...planned(planRandom(HashValue, 'WITHVALUES')),
+    ...planned(planRandomPick(HashValue, 'WITHVALUES')),
   },
   {
     ...read,
@@ -276,7 +276,7 @@ function estimateAddFloat(keyspace: Keyspace, args: Args, work: Work): void {
   const fields = keyspace.find(args.text(0))?.value;
   const old = fields instanceof HashValue ? fields.get(args.text(1)) : undefined;
   const steps = longDoubleSteps(old ?? '0') + longDoubleSteps(args.text(2));
-  // A generous bound: 300 bytes for ordinary operands, and over 15,000 with one such as 1e4900.
+  // Operands with more digits cost more steps, so `steps` also bounds the length of the sum.
   const sumBytesMax = 3 * steps;
   work.itemSteps += steps;
   work.replyBytes += sumBytesMax + framingBytes;

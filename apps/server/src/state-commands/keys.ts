@@ -1,4 +1,4 @@
-/** The commands that apply to keys of any type. */
+/** The commands that apply to keys of any type. The *work limit* caps the cost of one command. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';

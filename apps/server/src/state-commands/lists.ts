@@ -47,6 +47,9 @@ const readSpec = { ...listSpec, kind: 'read', flags: ['readonly'] } as const;
 const growSpec = { ...listSpec, kind: 'write', flags: ['write', 'denyoom'] } as const;
 const shrinkSpec = { ...listSpec, kind: 'write', flags: ['write'] } as const;
 
+/** The position of `numkeys` among the arguments of LMPOP. */
+const numkeysIndex = 0;
+
 export const listCommands: readonly StateCommand[] = [
   {
     ...pushSpec,
@@ -219,7 +222,8 @@ export const listCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: ['write', 'movablekeys'],
     summary: 'Pops items from the first of several lists that exists.',
-    estimate: estimateWith((args) => parseMultiPop(args, 0), estimatePop),
-    execute: (keyspace, args, reply) => popFirst(keyspace, parseMultiPop(args, 0), 'array', reply),
+    estimate: estimateWith((args) => parseMultiPop(args, numkeysIndex), estimatePop),
+    execute: (keyspace, args, reply) =>
+      popFirst(keyspace, parseMultiPop(args, numkeysIndex), 'array', reply),
   },
 ];

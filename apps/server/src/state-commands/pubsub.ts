@@ -15,7 +15,8 @@ import {
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
-const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'pubsub' } as const;
+const noKeys = [0, 0, 0] as const;
+const defaults = { kind: 'write', version: 1, keys: noKeys, group: 'pubsub' } as const;
 const flags = ['pubsub', 'loading', 'stale', 'fast'];
 
 export const pubsubCommands: readonly StateCommand[] = [

@@ -1,9 +1,12 @@
-/** Commands that use no stored data. The state machine runs them when they are in a transaction. */
+/**
+ * Commands that use no stored data. The connection normally answers them itself. Inside a
+ * transaction, the state machine runs them.
+ */
 import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
-const noKeys = [0, 0, 0] as const;
+const noKeys = [0, 0, 0] as const; // First key, last key and step, as in COMMAND INFO.
 const defaults = { kind: 'pure', keys: noKeys, flags: ['fast'], group: 'connection' } as const;
 
 export const statelessCommands: readonly StateCommand[] = [

@@ -10,11 +10,18 @@ import { CommandError, findSubcommandError, type StateCommand } from './command.
 import { checkScript, runScript } from './scripts/run-script.ts';
 import type { FindCommand } from './scripts/script-calls.ts';
 
+const noFixedKeyPositions = [0, 0, 0] as const;
+
 /**
  * Even a read-only script is a `write`, because it changes replicated state: the script cache, and
  * the budget that limits how much work scripts may do.
  */
-const defaults = { kind: 'write', version: 1, keys: [0, 0, 0], group: 'scripting' } as const;
+const defaults = {
+  kind: 'write',
+  version: 1,
+  keys: noFixedKeyPositions,
+  group: 'scripting',
+} as const;
 const evalFlags = ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'];
 const sha1HexLength = 40;
 const noScript = 'NOSCRIPT No matching script. Please use EVAL.';
@@ -65,7 +72,7 @@ export const createScriptCommands = (findCommand: FindCommand): readonly StateCo
       work.itemSteps += 2;
     },
     execute(keyspace, _, reply) {
-      // Convert from the clock for key expiry to Unix time.
+      // `keyspace.timeMs` runs `timeOffsetMs` ahead of the replicated time.
       const timeMs = keyspace.timeMs - keyspace.timeOffsetMs;
       reply.array(2);
       reply.bulk(String(Math.floor(timeMs / 1_000)));

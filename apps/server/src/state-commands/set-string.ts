@@ -7,7 +7,7 @@ import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { expireAt, persist } from './expiry.ts';
 import {
-  expiryCapDifference,
+  expiryLimitNote,
   parsePositiveExpiry,
   type TimeFormat,
   timeFormats,
@@ -22,6 +22,8 @@ interface SetOptions {
   time: string;
 }
 
+const noExpiry = 0;
+
 export const setStringCommand: StateCommand = {
   name: 'set',
   id: 11,
@@ -32,15 +34,14 @@ export const setStringCommand: StateCommand = {
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
-  differenceFromRedis: expiryCapDifference,
+  differenceFromRedis: expiryLimitNote,
   estimate: estimateSet,
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
-    // Testing `isFull` first usually saves the lookup.
     if (keyspace.isFull && keyspace.find(key) === undefined) checkRoomForKeys(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
-    if (entry.expireAtMs !== 0) keyspace.expiries.setExpiry(entry, 0);
+    if (entry.expireAtMs !== noExpiry) keyspace.expiries.setExpiry(entry, noExpiry);
     keyspace.notify('string', 'set', key);
     reply.simple('OK');
   },
@@ -69,18 +70,18 @@ function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void 
   else reply.simple('OK');
 }
 
-/** Stores a string and emits the keyspace events of SET. An `expireAtMs` of 0 means no expiry. */
+/** Stores a string and emits the keyspace events of SET. */
 export function setString(
   keyspace: Keyspace,
   key: string,
   value: string,
-  expireAtMs: number | 'keep' = 0,
+  expireAtMs: number | 'keep' = noExpiry,
 ): void {
   const entry = keyspace.put(key, value);
   keyspace.notify('string', 'set', key);
   if (expireAtMs === 'keep') return;
   keyspace.expiries.setExpiry(entry, expireAtMs);
-  if (expireAtMs === 0) return;
+  if (expireAtMs === noExpiry) return;
   keyspace.notify('generic', 'expire', key);
   if (expireAtMs > keyspace.timeMs) return;
   // The expiry time has already passed.
@@ -105,13 +106,13 @@ export function getEx(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   if (entry === undefined || value === undefined) return reply.null();
   const expireAtMs = parseExpiry(keyspace, options, 'getex');
   if (options.expiry === 'PERSIST') persist(keyspace, entry);
-  else if (expireAtMs !== 0) expireAt(keyspace, entry, expireAtMs);
+  else if (expireAtMs !== noExpiry) expireAt(keyspace, entry, expireAtMs);
   reply.bulk(value);
 }
 
-/** Returns the expiry time, or 0 for none. */
+/** Returns the expiry time, or `noExpiry`. */
 function parseExpiry(keyspace: Keyspace, { expiry, time }: SetOptions, command: string): number {
-  if (expiry === undefined || expiry === 'KEEPTTL' || expiry === 'PERSIST') return 0;
+  if (expiry === undefined || expiry === 'KEEPTTL' || expiry === 'PERSIST') return noExpiry;
   return parsePositiveExpiry(keyspace, time, expiry, command);
 }
 

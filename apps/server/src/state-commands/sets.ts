@@ -7,7 +7,7 @@ import { finishChange, openForAdding, removeItems } from './collections/changes.
 import { planCombination } from './collections/combinations.ts';
 import { planScan } from './collections/listing.ts';
 import { type Plan, planned, replyOnly } from './collections/plan.ts';
-import { planRandom, planRandomPop } from './collections/random.ts';
+import { planRandomPick, planRandomPop } from './collections/random.ts';
 import type { StateCommand } from './command.ts';
 import { checkItemLimit, checkRoomForKeys, estimateAllItems, setOf } from './values.ts';
 
@@ -126,7 +126,7 @@ export const setCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses members of a set at random.',
-    ...planned(planRandom(SetValue)),
+    ...planned(planRandomPick(SetValue)),
   },
   {
     ...read,
@@ -229,6 +229,7 @@ function addMembers(keyspace: Keyspace, key: string, members: readonly string[])
 function planMove(keyspace: Keyspace, args: Args): Plan {
   const [from, to, member] = [args.text(0), args.text(1), args.text(2)];
   const source = setOf(keyspace.find(from));
+  // If the source is missing, reply 0 without checking the target's type.
   const target = source && setOf(keyspace.find(to));
   if (source?.has(member) !== true) return replyOnly((reply) => reply.integer(0));
   if (from === to) return replyOnly((reply) => reply.integer(1));

@@ -7,7 +7,7 @@ import { removeItems } from './collections/changes.ts';
 import { planCombination } from './collections/combinations.ts';
 import { planScan } from './collections/listing.ts';
 import { planned, scoreReplyBytes, stepsTo } from './collections/plan.ts';
-import { planRandom } from './collections/random.ts';
+import { planRandomPick } from './collections/random.ts';
 import {
   planRange,
   planRangeCount,
@@ -263,7 +263,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort first.',
-    ...planned(sortedPopPlanner('left')),
+    ...planned(sortedPopPlanner(/* end */ 'left')),
   },
   {
     ...write,
@@ -273,7 +273,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['write', 'fast'],
     summary: 'Pops the members that sort last.',
-    ...planned(sortedPopPlanner('right')),
+    ...planned(sortedPopPlanner(/* end */ 'right')),
   },
   {
     ...write,
@@ -285,7 +285,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     summary: 'Pops members from either end of the first sorted set that exists.',
     ...planned((keyspace, args) =>
-      planSortedPop(keyspace, parseMultiPop(args, 0, ['MIN', 'MAX']), 'key-and-pairs'),
+      planSortedPop(keyspace, parseMultiPop(args, /* first */ 0, ['MIN', 'MAX']), 'key-and-pairs'),
     ),
   },
   {
@@ -296,7 +296,7 @@ export const sortedSetCommands: readonly StateCommand[] = [
     arity: -2,
     flags: ['readonly'],
     summary: 'Chooses members of a sorted set at random.',
-    ...planned(planRandom(SortedSet, 'WITHSCORES')),
+    ...planned(planRandomPick(SortedSet, 'WITHSCORES')),
   },
   {
     ...read,

@@ -1,5 +1,5 @@
 /**
- * The string commands, except that SET is defined in set-string.ts. As in Redis, `keys` is
+ * The string commands. SET has its own file, set-string.ts. As in Redis, `keys` is
  * `[first, last, step]`. See command.ts for the other fields.
  */
 import type { Args } from '../args.ts';
@@ -8,7 +8,7 @@ import { stateLimits } from '../state/state-limits.ts';
 import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
 import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
-import { expiryCapDifference } from './parsing/expiry-time.ts';
+import { expiryLimitNote } from './parsing/expiry-time.ts';
 import { createSetEx, getEx, setString, setStringCommand } from './set-string.ts';
 import { estimateLcs, lcs } from './strings/lcs.ts';
 import { estimateGetRange, estimateSetRange, getRange, setRange } from './strings/ranges.ts';
@@ -185,7 +185,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 81,
     version: 1,
     arity: 4,
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in seconds.',
     estimate: 'argument-size-only',
     execute: createSetEx('setex', 'EX'),
@@ -196,7 +196,7 @@ export const stringCommands: readonly StateCommand[] = [
     id: 82,
     version: 1,
     arity: 4,
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
     summary: 'Sets the string value of a key, and its time to live in milliseconds.',
     estimate: 'argument-size-only',
     execute: createSetEx('psetex', 'PX'),
@@ -208,7 +208,7 @@ export const stringCommands: readonly StateCommand[] = [
     version: 1,
     arity: -2,
     flags: ['write', 'fast'],
-    differenceFromRedis: expiryCapDifference,
+    differenceFromRedis: expiryLimitNote,
     summary: 'Returns the string value of a key, and sets or removes its expiry.',
     estimate: estimateString,
     execute: getEx,

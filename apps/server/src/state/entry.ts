@@ -54,8 +54,8 @@ export class Entry implements ReadonlyEntry {
   /** The number of bytes that `Keyspace.usedBytes` currently includes for this entry. */
   countedBytes = 0;
   /**
-   * The number of snapshots that had been started when this entry was created. None of them
-   * includes this entry, so it can be changed in place until the next snapshot starts.
+   * The number of snapshots started before this entry was created. If it is 3, snapshots 1 to 3 do
+   * not include the entry, so it can be changed in place until snapshot 4 starts.
    */
   readonly generation: number;
 
@@ -134,7 +134,7 @@ export class Entry implements ReadonlyEntry {
 
   /**
    * Returns a writable clone that replaces this entry. Afterwards, use the original only to save
-   * snapshots, because the clone of a collection takes over the index that finds items by name.
+   * snapshots: it can no longer look up fields or members by name.
    */
   cloneForWriting(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);

@@ -27,5 +27,5 @@ export function addInt64(a: Integer, b: Integer): Integer | undefined {
 
 /** Returns undefined on overflow. */
 export function negateInt64(a: Integer): Integer | undefined {
-  return a === int64Min ? undefined : a === 0 ? 0 : -a;
+  return a === int64Min ? undefined : a === 0 ? 0 : -a; // Avoids returning -0.
 }

@@ -20,7 +20,7 @@ export class KeyspaceView {
   /** The encoded history of recently removed keys, which WATCH needs. */
   readonly removedKeys: readonly number[];
   readonly pubsubAndScriptRecords: readonly (readonly (number | string)[])[];
-  /** The two counters of the `WorkMeter`, which limits the rate of commands. */
+  /** The levels of the rate limiter's two buckets. Cheap commands have a separate bucket. */
   readonly meteredSteps: number;
   readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */

@@ -42,7 +42,8 @@ export interface KeyObserver {
   /** A blocking command from any server has popped from the key. */
   onServed(key: string): void;
   /**
-   * A client has been blocked on the key since `sinceSlot`. Later clients should let it go first.
+   * A client that has been blocked on the key since `sinceSlot` asks to be served before clients
+   * that blocked later.
    */
   onClaimed(key: string, sinceSlot: number): void;
   /** A snapshot has replaced all keys. */
@@ -113,9 +114,9 @@ export class Keyspace {
   hasChangedSince(key: string, version: number): boolean {
     const entry = this.#index.get(key);
     if (entry !== undefined && !this.#isExpired(entry)) return entry.version !== version;
-    // The key is missing now, so it has changed only if it existed at or after WATCH. For example,
-    // removing a key of version 7 raises `changes` to at least 8. A later WATCH thus gets a
-    // `version` above 7, and sees no change.
+    // The key is missing now, so it has changed only if it was removed after WATCH. Suppose that
+    // its last version was 7. A WATCH before the removal got a `version` of at most 7. A WATCH
+    // after the removal got at least 8, because the removal incremented `changes`.
     const lastVersion = entry?.version ?? this.removedKeys.versionMaxOf(key);
     return lastVersion > 0 && lastVersion >= version;
   }
@@ -145,7 +146,7 @@ export class Keyspace {
       return entry;
     }
     if (current !== undefined) this.#expire(current);
-    this.pubsub.notify('new', 'new', key);
+    this.pubsub.notify(/* eventClass */ 'new', /* event */ 'new', key);
     const entry = new Entry(key, value, this.#viewsOpened);
     this.#add(entry);
     this.markChanged(entry);
@@ -174,7 +175,7 @@ export class Keyspace {
   /** Updates the version and memory usage of an entry. Call it after every change to the entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
-    this.recount(entry);
+    this.updateUsedBytes(entry);
     if (typeof entry.value !== 'string') this.keyObserver?.onChanged(entry.key);
   }
 
@@ -184,7 +185,7 @@ export class Keyspace {
   }
 
   /** Brings `usedBytes` up to date with the entry's value. */
-  recount(entry: Entry): void {
+  updateUsedBytes(entry: Entry): void {
     const bytes = entry.estimatedBytes;
     this.usedBytes += bytes - entry.countedBytes;
     entry.countedBytes = bytes;
@@ -204,9 +205,9 @@ export class Keyspace {
   }
 
   clear(): void {
-    // Record the removals for WATCH. If there are too many keys to list, record only that any key
-    // may have been removed.
-    if (this.size > rememberedKeysMin) this.removedKeys.addUnknownKeys(this.changes);
+    // Record the removals for WATCH. If there are more keys than `removedKeys` is sure to remember,
+    // record only that any key may have been removed.
+    if (this.size > rememberedKeysMin) this.removedKeys.assumeAllRemovedUpTo(this.changes);
     else {
       for (let i = 0; i < this.size; i++) {
         const { key, version } = this.#table.at(i);
@@ -265,7 +266,7 @@ export class Keyspace {
       throw new MalformedError('duplicate key in snapshot');
     }
     this.#add(entry);
-    this.recount(entry);
+    this.updateUsedBytes(entry);
     this.expiries.setExpiry(entry, expireAtMs);
   }
 

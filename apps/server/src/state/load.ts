@@ -13,7 +13,7 @@ import { snapshotEntryKinds } from './save.ts';
 const blockBytesMax = 128 * 1024 * 1024;
 /** Each block starts with its length. */
 const lengthBytes = 4;
-/** An entry's generation is the number of snapshots that its keyspace had started before it. */
+/** The `Entry.generation` of loaded entries. It is 0 until a keyspace starts saving a snapshot. */
 const firstGeneration = 0;
 
 /**
@@ -137,7 +137,7 @@ class Loader {
       if (Number.isNaN(score)) throw new MalformedError('invalid score in snapshot');
       entry.setScore(text, score);
     } else entry.addMember(text);
-    if (--this.#remainingItems === 0) this.#keyspace.recount(entry);
+    if (--this.#remainingItems === 0) this.#keyspace.updateUsedBytes(entry);
   }
 
   #readEnd(): void {

@@ -4,7 +4,7 @@
  * to the log, and all replicas enforce the lowest limit.
  */
 
-/** A write may overshoot the limit by 12.5% or by this many bytes, whichever is more. */
+/** A write may overshoot `--max-memory` by 12.5% or by this many bytes, whichever is more. */
 const overshootBytesMin = 1024 * 1024;
 
 /** The members' limits. Immutable, so that a snapshot in progress can share the object. */

@@ -8,7 +8,7 @@
 const stringHeaderBytes = 24;
 /** The cost of a Map entry: four 28-byte slots, because a Map may be only a quarter full. */
 const mapEntryBytes = 112;
-/** An item of a hash, set or sorted set: a string header, a Map entry and 48 bytes in an array. */
+/** An item of a hash, set or sorted set: a string header, a Map entry and array space. */
 const tableItemBytes = stringHeaderBytes + mapEntryBytes + 48;
 
 export const memoryModel = {
@@ -23,7 +23,7 @@ export const memoryModel = {
   listItemBytes: 32 + stringHeaderBytes,
   setMemberBytes: tableItemBytes,
   hashFieldBytes: tableItemBytes + stringHeaderBytes,
-  /** A table item, a tree node, and an object with a boxed score. */
+  /** A table item, a tree node (72 bytes), and an object with a boxed score (56 bytes). */
   sortedSetMemberBytes: tableItemBytes + 72 + 56,
 } as const;
 

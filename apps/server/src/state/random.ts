@@ -34,7 +34,7 @@ export class ReplicatedRandom {
     this.#drawCount = 0;
   }
 
-  /** Returns a copy, so that a cost estimate can preview the numbers that a command will draw. */
+  /** Returns an independent generator that will produce the same numbers as this one. */
   copy(): ReplicatedRandom {
     const copy = new ReplicatedRandom();
     copy.#slotSeed = this.#slotSeed;

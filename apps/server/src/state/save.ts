@@ -24,12 +24,12 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * and strings are length-prefixed. The content has these parts, with one entry per key:
  *
  *     header   application version; the `KeyspaceView` fields timeMs, timeOffsetMs, changes, size,
- *              usedBytes, meteredSteps and meteredCheapSteps; the count of memory limits, and a
- *              member ID and bytes for each limit
+ *              usedBytes, meteredSteps and meteredCheapSteps
+ *     limits   a count, then that many pairs of member ID and memory limit in bytes
  *     entry    kind, key, version (change count at its last write), expiry (0 for never), value
  *     value    a string; or an item count and the items (field and value for a hash, member and
  *              decimal score for a sorted set)
- *     removed  kind 10, then the output of `RemovedKeys.save`, if a key has ever been removed
+ *     removed  kind 10, output of `RemovedKeys.save` (omitted if no key was ever removed)
  *     pub/sub  the records of `PubSubState`, which have the kinds 14 and 15
  *     scripts  the records of `ScriptState`, which have the kinds 16 and 17
  *     end      kind 0, key count

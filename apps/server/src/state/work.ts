@@ -27,15 +27,12 @@ export const workLimits = {
   stepsPerSlot: 4_096,
   /** A command of at most this many steps is *cheap*. */
   cheapStepsMax: 256,
-  /**
-   * The burst size and rate of the separate budget for cheap replicated commands. The rate is
-   * higher than a server can sustain, so this budget limits only bursts.
-   */
+  /** The burst size and rate of the separate budget for cheap replicated commands. */
   cheapBurstStepsMax: 400_000,
   cheapStepsPerMs: 20_000,
   /**
-   * Replicas compare a bundle's replies to detect divergence. Once a bundle exceeds this many
-   * steps, they compare its step count instead.
+   * Replicas compare replies to detect divergence. For a bundle of more steps than this, they
+   * compare a short summary instead, so that not every replica has to build the replies.
    */
   comparedStepsMax: 4_096,
 } as const;

@@ -79,7 +79,7 @@ const isAvailable = ({ overview }: Answer): boolean =>
 
 /**
  * Returns whether two answers come from the same group. The name is not enough, as many groups are
- * named `default`. The answers must also share a member, identified by the ID of its log (`store`).
+ * named `default`. The member lists must also have a `store` (a log's random ID) in common.
  */
 function isSameGroup({ status: a }: Answer, { status: b }: Answer): boolean {
   if (a.group !== b.group) return false;

@@ -140,7 +140,7 @@ describe('inspect log as text', () => {
       line.replace(/:\d+ {2}/, ':N  '),
     );
     expect(lines.slice(0, 6)).toEqual([
-      '0000000001.log:N  "g"  start 1, nonce 9',
+      '0000000001.log:N  "g"  start count 1, nonce 9',
       '0000000001.log:N  "g"  configuration 1 from slot 1: ' +
         'replica 1 (voter), store 0123456789abcdef tcp "a:1"',
       `0000000001.log:N  "g"  vote, slot 1, ballot 1.2.3, 3 bytes, CRC ${crcOf(0)}`,
@@ -161,7 +161,7 @@ describe('inspect log as text', () => {
       '  stored records: votes 3, decided values 0',
       '  promise 1.2.3',
       '  configuration 1 from slot 1: replica 1 (voter), store 0123456789abcdef tcp "a:1"',
-      '  start 1, nonce 9',
+      '  start count 1, nonce 9',
       expect.stringMatching(/^ {2}position \d+$/),
       '',
       'damage: none',

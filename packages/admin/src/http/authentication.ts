@@ -25,7 +25,8 @@ export async function identify(
     throw new HttpError(401, `The node uses TLS, so requests need credentials. ${advice}`);
   }
   const user = await authenticate?.(request);
-  if (!user) throw new HttpError(401, 'The request needs credentials.', users && challenge);
+  const headers = users === undefined ? undefined : challenge;
+  if (!user) throw new HttpError(401, 'The request needs credentials.', headers);
   if (typeof user.name === 'string' && roles.includes(user.role))
     return { name: user.name, role: user.role };
   throw new TypeError(`authenticate must return undefined, or a name and one of ${roles.join()}`);

@@ -70,7 +70,7 @@ const report = v.object({
   state: v.picklist(replicaStates),
   version: v.optional(text),
   startedAtMs: time,
-  connectedTo: list(amount, 255),
+  connectedTo: list(amount, /* lengthMax */ 255),
   slots: v.object({
     first: amount,
     executedThrough: amount,
@@ -81,7 +81,7 @@ const report = v.object({
   disk: v.object({ usedBytes: amount, freeBytes: amount }),
   certificateExpiresAtMs: v.optional(time),
   newestSnapshot: v.optional(v.object({ slot: amount, bytes: amount })),
-  snapshotOperations: list(snapshotOperation, 3),
+  snapshotOperations: list(snapshotOperation, /* lengthMax */ 3),
   alarms: list(v.object({ kind: text, message: text }), announcedAlarmsMax),
 });
 

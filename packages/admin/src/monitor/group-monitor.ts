@@ -29,10 +29,11 @@ const samplesMax = 300;
 const readTimeoutMs = 900;
 /** A connected peer counts as unreachable once a status request has waited this long. */
 const unansweredMsMax = 2_000;
-/** An announcement is stale if the peer's replies have repeated it for this long. */
+/** A healthy peer renews its announcement every second. One unchanged for this long is stale. */
 const unchangedMsMax = 4_000;
 /** A member is catching up if it has not yet executed a slot decided this many samples ago. */
 const catchUpSamples = 3;
+const noReplicaId = 0;
 
 /** The latest information about one replica, local or remote. */
 interface ReplicaRecord extends PeerReport {
@@ -185,7 +186,7 @@ export class GroupMonitor {
 
   #progressOf(
     member: ListedReplica,
-    { leader = 0 }: ReplicaStatus,
+    { leader = noReplicaId }: ReplicaStatus,
     decidedThrough: number,
   ): Pick<MemberOverview, 'catchUp' | 'executedThrough' | 'lagSlots'> {
     const record = this.#records.get(member.id);
@@ -197,8 +198,8 @@ export class GroupMonitor {
     // An old reply makes any member seem to lag, so require a recent reply before first reporting a
     // member as catching up.
     const canJudgeLag = ageMs < sampleIntervalMs || previousCatchUp !== undefined;
-    // Until `catchUpSamples` samples exist, only the local member can be reported as catching up,
-    // and only if it lags by more than `slotsInFlightMax`.
+    // Just after startup, there is no sample old enough to compare with. Judge only the local
+    // member then: it is catching up if it lags by more than `slotsInFlightMax`.
     const { id: self, limits } = this.#target.replica;
     const startupThresholdSlot = id === self ? decidedThrough - limits.slotsInFlightMax : 0;
     const thresholdSlot = this.#recentlyDecided.at(-catchUpSamples) ?? startupThresholdSlot;

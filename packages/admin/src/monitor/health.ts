@@ -19,7 +19,7 @@ export function judgeHealth(
 ): GroupHealth {
   const { configuration, reason, self, state } = status;
   const { needed, reachable, voters } = quorumOf(members);
-  const problems = members.flatMap(describeProblems);
+  const problems = members.flatMap((member) => describeProblems(member, members));
   const verdict = (kind: GroupHealth['kind'], summary: string): GroupHealth => ({
     kind,
     message: [summary, ...problems].join(' '),
@@ -28,7 +28,8 @@ export function judgeHealth(
     const cause = reason === undefined ? '' : `: ${reason.message}`;
     return { kind: 'unavailable', message: `Member ${self} has stopped${cause}.` };
   }
-  if (configuration === 0)
+  const hasJoined = configuration !== 0;
+  if (!hasJoined)
     return verdict('unavailable', `Replica ${self} is waiting to create or join the group.`);
   if (readError === undefined)
     return verdict(problems.length > 0 ? 'degraded' : 'healthy', 'The group has a quorum.');
@@ -45,7 +46,7 @@ export function judgeHealth(
   return verdict('unavailable', `${cannotRead}: ${status.noLeaderReason ?? failure}.`);
 }
 
-function describeProblems(member: MemberOverview, _: number, all: readonly MemberOverview[]) {
+function describeProblems(member: MemberOverview, all: readonly MemberOverview[]) {
   const { catchUp, id, isReachable, isStale, lastError, report, role } = member;
   if (!isReachable) return [`Member ${id} is unreachable${lastError ? `: ${lastError}` : ''}.`];
   if (isStale) return [`Member ${id} has stopped reporting; its main thread may be blocked.`];

@@ -48,7 +48,8 @@ export class Timeline {
       const message = published as SnapshotMessage;
       if (message.group === group && message.replica === self) this.#onSnapshot(message);
     };
-    if (replica.ended.aborted) return;
+    const hasStopped = replica.ended.aborted;
+    if (hasStopped) return;
     subscribe('rsl:snapshot', onSnapshot);
     replica.ended.addEventListener('abort', () => unsubscribe('rsl:snapshot', onSnapshot));
   }
@@ -77,9 +78,10 @@ export class Timeline {
     // A peer numbers its events from 1 again after a restart.
     const isSameProcess = previous?.report.startedAtMs === latest.report.startedAtMs;
     const lastKnownNumber = (isSameProcess ? previous.events.at(-1)?.number : undefined) ?? 0;
-    for (const { number, uptimeMs, ...entry } of latest.events)
-      if (number > lastKnownNumber)
-        this.#add(entry, ageMs + Math.max(0, latest.uptimeMs - uptimeMs));
+    for (const { number, uptimeMs, ...entry } of latest.events) {
+      const ageWhenAnnouncedMs = Math.max(0, latest.uptimeMs - uptimeMs);
+      if (number > lastKnownNumber) this.#add(entry, ageMs + ageWhenAnnouncedMs);
+    }
   }
 
   #onLeader(leader: ReplicaId | undefined): void {

@@ -27,7 +27,7 @@ const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
   change: { from: members, to: members },
   progress: { from: members, to: readers },
   refused: { from: members, to: readers },
-  // This message grants the replicas being added access to the log, so only members may send it.
+  // Only members may send this message, because it lets joining replicas read the log.
   'change-status': { from: members, to: readers },
 };
 

@@ -128,9 +128,9 @@ export class ChangeCoordinator {
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
     // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
+    const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
     // Never refuse while the leader cannot propose (`freeSlots` is 0). The stop may already be in
     // flight, and the change could still take effect.
-    const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
       nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;

@@ -31,7 +31,7 @@ export const changeRules = {
   'cookie-size': 'a cookie has at most 8 KiB of UTF-8',
   'is-change': 'the new configuration must differ from the current one',
   'follows-the-newest': 'a change must be based on the latest configuration',
-  'from-member': 'only a member can request a change, except for its own renewal',
+  'from-member': 'only a member can request a change, but a replica may request its own renewal',
   'one-at-a-time': 'only one change can be in progress at a time',
   'members-compatible': 'members must have the layers, limits and versions that the change needs',
   'quorum-is-up': 'a quorum of the next configuration must be up and caught up, unless forced',
@@ -95,8 +95,8 @@ export function validateMembership(target: Membership, membersMax: number): Refu
 }
 
 /**
- * True if `next` is the membership that `target` requested. Where `target` has `anyStore`, the
- * member may have any store ID except the one that it has in `current`.
+ * True if `next` is the membership that `target` requested. `anyStore` in `target` asks for a new
+ * store ID, so it matches any ID except the one that the member has in `current`.
  */
 export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
   const members = target.members.map((member) => {
@@ -114,7 +114,7 @@ export function changesOnlyStoreIdOf(
   target: Membership,
   current: Membership,
 ): boolean {
-  const renewed = applyEdit(current, { renew: [id] }, Infinity);
+  const renewed = applyEdit(current, { renew: [id] }, /* membersMax */ Infinity);
   return !isRefusal(renewed) && isEquivalentMembership(renewed, target);
 }
 

@@ -22,7 +22,7 @@ export class ConfigAnnouncer {
   readonly #quorum: Quorum;
   readonly #self: ReplicaId;
   readonly #unconfirmed: Set<ReplicaId>;
-  #hasSentOwnStatus = false;
+  #hasStartedSelfConfirmation = false;
   #announcedAtMs = -Infinity;
   #waitMs = intervalMsMin;
 
@@ -63,11 +63,11 @@ export class ConfigAnnouncer {
    * Returns true, at most once, when this replica has all earlier slots but is still unconfirmed.
    * The caller must then pass this replica's own status to `onStatus`, once the slots are durable.
    */
-  takeOwnStatusIfDue(through: Slot): boolean {
+  tryStartSelfConfirmation(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
-    if (this.#hasSentOwnStatus || !hasEarlierSlots || !this.#unconfirmed.has(this.#self))
+    if (this.#hasStartedSelfConfirmation || !hasEarlierSlots || !this.#unconfirmed.has(this.#self))
       return false;
-    this.#hasSentOwnStatus = true;
+    this.#hasStartedSelfConfirmation = true;
     return true;
   }
 

@@ -51,7 +51,7 @@ export interface ConfigExchangeContext {
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
-/** How often `status` is sent to peers, and `group-view` to the application. */
+/** How often this replica reports its status to its peers and to the application. */
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
@@ -75,14 +75,13 @@ export class ConfigExchange {
   #reportedAtMs = -Infinity;
   /** The last dispatched slot at the time of the latest periodic `status`. */
   #reportedThrough = 0;
-  /** True if the last `group-view` showed a change in progress, so another report must follow. */
-  #isChangeReported = false;
+  /** True if the last report to the application showed a change in progress. */
+  #wasChangingAtLastReport = false;
   /** The target membership of the change that this replica last broadcast as leader. */
   #lastBroadcastTarget: Membership | undefined;
   #lastLeaderlessAtMs = -Infinity;
   #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
-  /** True once the hand-over to the current configuration is complete. */
-  #areAllMembersCaughtUp = false;
+  #isHandOverComplete = false;
 
   constructor(context: ConfigExchangeContext) {
     const { layerContext, membership, outbox, renewsLostStores } = context;
@@ -119,7 +118,7 @@ export class ConfigExchange {
     const isLastChangeComplete =
       this.#announcer.waitingFor.length === 0 && this.#extraPeers.isEmpty;
     const isChanging =
-      !this.#pending.isEmpty || !this.#coordinator.isIdle || this.#isChangeReported;
+      !this.#pending.isEmpty || !this.#coordinator.isIdle || this.#wasChangingAtLastReport;
     return this.#isMember && isLastChangeComplete && !isChanging;
   }
 
@@ -139,8 +138,7 @@ export class ConfigExchange {
 
   /** True if the change only updates this replica's store ID in the configuration. */
   #isOwnRenewal({ edit, isForced }: ChangeSubmission): boolean {
-    const membersMax = Infinity;
-    const target = applyEdit(this.#membership, edit, membersMax);
+    const target = applyEdit(this.#membership, edit, /* membersMax */ Infinity);
     if (isForced || isRefusal(target)) return false;
     return changesOnlyStoreIdOf(this.#context.layerContext.self, target, this.#membership);
   }
@@ -175,7 +173,7 @@ export class ConfigExchange {
     this.#extraPeers.onConfigurationStarted(next);
     this.#lastBroadcastTarget = undefined;
     this.#pending.onConfigurationStarted(next);
-    this.#areAllMembersCaughtUp = false;
+    this.#isHandOverComplete = false;
     this.#reportedAtMs = -Infinity;
     this.onTick(nowMs);
   }
@@ -290,7 +288,7 @@ export class ConfigExchange {
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     // This replica counts as caught up only once its writes are durable. To wait for that, it sends
     // itself a `status`, which is delivered after those writes.
-    if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
+    if (this.#announcer.tryStartSelfConfirmation(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
@@ -310,7 +308,7 @@ export class ConfigExchange {
     }
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
-    if (!this.#areAllMembersCaughtUp) this.#onAllMembersCaughtUp();
+    if (!this.#isHandOverComplete) this.#onHandOverComplete();
     this.#extraPeers.onTickAfterHandover(nowMs);
   }
 
@@ -332,8 +330,8 @@ export class ConfigExchange {
     this.#extraPeers.setPendingChange(change?.target, this.#membership);
   }
 
-  #onAllMembersCaughtUp(): void {
-    this.#areAllMembersCaughtUp = true;
+  #onHandOverComplete(): void {
+    this.#isHandOverComplete = true;
     if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'reconfiguration-complete' });
     this.#reportHandOver();
   }
@@ -344,7 +342,7 @@ export class ConfigExchange {
    * would ignore its messages.
    */
   #reportHandOver(): void {
-    if (!this.#areAllMembersCaughtUp || !this.#isMember) return;
+    if (!this.#isHandOverComplete || !this.#isMember) return;
     const message = { kind: 'handed-over', number: this.#membership.number } as const;
     for (const to of this.#extraPeers.leavingIds) this.#context.outbox.send(to, message);
   }
@@ -372,7 +370,7 @@ export class ConfigExchange {
     const isFirstReport = this.#reportedAtMs === -Infinity;
     const peers = this.#peers.statuses(nowMs);
     const change = this.#broadcastActiveChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
-    this.#isChangeReported = change !== undefined;
+    this.#wasChangingAtLastReport = change !== undefined;
     this.#reportedAtMs = nowMs;
     if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
       this.#reportedThrough = view.dispatchedThrough;

@@ -135,8 +135,8 @@ export class ConfigurationChain implements Protocol {
         this.#stepInner(input, nowMs);
         // Send no progress reports while awaiting or loading a snapshot. A replica that has lost
         // its snapshots would report slots that it no longer has, and removed members could then
-        // shut down with the only copy. Only ticks need this check, because the snapshot layer
-        // withholds the other inputs that trigger reports.
+        // shut down with the only copy. Other inputs can trigger reports too, but the snapshot
+        // layer does not pass them on during that time.
         if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
@@ -187,8 +187,8 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#startConfiguration(next, slot, nowMs);
-    // The stop's `nextLeader` campaigns at once, so that commands resume quickly. It skips the
-    // campaign if it reached the stop late, because another leader may have been elected by then.
+    // The stop's `nextLeader` campaigns at once, so that commands resume quickly. But if it has had
+    // no recent heartbeat, the stop may be old, and another leader may already have been elected.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
@@ -211,13 +211,13 @@ export class ConfigurationChain implements Protocol {
     const areSlotsInLog = stateThrough === dispatchedThrough;
     this.#persistConfiguration(next, areSlotsInLog ? dispatchedThrough : noSlot);
     // Keep only the promise. Votes for slots after the stop are discarded.
-    const kept = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
+    const state = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
     // A new voter with an existing log waits to vote until its peers confirm that the log has not
     // been replaced by an older copy.
     const isAwaitingRollbackCheck =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
-    this.#inner = createProtocol(next, { ...kept, ...slots, isAwaitingRollbackCheck });
+    this.#inner = createProtocol(next, { ...state, ...slots, isAwaitingRollbackCheck });
     this.#membership = next;
     this.#lastHeartbeatMs = -Infinity;
     this.#exchange.onConfigurationStarted(next, nowMs);

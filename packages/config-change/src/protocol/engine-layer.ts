@@ -14,8 +14,8 @@ export interface ChangeEngineOptions {
    * How long a removed replica keeps running, so that its pending commands can complete. The period
    * starts once no member needs the replica's log. The replica then stops with RSL_RETIRED.
    *
-   * This is also how long a member keeps serving a removed replica, so use the same value
-   * everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
+   * The remaining members use their own `lingerMs` to decide when to revoke the removed replica's
+   * access, so use the same value everywhere. From 0 to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs: number;
 }

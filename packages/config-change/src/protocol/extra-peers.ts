@@ -3,8 +3,8 @@
  * - *Joiners* are being added by a pending membership change.
  * - *Leaving* members were removed, but still serve their log and their clients.
  *
- * The *hand-over* from the leaving members is complete once every current member has the slots of
- * earlier configurations.
+ * The *hand-over* from the leaving members is complete once every current member has caught up to
+ * the start of the current configuration.
  */
 import {
   type ExtraPeer,

@@ -29,9 +29,9 @@ export class LagTracker {
    * Whether a replica is at most `lagMsMax` behind. For example, a replica that reports its
    * progress at 2,000 ms must have every slot that was decided by 1,500 ms.
    */
-  isCaughtUp(through: Slot, reportedAtMs: number, decidedThrough: Slot): boolean {
-    if (through >= decidedThrough) return true;
+  isCaughtUp(reportedThrough: Slot, reportedAtMs: number, decidedThrough: Slot): boolean {
+    if (reportedThrough >= decidedThrough) return true;
     const baseline = this.#samples.findLast((sample) => sample.atMs <= reportedAtMs - lagMsMax);
-    return baseline !== undefined && through >= baseline.through;
+    return baseline !== undefined && reportedThrough >= baseline.through;
   }
 }

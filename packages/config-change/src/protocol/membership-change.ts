@@ -46,7 +46,7 @@ export interface ChangeContext {
   readonly peers: PeerTracker;
   readonly lagTracker: LagTracker;
   readonly nowMs: number;
-  /** How many slots the leader may propose: 0 while a stop is in flight. */
+  /** How many more slots the leader may propose in now. Zero while a stop is in flight. */
   readonly freeSlots: number;
 }
 
@@ -155,8 +155,9 @@ export class MembershipChange {
 }
 
 /**
- * Returns the store ID that the peer reported, to replace `anyStore`. Returns undefined if:
- * - The current configuration already lists that store ID, so the peer still has its old log.
+ * Returns the store ID that the peer reported, to replace `anyStore`. Only added members and
+ * members that need a new log have this placeholder. Returns undefined if:
+ * - The peer still has its old log, whose ID the current configuration lists.
  * - The peer was removed and is shutting down.
  * - The peer is down. It could return with a new log, leaving an obsolete store ID in the stop.
  */

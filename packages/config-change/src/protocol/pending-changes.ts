@@ -49,9 +49,10 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
-  // `latest` does not record the previous cookie (opaque application data). Suppose that `previous`
-  // has the requested members, but this change asked for cookie A and `latest` has B. Either a
-  // competing change set B, or this change set A and the next change replaced it.
+  // `latest` records the previous members, but not the previous cookie (application data). Suppose
+  // that those members match this change, which asked for cookie A, but `latest` has cookie B. This
+  // change may have lost to one that set B, or it may have won and then been followed by one that
+  // set B. The outcome is then unknown.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
   const withLatestCookie = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };

@@ -127,7 +127,7 @@ export class ElectionSettings implements ElectionControls {
 
   async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
     const { leader, leaderCookie, members } = this.#options.engine.status();
-    // Skip a follower until it has reported its `election` status, which the hook's argument needs.
+    // The hook needs each candidate's cookie, so skip followers that have not reported a status.
     const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
       if (id === leader) return [{ id, cookie: leaderCookie }];
       return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];

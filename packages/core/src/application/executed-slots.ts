@@ -23,8 +23,8 @@ export interface RetainedSlot {
   readonly value: Value | undefined;
   /**
    * The indexes in the batch of the commands that the state machine executed, or undefined if it
-   * executed all of them. It never sees duplicates, rejected commands, or the library's own
-   * commands, such as opening a session.
+   * executed all of them. Excludes duplicates, rejected commands, and the library's own commands,
+   * such as opening a session.
    */
   readonly positions: Uint32Array | undefined;
 }

@@ -12,7 +12,7 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
  */
 export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
-  /** Fails if `save()` forgot to freeze a `SnapshotMap` and reads it after it has changed. */
+  /** Throws if the state machine reads an unfrozen `SnapshotMap` that changed during the save. */
   readonly #requestChunk = withFreezeCheck(() => this.#chunks.next());
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;

@@ -95,17 +95,17 @@ export class ImageReader {
     const fields = new ByteReader(header);
     if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
     const settings = readGroupSettings(fields);
-    // Check the protocol version now: a later version may lay out the other fields differently.
-    const anyApplicationVersion = applicationVersionMax;
-    const problem = versionProblemOf(settings, anyApplicationVersion);
+    // Check the protocol version now: a later version may lay out the other fields differently. The
+    // application version does not affect the header, so accept any.
+    const problem = versionProblemOf(settings, applicationVersionMax);
     if (problem !== undefined) throw new IncompatibleError(problem);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
     const hasChecksums = fields.u8() === 1;
-    const sums = { values: fields.u32(), outcomes: fields.u32() };
+    const storedChecksums = { values: fields.u32(), outcomes: fields.u32() };
     const sessions = decodeSessions(fields.raw(fields.remaining));
-    const checksums = hasChecksums ? sums : undefined;
+    const checksums = hasChecksums ? storedChecksums : undefined;
     return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
   }
 

@@ -111,7 +111,7 @@ export class LocalApplication implements Application, ProposalSink {
       runId,
       limits,
       versionOf: createVersionReader(stateMachine),
-      awaitsGroupSizeLimit: true,
+      awaitsCommandSizeLimit: true,
       onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits, (error) => this.#logOverload(error));
@@ -394,7 +394,7 @@ function recordedDivergenceError({ after, of, slot }: RecordedDivergence): Diver
   const remedy =
     'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
     'continues, stop the replica, delete any state that its state machine keeps on disk, move ' +
-    `away its snapshots of slots after ${after}, and start it again`;
+    `aside the snapshots that it saved after slot ${after}, and start it again`;
   return new DivergedError({ slot, of, verdict: 'unknown', others: [] }, remedy);
 }
 
@@ -404,8 +404,8 @@ function closedError(failure: RslError | undefined): ClosedError {
 }
 
 /**
- * Returns a function that tells which application version a command requires. An unknown command
- * gets a version that no replica supports, so that every replica refuses it.
+ * Returns a function that tells which application version a command requires. For an unknown
+ * command, the function returns an impossibly high version, so that the command is refused.
  */
 function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
   const commandVersion = machine.commandVersion?.bind(machine);

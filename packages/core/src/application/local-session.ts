@@ -46,7 +46,8 @@ export class LocalSession<C, R> implements Session<C, R> {
     this.#clock = clock;
     this.#ttlMs = ttlMs;
     this.#lastUsedMs = clock.nowMs();
-    this.#stopTicks = clock.everyMs(Math.floor(ttlMs / 6), () => this.#onTick());
+    const idleCheckIntervalMs = Math.floor(ttlMs / 6);
+    this.#stopTicks = clock.everyMs(idleCheckIntervalMs, () => this.#onTick());
   }
 
   get ended(): AbortSignal {

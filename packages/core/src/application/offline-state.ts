@@ -38,6 +38,6 @@ export class OfflineState {
    * Executes `slot`, which must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED.
    */
   execute(slot: Slot, value: Value): void {
-    this.#runner.execute(slot, value, /* isNew */ false);
+    this.#runner.execute(slot, value, /* isNew */ false); // The slot is being replayed.
   }
 }

@@ -80,7 +80,7 @@ export class ReadBarriers {
     for (const waiter of waiters) this.#resolve(waiter, slot);
   }
 
-  /** Delays a ready read until the next slot has executed or a snapshot has been installed. */
+  /** Holds a ready read while a snapshot loads. `resolveThrough` or `onExecuted` releases it. */
   deferRead(read: ReadId): void {
     this.#deferredReads.push(read);
   }

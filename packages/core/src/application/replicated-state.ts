@@ -54,7 +54,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   get canSave(): boolean {
-    return !this.isLoading && !this.#runner.isMachineAhead;
+    return !this.isLoading && !this.#runner.isMachineAheadOfExecution;
   }
 
   get isSnapshotRequested(): boolean {

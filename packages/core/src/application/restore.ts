@@ -17,8 +17,8 @@ const replaySliceMs = 10;
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
   /**
-   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if slots are still missing
-   * before `firstSlot` (the start of the log). The layer then fetches a snapshot from a peer.
+   * Loads the newest snapshot, if any. If a gap remains between the loaded state and `firstSlot`
+   * (the start of the log), resolves to `awaiting-snapshot` and fetches a snapshot from a peer.
    */
   loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
@@ -60,10 +60,10 @@ export async function openStateMachine(
  * have taken effect.
  */
 export function checkSkipsNotExecuted(
-  addedSlots: readonly Slot[],
+  slotsToCheck: readonly Slot[],
   runner: StateMachineRunner,
 ): void {
-  const slot = addedSlots.find((added) => runner.hasApplied(added));
+  const slot = slotsToCheck.find((skipped) => runner.hasApplied(skipped));
   if (slot === undefined) return;
   const problem = `this replica has executed slot ${slot}, and its saved state includes that slot`;
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
@@ -79,12 +79,12 @@ export async function restoreStateMachine(
   stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
-  skipPlan?: { readonly addedSlots: readonly Slot[]; record(): Promise<void> },
+  skipPlan?: { readonly slotsToCheck: readonly Slot[]; record(): Promise<void> },
   clock?: Clock,
 ): Promise<Slot> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
-  checkSkipsNotExecuted(skipPlan?.addedSlots ?? [], runner);
-  await skipPlan?.record();
+  checkSkipsNotExecuted(skipPlan?.slotsToCheck ?? [], runner);
+  await skipPlan?.record(); // Writes the list of skipped slots to the log.
   const { stateThrough } = runner;
   if (!runner.isAwaitingSnapshot)
     await replay(log, restored.decidedThrough, runner, snapshots, clock);

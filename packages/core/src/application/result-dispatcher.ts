@@ -109,7 +109,7 @@ export class ResultDispatcher implements BatchResults {
    * `code` is hashed in addition to the result.
    */
   recordError(code: string, exception?: unknown, part?: number): void {
-    const errorMarker = ~this.resultCount; // Negative, unlike the index that `summarize` hashes.
+    const errorMarker = ~this.resultCount; // The command's index, inverted to mark a failure.
     let hash = mixHash(this.outcomesHash, errorMarker);
     if (part === undefined) this.#lastFailed = this.resultCount;
     else hash = mixHash(hash, part);
@@ -155,7 +155,7 @@ export class ResultDispatcher implements BatchResults {
     return end - first;
   }
 
-  /** A string `outcome` is a rejection. `gone` means a duplicate whose result was discarded. */
+  /** Resolves a local proposal with its result, or rejects it with the matching error. */
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined) return;
     if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);

@@ -31,7 +31,7 @@ import {
   type SessionKey,
   parseSessionId,
 } from '../sessions/session-key.ts';
-import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
+import { type ProposalApi, type SessionTag, timeoutOf } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
 
@@ -39,7 +39,7 @@ const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
 type EncodedApi = Pick<
   ProposalApi<unknown, unknown>,
-  'computeDeadline' | 'guard' | 'proposeEncoded' | 'proposeMany'
+  'guardListener' | 'proposeEncoded' | 'proposeMany'
 >;
 type Decoder = Pick<CommandCodec<unknown, unknown>, 'admitCommand' | 'decodeCommand'>;
 type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decoder | undefined };
@@ -88,16 +88,15 @@ export class LocalSessionRelay implements SessionRelay {
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
-    this.#api.computeDeadline(timeoutMs); // Called only to throw if the timeout is invalid.
-    const options = timeoutMs === undefined ? {} : { timeoutMs };
+    const options = timeoutMs === undefined ? {} : { timeoutMs: timeoutOf(timeoutMs) };
     const sessionRef = { slot, offset, acknowledged };
-    const guarded = this.#api.guard(results); // Catches and logs the listener's exceptions.
+    const guarded = this.#api.guardListener(results); // Logs the listener's exceptions.
     const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { admitCommand, decodeCommand } = this.#codec;
     const skipsRoleCheck =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
     const skipsValidation = (admitCommand ?? decodeCommand) === undefined;
-    if (skipsRoleCheck && skipsValidation) this.#proposeRun(call, 0, commands);
+    if (skipsRoleCheck && skipsValidation) this.#proposeRange(call, 0, commands);
     else this.#validateAndPropose(call, commands, skipsRoleCheck ? undefined : role);
   }
 
@@ -126,35 +125,40 @@ export class LocalSessionRelay implements SessionRelay {
    */
   #validateAndPropose(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
     const count = commandCountOf(commands);
-    let run: Uint8Array[] = [];
+    let range: Uint8Array[] = [];
     for (let i = 0; i < count; i += 1) {
       const command = commandAt(commands, i);
       const validated =
         role === undefined ? validate(command, this.#codec) : this.#validateForRole(role, command);
       if (validated instanceof RslError) {
-        this.#proposeRun(call, i - run.length, run);
-        run = [];
+        this.#proposeRange(call, i - range.length, range);
+        range = [];
         call.results.error(i, validated);
-      } else run.push(validated);
+      } else range.push(validated);
     }
-    this.#proposeRun(call, count - run.length, run);
+    this.#proposeRange(call, count - range.length, range);
   }
 
-  /** Proposes `run`: consecutive commands of `call`, starting at index `from`. */
-  #proposeRun(call: RelayedCall, from: number, run: CommandList): void {
-    const count = commandCountOf(run);
+  /** Proposes `range`: consecutive commands of `call`, starting at index `from`. */
+  #proposeRange(call: RelayedCall, from: number, range: CommandList): void {
+    const count = commandCountOf(range);
     if (count === 0) return;
     const { firstSequence, options, results, session } = call;
     const placement = call.isExclusive ? 'exclusive' : undefined;
     const tag: SessionTag = { session, firstSessionSequence: firstSequence + from, placement };
     try {
-      this.#api.proposeMany(run, from === 0 ? results : shiftIndexes(results, from), options, tag);
+      this.#api.proposeMany(
+        range,
+        from === 0 ? results : shiftIndexes(results, from),
+        options,
+        tag,
+      );
     } catch (thrown) {
       const error = asRslError(thrown);
       // Proposing the commands one by one confines the error to the command that caused it.
       const shouldSplit = count > 1 && commandErrorCodes.has(error.code);
       for (let i = 0; i < count; i += 1) {
-        if (shouldSplit) this.#proposeRun(call, from + i, [commandAt(run, i)]);
+        if (shouldSplit) this.#proposeRange(call, from + i, [commandAt(range, i)]);
         else results.error(from + i, error);
       }
     }

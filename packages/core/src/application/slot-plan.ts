@@ -25,7 +25,7 @@ import type { SessionTable } from '../sessions/session-table.ts';
  * - `window-full`: its session has too many results that the client has not acknowledged.
  * - `too-many-sessions`: it opens a session, but the session limit has been reached.
  * - `version`: it requires a higher application version than the group runs.
- * - `clocks-disagree`: it resets the time, but no quorum of clocks agreed on the batch's time.
+ * - `clocks-disagree`: it is a `reset-time` command, but no quorum of clocks agreed on the time.
  */
 export type RejectionReason =
   | 'expired'
@@ -213,7 +213,7 @@ export class SlotPlan implements Batch {
       bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
     );
     if (control.kind === 'settings') {
-      this.settings = withoutLowerVersions(control.settings, this.settings);
+      this.settings = mergeSettings(control.settings, this.settings);
       return emptyResult;
     }
     if (control.kind === 'reset-time') {
@@ -293,7 +293,7 @@ export class SlotPlan implements Batch {
     // The session did not retain the result. Copy it from the original, if that is in this slot.
     const containsCommand = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
-    // If the original is in an earlier slot, this finds a duplicate, which has no result.
+    // The search always succeeds, because the duplicate's own run matches too.
     const run = this.#runs.find(containsCommand) as Run;
     const original = run.position + sequence - run.sequence;
     return this.hasResult(original) ? this.results.copy(original) : 'gone';
@@ -304,7 +304,7 @@ export class SlotPlan implements Batch {
  * Returns `next`, but never lowers a version. A new leader may propose outdated versions if it has
  * not yet executed the previous leader's last change of settings.
  */
-const withoutLowerVersions = (next: GroupSettings, current: GroupSettings): GroupSettings => ({
+const mergeSettings = (next: GroupSettings, current: GroupSettings): GroupSettings => ({
   protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
   applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),
   payloadBytesMax: next.payloadBytesMax,

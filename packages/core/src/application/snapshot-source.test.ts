@@ -121,7 +121,7 @@ test('executes nothing while it awaits a snapshot', async () => {
     ]);
     await standalone.state.load(7, streamOf(image));
     expect([standalone.state.executedThrough, standalone.state.canSave]).toEqual([7, true]);
-    for (const { slot, value } of await log.read(8, 9)) standalone.replay(slot, value);
+    for (const { slot, value } of await log.read(8, 9)) standalone.executeSlot(slot, value);
     expect(machine.digest).toBe(original.digest);
     // Slots executed before the restart are not live, so they have no external effects.
     expect(machine.live).toEqual([false, false]);

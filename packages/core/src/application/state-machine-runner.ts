@@ -42,7 +42,7 @@ export type ExecutingMachine = Pick<
   'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** Stands in for the hash of a skipped slot's results. Differs from a no-op's hash, which is 0. */
+/** The hash of a skipped slot's results. Differs from a no-op's hash, which is 0. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -56,8 +56,8 @@ export class StateMachineRunner {
   readonly executedSlots: ExecutedSlots;
   readonly #slotsToSkip: ReadonlySet<Slot>;
   /**
-   * The last slot that the state machine had already applied to its own storage at startup. It can
-   * be ahead of `executedThrough`, which is the last slot that this class has processed.
+   * The last slot that the state machine's own storage held at startup. If this is 100 and log
+   * replay starts at slot 81, slots 81 to 100 are not passed to the state machine again.
    */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
@@ -136,7 +136,7 @@ export class StateMachineRunner {
   }
 
   /** True if the state machine's own durable state includes slots after `executedThrough`. */
-  get isMachineAhead(): boolean {
+  get isMachineAheadOfExecution(): boolean {
     return this.#appliedThrough > this.executedThrough;
   }
 
@@ -167,12 +167,12 @@ export class StateMachineRunner {
     this.#plan.settings = settings;
     this.checksums.restart(slot, checksums);
     this.#proposals.onSnapshotInstalled();
-    this.#proposals.setGroupLimit(settings.payloadBytesMax);
+    this.#proposals.setGroupSizeLimit(settings.payloadBytesMax);
     ensures(
       () =>
         this.sessions.leaderTimeMs >= before.ms &&
         compareBallots(highestBatchBallot, before.ballot) >= 0,
-      'executed-5 a snapshot never lowers leader time or the ballot (P10)',
+      'executed-5 a snapshot never lowers the session clock or the ballot (P10)',
     );
   }
 
@@ -216,10 +216,9 @@ export class StateMachineRunner {
     }
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // Restart the checksums if this replica cannot compute the same hash as the other replicas:
-    // - The state machine applied the slot before the replica started, so the results are unknown.
-    // - Execution began in the middle of the log, and no earlier batch has set the time. The hash
-    //   depends on `previousTimeMs`.
+    // Restart the checksums if this replica lacks an input of `outcomesHash`:
+    // - the results, if the state machine applied the slot before the replica started;
+    // - `previousTimeMs`, if execution began in the middle of the log and no batch has set it.
     const isTimeUnknown = previousTimeMs === 0 && !this.checksums.isComplete;
     if (slot <= this.#appliedThrough || isTimeUnknown) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
@@ -234,7 +233,7 @@ export class StateMachineRunner {
       'executed-3 the highest ballot of any executed batch never decreases',
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
-    if (isUsableBatch) this.#proposals.setGroupLimit(this.settings.payloadBytesMax);
+    if (isUsableBatch) this.#proposals.setGroupSizeLimit(this.settings.payloadBytesMax);
   }
 
   /** Records the slot for `Replica.executed` streams, which omit commands that did not execute. */

@@ -61,7 +61,7 @@ export class TransferApi {
           : 'it does not respond to the leader; check that it is up and able to vote';
       case 'unwilling': {
         const causes =
-          'is vetoed by canLead or has a full disk, or the leader withholds its votes from it';
+          'is vetoed by canLead or has a full disk, or the leader refuses to vote for it';
         return `${targetsAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
       }
       case 'behind':

@@ -7,10 +7,7 @@ import type { ClientTimings } from './client-options.ts';
 /**
  * An address's cooldown doubles with each disconnect, unless the connection lasted more than
  * `resetFactor` times the previous cooldown. For example, after a cooldown of 100 ms, a connection
- * that lasts over 400 ms resets the cooldown to its minimum.
- *
- * Keep the factor above 1, or cooldowns may not grow when two replicas keep redirecting the client
- * to each other.
+ * that lasts over 400 ms resets the cooldown to its minimum. Keep the factor above 1.
  */
 const resetFactor = 4;
 

@@ -24,9 +24,7 @@ export interface BufferHolder {
 
 interface Usage {
   readonly holder: BufferHolder;
-  /**
-   * While this connection uses the most memory, up to this many bytes are exempt from the budget.
-   */
+  /** How far this connection may exceed the budget. Applies only to the largest connection. */
   readonly extraBytesMax: number;
   bytes: number;
   /**
@@ -34,7 +32,7 @@ interface Usage {
    * or its memory use changed by at least a factor of two.
    */
   progressAt: number;
-  /** The earlier value of `bytes` against which a change by a factor of two is measured. */
+  /** The value of `bytes` when it last doubled or halved. */
   baselineBytes: number;
 }
 

@@ -97,7 +97,7 @@ export interface ClientRequest {
 
 /**
  * `open`, `use` (a keep-alive) and `close` manage a session. `acknowledged` is the sequence number
- * up to which the client needs no more results. `watch` toggles status updates.
+ * up to which the client needs no more results. `watch` turns periodic `status` messages on or off.
  */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }

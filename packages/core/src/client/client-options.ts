@@ -23,8 +23,8 @@ const MiB = 1024 * KiB;
 /** The default limits of a client. */
 export const defaultClientLimits = {
   /**
-   * The maximum number of pending commands. A finished command still counts until all older
-   * commands have finished. At most 4,096 are in flight; newer commands wait in a queue.
+   * The maximum number of commands that are queued or in flight. A finished command still counts
+   * until all older commands have finished. Whatever this limit, at most 4,096 are in flight.
    */
   pendingCommandsMax: 65_536,
   pendingQueriesMax: 65_536,

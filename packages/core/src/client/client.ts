@@ -35,8 +35,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * Executes a command once and resolves with its result. The client resends the command across
    * leader changes and reconnects, and its session prevents duplicates. Rejects with:
    * - RSL_OUTCOME_UNKNOWN if the call times out after the command was sent.
-   * - RSL_OUTCOME_UNKNOWN if a replica rejects a resent command, but an earlier attempt may
-   *   still execute. The error's `cause` is the rejection.
+   * - RSL_OUTCOME_UNKNOWN if a retry is refused while an earlier attempt may still execute. The
+   *   error's `cause` is the refusal.
    * - RSL_SESSION_EXPIRED if the session ends before the result arrives.
    * - RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
    */
@@ -52,8 +52,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   ): void;
   /**
    * Runs `StateMachine.query` on the connected replica. Calls made in the same pass of the event
-   * loop share a request and a read barrier. Do not modify a query given as bytes until the call
-   * ends. Rejects with RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
+   * loop are batched. Do not modify a query given as bytes until the call ends. Rejects with
+   * RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
    */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**

@@ -75,6 +75,8 @@ const messageOverheadBytes = 512;
 const requestOverheadBytes = 4_096;
 /** A client with more queued output than this may be paused when memory is scarce. */
 const slowReaderBytes = 1024 * 1024;
+/** A hello has no request number, so the reply to a failed login uses this one. */
+const helloRequestNumber = 0;
 const emptyBytes = new Uint8Array(0);
 const refusalEventsByCode: Readonly<Record<string, RefusalEvent>> = {
   RSL_OVERLOADED: 'auth-overloaded',
@@ -87,7 +89,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Aborts the login and pending reads when the connection closes. */
   readonly #abort = new AbortController();
   /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
-  #backlog: OutgoingMessage[] = [];
+  #unsent: OutgoingMessage[] = [];
   #hasHello = false;
   /** The logged-in user. Undefined until the login succeeds. */
   #principal: Principal | undefined;
@@ -99,15 +101,15 @@ export class GatewayConnection implements ClientConnectionEvents {
   #isClosed = false;
   #isReadingPaused = false;
   /** Whether the last flush left results in `#results`, because the send queue was full. */
-  #hasResultBacklog = false;
+  #hasUnsentResults = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
   /** How many of the pending commands have results that are waiting for the scheduled flush. */
   #newResultCount = 0;
   readonly #account: BufferAccount;
-  /** The memory used by `#backlog`, `#held` and the pending requests. */
+  /** The memory used by `#unsent`, `#held` and the pending requests. */
   #messageBytes = 0;
-  /** The resume callbacks of query requests that are waiting for `#backlog` to empty. */
+  /** The resume callbacks of query requests that are waiting for `#unsent` to empty. */
   #waitingQueries: (() => void)[] = [];
   /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
@@ -115,6 +117,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   constructor(context: GatewayContext) {
     this.#context = context;
     const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
+    // The connection may exceed the budget by this much, so that the largest message always fits.
     const overBudgetBytesMax = sendQueueBytesMax + 2 * frameBytesMax;
     this.#account = context.budget.open(
       { measure: () => this.#measureMemory(), evict: (reason) => this.#evict(reason) },
@@ -162,7 +165,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#abort.abort();
     this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
     this.#results.clear();
-    this.#backlog = [];
+    this.#unsent = [];
     this.#context.onClosed();
   }
 
@@ -209,7 +212,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   sendStatus(bytes: Uint8Array): void {
     // Skip this update if the client is slow to read. The next status supersedes it anyway.
-    if (this.#backlog.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
+    if (this.#unsent.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
   #onHello({ auth, group, version }: Hello): void {
@@ -246,8 +249,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     const error = asRslError(thrown);
     const fields = { certificate: connection.identity?.name, error: error.message };
     access.logRefusal(refusalEventsByCode[error.code] ?? 'auth-failed', connection.remote, fields);
-    // Request number 0 stands for the hello.
-    this.#sendOrQueue({ kind: 'denied', number: 0, error: toWireError(error) });
+    this.#sendOrQueue({ kind: 'denied', number: helloRequestNumber, error: toWireError(error) });
     this.end();
   }
 
@@ -267,7 +269,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
   }
 
-  /** Throws if the client is read-only, or if the session's owner is unknown or another user. */
+  /** Throws unless the client may write and may use this session. */
   #checkSession(session: string, { name, owner, role }: Principal): void {
     checkRole(role, 'read-write', 'a command');
     if (name === undefined) return; // Authentication is off.
@@ -277,8 +279,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw new NotLeaderError('this replica has not yet executed the opening of the session');
     if (found === 'ended' || found.owner === owner) return;
     access.logRefusal('foreign-session', connection.remote, { user: name, session });
-    // Report the session as expired, so that the client opens a new one. A legitimate client gets
-    // here if the name in its certificate has changed.
+    // Report the session as expired, so that the client opens a new one.
     throw new SessionExpiredError('the session belongs to another user; open a new one');
   }
 
@@ -315,7 +316,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     access.logRefusal('permission-denied', connection.remote, fields);
   }
 
-  /** Proposes the commands in `message`, which are numbered consecutively within one session. */
+  /** Proposes the message's *segment*: consecutively numbered commands of one session. */
   #onCommands(message: ClientCommands, principal: Principal): void {
     const { segment, timeoutMs } = message;
     const header = checkSegment(segment);
@@ -347,7 +348,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     };
     try {
       this.#checkSession(range.session, principal);
-      const options = { timeoutMs: clampTimeout(timeoutMs).timeoutMs, role: principal.role };
+      const options = { timeoutMs: clampTimeout(timeoutMs), role: principal.role };
       this.#context.replica.relay.propose(range, commands, results, options);
     } catch (error) {
       for (let i = 0; i < header.count; i += 1) results.error(i, error);
@@ -380,7 +381,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#messageBytes += memoryBytes;
     this.#updatePending(1);
     try {
-      const options = clampTimeout(timeoutMs);
+      const options = { timeoutMs: clampTimeout(timeoutMs) };
       if (body.what === 'queries') await this.#query(request, body.consistency, options, principal);
       else {
         const response = await this.#handleRequest(body, options, principal);
@@ -406,7 +407,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if ('session' in body) this.#checkSession(body.session, principal);
     switch (body.what) {
       case 'open': {
-        checkRole(role, 'read-write', 'a command');
+        checkRole(role, 'read-write', 'opening a session');
         const openOptions = owner === undefined ? options : { ...options, owner };
         const key = parseSessionId(await relay.open(body.ttlMs, openOptions));
         return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
@@ -442,7 +443,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     await replica.barrier(consistency, barrierOptions);
     // Run the queries only once earlier messages have been sent. A small request can have a large
     // response, and unsent responses would pile up in memory.
-    while (this.#backlog.length > 0) {
+    while (this.#unsent.length > 0) {
       await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
       // This throws if the replica has diverged or stopped during the wait.
       await replica.barrier('local', barrierOptions);
@@ -457,7 +458,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** Resumes the oldest waiting query request. When that request completes, it resumes the next. */
   #resumeNextQuery(): void {
-    if (this.#backlog.length === 0) this.#waitingQueries.shift()?.();
+    if (this.#unsent.length === 0) this.#waitingQueries.shift()?.();
   }
 
   /** Wraps `query` so that it first checks the role that each query needs. */
@@ -478,8 +479,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   #updatePending(delta: number): void {
     if (this.#isClosed) return;
     const { share } = this.#context;
-    // `busyCount` is the number of connections whose pending count is above zero.
-    share.busyCount += Math.sign(this.#pendingCount + delta) - Math.sign(this.#pendingCount);
+    const wasBusy = this.#pendingCount > 0;
+    const isBusy = this.#pendingCount + delta > 0;
+    share.busyCount += Number(isBusy) - Number(wasBusy);
     this.#pendingCount += delta;
     this.#pauseOrResumeReading();
   }
@@ -492,8 +494,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#pendingCount >= commandsMax * share.fraction ||
       (hasPendingWork && this.#account.isOverShare()) ||
       this.#held !== undefined ||
-      this.#backlog.length > 0 ||
-      this.#hasResultBacklog;
+      this.#unsent.length > 0 ||
+      this.#hasUnsentResults;
     if (shouldPause === this.#isReadingPaused) return;
     this.#isReadingPaused = shouldPause;
     if (shouldPause) connection.pause();
@@ -502,16 +504,18 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #sendOrQueue(message: OutgoingMessage): void {
     if (this.#isClosed) return;
-    if (this.#backlog.length === 0 && this.#send(message)) return;
-    this.#backlog.push(message);
+    if (this.#unsent.length === 0 && this.#send(message)) return;
+    this.#unsent.push(message);
     this.#messageBytes += memoryBytesOf(message);
     this.#updateMemory();
   }
 
   /**
-   * Sends a message, or returns false if the send queue is full. A response that exceeds the frame
-   * limit is shortened or replaced with an error. Any other oversized message closes the
-   * connection. Neither case may throw: any client can cause it by asking for a low frame limit.
+   * Sends a message, or returns false if the send queue is full.
+   *
+   * An oversized message must not cause an exception, because any client can ask for a low frame
+   * limit. An oversized response is shortened or replaced with an error. Any other oversized
+   * message closes the connection.
    */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;
@@ -547,10 +551,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   };
 
   #flush(): void {
-    while (this.#backlog.length > 0) {
-      const [next] = this.#backlog;
+    while (this.#unsent.length > 0) {
+      const [next] = this.#unsent;
       if (next === undefined || !this.#send(next)) return this.#updateMemory();
-      this.#backlog.shift();
+      this.#unsent.shift();
       this.#messageBytes -= memoryBytesOf(next);
     }
     if (this.#isClosed) return;
@@ -559,8 +563,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       (parts) => connection.send(parts),
       (result) => this.#onResultTooLarge(result),
     );
-    this.#hasResultBacklog = !this.#results.isEmpty;
-    if (connection.queuedBytes < slowReaderBytes && !this.#hasResultBacklog)
+    this.#hasUnsentResults = !this.#results.isEmpty;
+    if (connection.queuedBytes < slowReaderBytes && !this.#hasUnsentResults)
       this.#account.onProgress();
     this.#updateMemory();
     this.#resumeNextQuery();
@@ -579,6 +583,4 @@ function memoryBytesOf(message: ClientMessage): number {
   return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
 }
 
-const clampTimeout = (timeoutMs: number): { readonly timeoutMs: number } => ({
-  timeoutMs: Math.min(timeoutMsMax, Math.max(1, timeoutMs)),
-});
+const clampTimeout = (timeoutMs: number): number => Math.min(timeoutMsMax, Math.max(1, timeoutMs));

@@ -1,8 +1,8 @@
 /**
  * Holds a client's queries until they are answered. Unsent queries with the same consistency level
- * are sent as one request, so the replica checks only once that its state is recent enough. A query
- * never joins a request that was already sent, because that check may predate a write that the
- * query must see.
+ * are sent as one request. For each request, the replica checks that its state is recent enough. A
+ * query never joins a request that was already sent, because that check may predate a write that
+ * the query must see.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReadLevel } from '../api.ts';

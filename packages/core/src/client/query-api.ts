@@ -52,7 +52,8 @@ export class QueryApi {
     let bytes = 0;
     for (const query of queries) bytes += checkBytes(query).length;
     target.checkRoomForQueries(queries.length, bytes);
-    const listener = new GuardedResultListener(results, undefined, logger);
+    const noLatencySampler = undefined;
+    const listener = new GuardedResultListener(results, noLatencySampler, logger);
     for (let i = 0; i < queries.length; i += 1) {
       const query = queries[i] as Uint8Array;
       target.addQuery(

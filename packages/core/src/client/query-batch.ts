@@ -31,12 +31,12 @@ export const encodeQueries = (queries: readonly Uint8Array[]): Uint8Array =>
   encodeSegment(blankHeader, queries);
 
 /**
- * Runs the queries in a segment and returns the encoded response. Results are copied, so `query`
- * may reuse its buffer. Throws FrameError if the segment is malformed or empty.
+ * Runs the queries in a segment and returns the encoded response. Results are copied, so
+ * `runQuery` may reuse its buffer. Throws FrameError if the segment is malformed or empty.
  */
 export function executeQueryBatch(
   queries: Uint8Array,
-  query: (bytes: Uint8Array) => Uint8Array,
+  runQuery: (bytes: Uint8Array) => Uint8Array,
 ): Uint8Array {
   const header = checkSegment(queries);
   if (header.count === 0) throw new FrameError('empty query batch');
@@ -45,7 +45,7 @@ export function executeQueryBatch(
   const view = plainViewOf(queries);
   for (let i = 0; i < header.count && !response.isFull; i += 1) {
     try {
-      response.addResult(query(view.subarray(offsets[i], offsets[i + 1])));
+      response.addResult(runQuery(view.subarray(offsets[i], offsets[i + 1])));
     } catch (error) {
       response.addFailure(error instanceof RslError ? error : queryFailedError(error));
     }

@@ -47,6 +47,8 @@ export interface ReplicaConnectionOptions extends CredentialOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
+const backoffExponentMax = 16;
+
 /** True if the error shows a protocol or TLS mismatch between this client and the other side. */
 const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
@@ -60,7 +62,7 @@ export class ReplicaConnection {
   #isClosed = false;
   #address = '';
   /** If not empty, the leader's address, which is dialed next instead of a configured address. */
-  #redirect = '';
+  #redirectAddress = '';
   #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #retryAtMs = 0;
@@ -76,8 +78,7 @@ export class ReplicaConnection {
   /** The error with which the last login was refused. Cleared before the next attempt. */
   #loginError: RslError | undefined;
   #hasLoggedLoginError = false;
-  /** The address that `#warnPlaintextLeader` last warned about. */
-  #plaintextLeader = '';
+  #lastLeaderWarnedAbout = '';
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
@@ -98,7 +99,7 @@ export class ReplicaConnection {
     return this.#connection?.partialFrameBytes ?? 0;
   }
 
-  /** True if connected, or if some configured address reached a replica when last dialed. */
+  /** True if connected, or if a replica answered the latest dial of any configured address. */
   get hasReachedReplica(): boolean {
     return this.#isUp || this.#addressLog.hasReachedReplica;
   }
@@ -167,7 +168,7 @@ export class ReplicaConnection {
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
     if (!isSafeToDial(leader, this.#options)) return this.#warnPlaintextLeader(leader);
-    this.#redirect = leader;
+    this.#redirectAddress = leader;
     this.disconnect('moving to the leader');
     this.#retryAtMs = nowMs;
     this.#dial(nowMs);
@@ -178,8 +179,8 @@ export class ReplicaConnection {
    * stays with the connected replica, which forwards its commands.
    */
   #warnPlaintextLeader(leader: string): void {
-    if (leader === this.#plaintextLeader) return;
-    this.#plaintextLeader = leader;
+    if (leader === this.#lastLeaderWarnedAbout) return;
+    this.#lastLeaderWarnedAbout = leader;
     this.#options.logger?.warn(
       { event: 'plaintext-redirect', leader },
       'not moving to the leader, because the password would travel unencrypted; ' +
@@ -196,9 +197,10 @@ export class ReplicaConnection {
 
   #dial(nowMs: number): void {
     const { addresses, connector, group, timings } = this.#options;
-    this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
-    if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
-    this.#redirect = '';
+    this.#address =
+      this.#redirectAddress === '' ? (addresses[this.#nextIndex] as string) : this.#redirectAddress;
+    if (this.#redirectAddress === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    this.#redirectAddress = '';
     this.#loginError = undefined;
     this.#addressLog.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
@@ -234,7 +236,7 @@ export class ReplicaConnection {
     try {
       this.#connection?.send(frame);
     } catch (error) {
-      // The other side may set a tiny frame limit. Disconnect instead of crashing this process.
+      // `send` throws RangeError if the hello exceeds the frame size limit.
       if (!(error instanceof RangeError)) throw error;
       this.disconnect(`frameBytesMax is too small for the hello: ${error.message}`, { error });
     }
@@ -322,7 +324,7 @@ export class ReplicaConnection {
     // quickly if every address refuses.
     const exponent = isRefusal && !haveAllRefused ? 0 : this.#failureCount;
     const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
-    this.#failureCount = Math.min(16, this.#failureCount + 1);
+    this.#failureCount = Math.min(backoffExponentMax, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
     if (wasUp) on.down(reason);
     if (haveAllRefused) on.refused();

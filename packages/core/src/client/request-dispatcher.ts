@@ -411,8 +411,8 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
-    // Commands normally go last. After a backoff they go first, or keep-alive requests could fill
-    // the replica's queue ahead of every retry.
+    // Commands normally go last. After a backoff they go first. Otherwise keep-alive requests could
+    // keep filling the replica's queue, and the retried commands would never get in.
     if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.sendQueued(nowMs, send);

@@ -32,7 +32,8 @@ export class ResponseTimeout {
   /** Sets the timeout to twice the time that this response took, within the configured range. */
   onResponse(): void {
     // Several responses may arrive between two ticks. Only the first one ends the wait.
-    const hasWaitAlreadyEnded = this.#waitingSinceMs === notWaiting && this.#waitedMs !== 0;
+    const wasWaitingAtLastTick = this.#waitedMs !== 0;
+    const hasWaitAlreadyEnded = wasWaitingAtLastTick && this.#waitingSinceMs === notWaiting;
     if (!hasWaitAlreadyEnded) {
       const { responseTimeoutMsMax, responseTimeoutMsMin } = this.#timings;
       const measuredMs = Math.min(responseTimeoutMsMax, 2 * this.#waitedMs);

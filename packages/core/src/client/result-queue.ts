@@ -9,6 +9,9 @@ const frameResultBytesMax = 256 * 1024;
 /** The estimated memory used by a `ResultRun`, excluding its results. */
 const runOverheadBytes = 1_024;
 
+/** Each result is stored with its end offset, a u32. */
+const endOffsetBytes = 4;
+
 /** The results of consecutive commands of one session, which become one frame. */
 class ResultRun extends SegmentBuilder {
   readonly session: SegmentSession;
@@ -27,8 +30,7 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results reuse the encoding of a list of commands (a *segment*). The fields that only commands
-    // need are set to 0.
+    // Results use the same encoding as commands, but have no use for `origin` and `runId`.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }
@@ -47,7 +49,7 @@ class ResultRun extends SegmentBuilder {
 
 export class ResultQueue {
   #runs: ResultRun[] = [];
-  /** The total size of the queued results, plus a 4-byte offset for each. */
+  /** The total encoded size of the queued results. */
   #usedBytes = 0;
 
   /** An upper bound on the memory used. Buffers grow by doubling, so they may be half empty. */
@@ -74,7 +76,7 @@ export class ResultQueue {
     const run = canExtendLast ? last : new ResultRun(session, sequence);
     if (!canExtendLast) this.#runs.push(run);
     run.add(bytes, start, end);
-    this.#usedBytes += end - start + 4;
+    this.#usedBytes += end - start + endOffsetBytes;
   }
 
   /**
@@ -100,7 +102,8 @@ export class ResultQueue {
         sent += 1;
       }
     }
-    for (const run of this.#runs.splice(0, sent)) this.#usedBytes -= run.usedBytes + 4 * run.count;
+    for (const run of this.#runs.splice(0, sent))
+      this.#usedBytes -= run.usedBytes + endOffsetBytes * run.count;
   }
 
   clear(): void {

@@ -34,8 +34,8 @@ export interface ServeClientsOptions {
   readonly users?: string | Uint8Array | Users | undefined;
   /**
    * The number of pending commands at which the server stops reading from a connection: 1 to 2^20;
-   * default 16,384. The limit shrinks when more than 8 connections are busy: to half with 16, to a
-   * quarter with 32, and so on down to 1/256.
+   * default 16,384. If more than 8 connections are busy, they share 8 times this limit equally, but
+   * each gets at least 1/256 of the limit.
    */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -146,8 +146,8 @@ class Gateway<C, R> implements ClientServer {
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
-    // Do not listen for the `stopped` event instead. Any listener for that event keeps the replica
-    // from throwing a fatal error that the application has not handled.
+    // Use `ended`, not the `stopped` event. With a `stopped` listener, the replica would consider a
+    // fatal error handled, and would not throw it.
     const onEnded = (): void => void this.close();
     replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(gatewayTickMs, () => {

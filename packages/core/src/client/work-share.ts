@@ -1,5 +1,5 @@
 /**
- * Keeps the total number of unanswered commands about constant as more connections become busy.
+ * Keeps the total number of unanswered commands roughly constant as more connections become busy.
  * Excess commands wait unread in the sockets, where they cost nothing and their timeouts have not
  * started.
  */

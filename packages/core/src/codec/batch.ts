@@ -10,8 +10,8 @@
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
  *   26  u16  `isTimeDisputed`: 1 if no quorum of clocks agreed on the timestamp, else 0
- *   28  u32  `leaderTimeMs`: how much this batch ages client sessions: the time since the last
- *            batch, excluding any time in which the leader could not propose
+ *   28  u32  `leaderTimeMs`: the time since the last batch, excluding any time in which the
+ *            leader could not propose. Client sessions age by this amount.
  *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';

@@ -13,7 +13,7 @@ import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
 export interface Checksums {
   /** The checksum of the decided values. A difference means that the logs differ. */
   readonly values: number;
-  /** The checksum of command errors, skipped slots, and a sample of command results. */
+  /** The checksum of what execution produced: errors, a sample of results, and any slot skips. */
   readonly outcomes: number;
 }
 
@@ -49,9 +49,8 @@ export class ChecksumHistory {
   #values = 0;
   #outcomes = 0;
   /**
-   * True if the sums include the whole log. False if they restarted from zero at slot `from`,
-   * because earlier outcomes were unknown. Replicas can then compare only how much the sums change
-   * between two slots.
+   * True if the sums include the whole log. False if `restart` reset them to zero at slot `from`.
+   * Replicas can then compare only how much the sums change between two slots.
    */
   isComplete = true;
   /** The history starts at this slot: 0, or the slot of the last `restart`. */

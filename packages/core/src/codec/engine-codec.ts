@@ -6,7 +6,14 @@ import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
-import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
+import {
+  channels,
+  type Frame,
+  type FrameWriter,
+  indexByWireCode,
+  type WireCode,
+  wireCodeKey,
+} from './frame.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 import {
   readStatusReply,
@@ -35,8 +42,8 @@ export interface ForwardAck {
   readonly runId: number;
   readonly received: number;
   /**
-   * How many bytes the follower may send after message number `received`. The last message that it
-   * sends may overshoot this limit.
+   * How many bytes the follower may send after message number `received`. As long as any room is
+   * left, it may send one more whole message.
    */
   readonly roomBytes: number;
 }
@@ -104,14 +111,14 @@ export interface ReconfigurationCompleteMessage {
  * Why the sender refuses the recipient. The wire code of a reason is its index.
  *
  * - `not-member`: the recipient is not a member.
- * - `not-first-member`: the same, in a group whose membership has never changed.
+ * - `not-initial-member`: the recipient is not a member, and the membership has never changed.
  * - `removed`: the recipient was removed from the group.
  * - `not-listed`: the sender has no group yet, and does not list the recipient as a peer.
  * - `other-group`: the recipient's frames carry the ID of a different group with the same name.
  */
 const refusalReasons = [
   'not-member',
-  'not-first-member',
+  'not-initial-member',
   'removed',
   'not-listed',
   'other-group',
@@ -223,6 +230,8 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   'not-admitted': [channels.bootstrap, 9],
 };
 
+const groupIdBytes = 8;
+const reasonLengthMax = 500;
 const kindOfCode = indexByWireCode(engineMessageKinds);
 
 export function writeEngineMessage(message: EngineMessage, out: FrameWriter): void {
@@ -265,7 +274,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return fields.raw(Buffer.from(message.group, 'hex'));
     case 'bootstrap-refused':
       fields.raw(Buffer.from(message.group, 'hex'));
-      return out.bytes(Buffer.from(message.reason.slice(0, 500)));
+      return out.bytes(Buffer.from(message.reason.slice(0, reasonLengthMax)));
     case 'not-admitted':
       return fields.u8(refusalReasons.indexOf(message.reason));
     case 'store-version':
@@ -283,7 +292,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
 
 /** Returns undefined if the frame is not an engine message. Throws FrameError if malformed. */
 export function readEngineMessage(frame: Frame): EngineMessage | undefined {
-  const kind = kindOfCode.get(frame.channel * 256 + frame.kind);
+  const kind = kindOfCode.get(wireCodeKey(frame.channel, frame.kind));
   if (kind === undefined) return undefined;
   const message = readFields(kind, frame);
   frame.fields.end();
@@ -326,11 +335,12 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     case 'bootstrapped':
       return { kind, membership: decodeMembership(values.nextBytes(fields)) };
     case 'bootstrap-accepted':
-      return { kind, group: Buffer.from(fields.raw(8)).toString('hex') };
+      return { kind, group: Buffer.from(fields.raw(groupIdBytes)).toString('hex') };
     case 'bootstrap-refused': {
-      const group = Buffer.from(fields.raw(8)).toString('hex');
+      const group = Buffer.from(fields.raw(groupIdBytes)).toString('hex');
       const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
-      if (reason.length > 500) throw new FrameError('refusal reason exceeds 500 characters');
+      if (reason.length > reasonLengthMax)
+        throw new FrameError(`refusal reason exceeds ${reasonLengthMax} characters`);
       return { kind, group, reason };
     }
     case 'not-admitted': {

@@ -35,10 +35,13 @@ export type Channel = (typeof channels)[keyof typeof channels];
 
 export type WireCode = readonly [channel: number, kind: number];
 
-/** Inverts a table of wire codes. The keys of the result are `channel * 256 + kind`. */
+/** Combines the two bytes of a wire code into one number. */
+export const wireCodeKey = (channel: number, kind: number): number => channel * 256 + kind;
+
+/** Inverts a table of wire codes. The keys of the result come from `wireCodeKey`. */
 export function indexByWireCode<K extends string>(codes: Record<K, WireCode>): Map<number, K> {
   const entries = Object.entries(codes) as [K, WireCode][];
-  return new Map(entries.map(([name, [channel, kind]]) => [channel * 256 + kind, name]));
+  return new Map(entries.map(([name, [channel, kind]]) => [wireCodeKey(channel, kind), name]));
 }
 
 /** The sender's group and configuration, included in every frame. */
@@ -176,7 +179,7 @@ class ValueReader {
 }
 
 function headChecksumOf(frame: Uint8Array, headBytes: number): number {
-  const crcBeforeChecksum = crc32(frame, 0, 0, checksumOffset);
+  const crcBeforeChecksum = crc32(frame, /* initial */ 0, /* start */ 0, checksumOffset);
   return crc32(frame, crcBeforeChecksum, checksumOffset + 4, headBytes);
 }
 

@@ -29,11 +29,11 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
   });
 
 /**
- * The number of possible replica IDs, which limits the length of a decoded member list. Decoding
+ * The highest replica ID, which also limits the length of a decoded member list. Decoding
  * ignores the local `membersMax`, so that a replica can still read a larger membership and report
  * that its limit is too low.
  */
-const replicaIdCount = 65_535;
+const replicaIdMax = 65_535;
 const addressesPerMemberMax = 16;
 
 /** Decodes a membership. Throws FrameError if it is malformed. */
@@ -43,20 +43,20 @@ export function decodeMembership(bytes: Uint8Array): Membership {
     throw new FrameError('malformed membership');
   }
   const [group, number, firstSlot, members, previous, state = [], cookie] = row as unknown[];
-  const hasState = toList(state, 3).length > 0;
+  const hasState = toList(state, /* max */ 3).length > 0;
   return {
     group: toId(group),
     number: toInteger(number, 1, 2 ** 32 - 1),
     firstSlot: toInteger(firstSlot, 1, Number.MAX_SAFE_INTEGER),
     members: toUniqueMembers(members),
-    previous: toList(previous, replicaIdCount).map(toMember),
+    previous: toList(previous, replicaIdMax).map(toMember),
     ...(cookie === undefined ? {} : { cookie: toCookie(cookie) }),
     ...(hasState ? { initialState: toInitialState(state) } : {}),
   };
 }
 
 function toUniqueMembers(rows: unknown): readonly Member[] {
-  const members = toList(rows, replicaIdCount).map(toMember);
+  const members = toList(rows, replicaIdMax).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
     throw new FrameError('member list is empty or has duplicate IDs');
@@ -85,7 +85,7 @@ export function readStop({ bytes }: Pick<Value, 'bytes'>): Stop {
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {
     members: toUniqueMembers(members),
-    nextLeader: toInteger(nextLeader, 0, 65_535),
+    nextLeader: toInteger(nextLeader, 0, replicaIdMax),
     cookie: cookie === undefined ? undefined : toCookie(cookie),
   };
 }
@@ -150,7 +150,7 @@ function toMember(row: unknown): Member {
     return [toText(name), toText(address)];
   });
   const addresses = Object.fromEntries(entries);
-  return { id: toInteger(id, 1, 65_535), store: toId(store), role, addresses };
+  return { id: toInteger(id, 1, replicaIdMax), store: toId(store), role, addresses };
 }
 
 function toList(value: unknown, max: number): unknown[] {

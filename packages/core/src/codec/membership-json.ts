@@ -3,6 +3,7 @@ import type { Addresses, InitialState, Member, Membership } from '../paxos/membe
 import { isDigest } from './membership-codec.ts';
 
 const nameLengthMax = 128;
+const replicaIdMax = 65_535;
 
 /** The JSON key for `Membership.initialState`. It is part of the disk and wire formats. */
 const initialStateKey = 'founding';
@@ -66,7 +67,7 @@ function parseMembers(value: unknown): Member[] | undefined {
 function parseMember(value: unknown): Member | undefined {
   if (!isObject(value)) return undefined;
   const { id, store, role } = value;
-  if (!isNonNegativeInteger(id) || id > 65_535) return undefined;
+  if (!isNonNegativeInteger(id) || id > replicaIdMax) return undefined;
   if (!isName(store)) return undefined;
   if (role !== 'voter' && role !== 'observer') return undefined;
   const addresses = parseAddresses(value['addresses']);

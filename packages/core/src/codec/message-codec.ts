@@ -15,7 +15,14 @@ import { lastSlotOf } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
-import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
+import {
+  channels,
+  type Frame,
+  type FrameWriter,
+  indexByWireCode,
+  type WireCode,
+  wireCodeKey,
+} from './frame.ts';
 
 /** These codes are part of the wire format and must never change. */
 export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
@@ -52,7 +59,7 @@ const slotReportBytesMin = 1 + 8 + valueHeaderBytes; // State, slot and an empty
  */
 const slotStates = ['voted', 'decided', 'lost', 'logged'] as const;
 
-/** Indexed by wire code. */
+/** Indexed by wire code. 'leading' means that the target of the transfer already leads. */
 const transferOutcomes = [
   'leading',
   'not-a-member',
@@ -71,13 +78,13 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   switch (message.kind) {
     case '1a':
       fields.u64(message.fromSlot);
-      fields.ballot(message.releasedLeaseBallot);
+      fields.ballot(message.releasedLeaseBallot); // Identifies a leader that gave up its lease.
       fields.u32(message.bytesMax);
       return writeCookie(message.cookie, fields);
     case '1b':
       return write1b(message, out);
     case '2a':
-      fields.u64(message.base); // The first slot that the leader proposes in this ballot.
+      fields.u64(message.base); // The first slot in which the leader needs the receiver's vote.
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
       return out.value(message.value);
@@ -126,7 +133,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
 
 /** Returns undefined if the frame is not a known Paxos message. Throws FrameError if malformed. */
 export function readMessage(frame: Frame): Message | undefined {
-  const kind = kindByCode.get(frame.channel * 256 + frame.kind);
+  const kind = kindByCode.get(wireCodeKey(frame.channel, frame.kind));
   if (kind === undefined) return undefined;
   const message = readFields(kind, frame);
   frame.fields.end();
@@ -370,7 +377,8 @@ export function writeCookie(cookie: string | undefined, fields: ByteWriter): voi
 export function readCookie(fields: ByteReader): string | undefined {
   const length = fields.u16();
   if (length === 0) return undefined;
-  if (length > leaderCookieBytesMax) throw new FrameError(`a leader cookie has ${length} bytes`);
+  if (length > leaderCookieBytesMax)
+    throw new FrameError(`a leader cookie has ${length} bytes, which exceeds the limit`);
   const bytes = Buffer.from(fields.raw(length));
   const cookie = bytes.toString();
   if (!bytes.equals(Buffer.from(cookie))) throw new FrameError('a leader cookie is not UTF-8');

@@ -62,8 +62,8 @@ export interface SegmentFields {
   readonly runId: number;
   readonly firstSequence: number;
   /**
-   * True for commands that manage sessions, change the group's settings or reset its time. The
-   * state machine never sees them.
+   * True for the library's own commands, such as those that open a session or change the group's
+   * settings. The state machine never sees them.
    */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;

@@ -5,13 +5,14 @@
 
 /** Slabs are small, because a single live allocation keeps its whole slab in memory. */
 const slabBytes = 16 * 1024;
+const sharedAllocationBytesMax = slabBytes / 8;
 
 let slab = new ArrayBuffer(slabBytes);
 let usedBytes = 0;
 
 /** Returns zeroed bytes that no other allocation overlaps. */
 export function allocateFromSlab(length: number): Uint8Array {
-  if (length > slabBytes / 8) return new Uint8Array(length);
+  if (length > sharedAllocationBytesMax) return new Uint8Array(length);
   if (usedBytes + length > slab.byteLength) {
     slab = new ArrayBuffer(slabBytes);
     usedBytes = 0;

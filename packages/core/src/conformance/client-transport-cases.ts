@@ -387,7 +387,7 @@ const closeCases: readonly ClientCase[] = [
       await waitUntil(() => otherReplica.frames.length === 1, 'the other connection still works');
     }),
   ),
-  defineClientCase('closing a listener closes its connections silently', async (fixture) => {
+  defineClientCase('listener.close ends connections without local events', async (fixture) => {
     const server = await fixture.startServer();
     const pairs = [await fixture.connect(server), await fixture.connect(server)];
     for (const [client] of pairs) client.send('in flight');

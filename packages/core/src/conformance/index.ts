@@ -9,7 +9,7 @@ export type { ClientNetworkFactory, ClientNetworkUnderTest } from './client-tran
 export { transportCases } from './transport-cases.ts';
 export type { TransportUnderTest, TransportFactory } from './transport-fixture.ts';
 export { failingLogStoreCases, fullDiskLogCases, logStoreCases } from './log-store-cases.ts';
-export { type LosableLogStore, lostTailLogCases } from './log-store-tail-cases.ts';
+export { type LostTailLogStore, lostTailLogCases } from './log-store-tail-cases.ts';
 export type {
   FailingLogStore,
   FillableLogStore,

@@ -88,7 +88,7 @@ export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>
   },
 ];
 
-/** Appends until the preallocated space runs out. Returns the first slot that did not fit. */
+/** Appends until the log reports a full disk. Returns the first slot that did not fit. */
 async function appendUntilFull(log: LogStore, from: number): Promise<number> {
   for (let slot = from; slot < slotsMax; slot += 1) {
     try {

@@ -33,7 +33,7 @@ async function truncateDurably(log: LogStore, firstSlot: number): Promise<void> 
   await appendRecords(log, []);
 }
 
-/** Appends and truncates many large votes, so that the store has to reclaim space. */
+/** Appends many large votes while truncating the log, so that the store has to reclaim space. */
 async function forceSpaceReclamation(log: LogStore): Promise<void> {
   const ballotRound = 3;
   const valueLength = 20_000;

@@ -10,14 +10,14 @@ import { appendRecords, ballotOf, lastRecordOfKind, membershipOf } from './log-s
 import { openAndRecover, reopenLog, voteRecord, votesOf } from './log-store-fixture.ts';
 
 /** A new store for one test case, whose newest records can be destroyed. */
-export interface LosableLogStore {
+export interface LostTailLogStore {
   readonly open: LogStoreFactory;
   /**
    * Notes where the log ends now, and returns a function that destroys all later records. That
-   * function must leave intact the store's separate record of how far the log is durable (its end
-   * marker). Both `markEnd` and the returned function are called while the store is closed.
+   * function must leave intact the store's separate record of how far the log is durable. Both
+   * functions are called while the store is closed.
    */
-  markEnd(this: void): () => void;
+  prepareTailLoss(this: void): () => void;
 }
 
 const survivingRecords: readonly LogRecord[] = [
@@ -38,10 +38,10 @@ const lostTail = { through: 4, ballot: ballotOf(3) };
 
 /** Runs `write`, and then destroys what it wrote. Returns the log's position before the loss. */
 async function writeAndLose(
-  { open, markEnd }: LosableLogStore,
+  { open, prepareTailLoss }: LostTailLogStore,
   write: (recovered: RecoveredLog) => Promise<unknown>,
 ): Promise<number> {
-  const loseTail = markEnd();
+  const loseTail = prepareTailLoss();
   const recovered = await openAndRecover(open);
   await write(recovered);
   const { position } = recovered.log.info();
@@ -50,7 +50,7 @@ async function writeAndLose(
   return position;
 }
 
-async function createLostTail(store: LosableLogStore): Promise<number> {
+async function createLostTail(store: LostTailLogStore): Promise<number> {
   const { log } = await openAndRecover(store.open);
   await appendRecords(log, survivingRecords);
   await log.close();
@@ -74,7 +74,7 @@ function assertRestored(recovered: RecoveredLog): void {
 }
 
 /** The requirements for a store that opens after it has lost its tail. */
-export const lostTailLogCases: readonly ConformanceCase<LosableLogStore>[] = [
+export const lostTailLogCases: readonly ConformanceCase<LostTailLogStore>[] = [
   {
     name: 'reports a lost tail, and restores the position and the metadata, at every open',
     async run(store) {

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
+import { noOp } from '../paxos/value.ts';
 import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
   type LogStoreFactory,
@@ -99,11 +100,7 @@ export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
         { kind: 'start', count: 2 ** 32, nonce: 2 ** 48 - 1 },
         { kind: 'start', count: 1, nonce: 0 },
         { kind: 'vote', slot: Number.MAX_SAFE_INTEGER, vote: { ballot, value: valueOf('last') } },
-        {
-          kind: 'decided',
-          slot: 2 ** 32,
-          value: { bytes: Uint8Array.of(3), checksum: 0x4b0bbe37 },
-        },
+        { kind: 'decided', slot: 2 ** 32, value: noOp },
         { kind: 'decided-through', slot: Number.MAX_SAFE_INTEGER },
         { kind: 'lease', leaseMs: 2 ** 32 - 1 },
       ];

@@ -241,7 +241,7 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       ] as const) {
         const bytes = await reader.read(offset, bytesMax);
         assert.ok(bytes.length >= 1 && bytes.length <= bytesMax);
-        assert.deepEqual(toUint8Array(bytes), content.slice(offset, offset + bytes.length));
+        assert.deepEqual(copyBytes(bytes), content.slice(offset, offset + bytes.length));
       }
       assert.equal((await reader.read(100_000, 10)).length, 0);
       assert.equal((await reader.read(100_001, 10)).length, 0);
@@ -255,10 +255,10 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       const store = await open();
       const reader = await store.open(await commitSnapshot(store, 1, 5_000));
       const returned = await reader.read(0, 5_000);
-      const bytes = toUint8Array(returned);
+      const bytes = copyBytes(returned);
       returned.fill(0);
       structuredClone(returned, { transfer: [returned.buffer as ArrayBuffer] });
-      assert.deepEqual(toUint8Array(await reader.read(0, bytes.length)), bytes);
+      assert.deepEqual(copyBytes(await reader.read(0, bytes.length)), bytes);
       await reader.close();
     },
   },
@@ -286,7 +286,7 @@ const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
       assert.deepEqual(await store.list(), []);
       await reader.verify();
       assert.deepEqual(
-        toUint8Array(await reader.read(1_000, 10)),
+        copyBytes(await reader.read(1_000, 10)),
         sampleContent(600_000).slice(1_000, 1_010),
       );
       await other.verify();
@@ -370,4 +370,4 @@ export const fullDiskSnapshotCases: readonly ConformanceCase<FillableSnapshotSto
   },
 ];
 
-const toUint8Array = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);
+const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.from(bytes);

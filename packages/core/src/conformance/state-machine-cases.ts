@@ -147,9 +147,10 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       await b.machine.load(splitIntoChunks(state, tinyChunkBytes), versionOf(a.machine));
       await fresh.machine.load(splitIntoChunks(state, largeChunkBytes), versionOf(a.machine));
       const rest = a.commands.slice(half);
-      const expected = executeAll(a.machine, rest, commandsPerSlot, half + 1);
-      assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, half + 1), expected);
-      assert.deepEqual(executeAll(fresh.machine, rest, commandsPerSlot, half + 1), expected);
+      const laterSlot = half + 1;
+      const expected = executeAll(a.machine, rest, commandsPerSlot, laterSlot);
+      assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, laterSlot), expected);
+      assert.deepEqual(executeAll(fresh.machine, rest, commandsPerSlot, laterSlot), expected);
       assert.deepEqual(await saveState(fresh.machine), await saveState(a.machine));
     },
   },
@@ -160,16 +161,18 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       const half = Math.floor(a.commands.length / 2);
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
-      // Read the saved state as a replica does: the first chunk immediately, the rest later.
+      // Read the saved state as a replica does. `ImageStream` takes the first chunk immediately,
+      // and the rest when it is iterated.
       const noHeader = new Uint8Array(0);
       const view = new ImageStream(noHeader, a.machine.save(versionOf(a.machine)));
-      executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
+      const laterSlot = half + 1;
+      executeAll(a.machine, a.commands.slice(half), commandsPerSlot, laterSlot);
       // A replica may start a second save meanwhile, to compare its state with other members.
-      const later = await saveState(a.machine);
+      const secondSave = await saveState(a.machine);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));
       assert.deepEqual(Buffer.concat(chunks), await saveState(b.machine));
-      assert.deepEqual(later, await saveState(a.machine));
+      assert.deepEqual(secondSave, await saveState(a.machine));
     },
   },
   {

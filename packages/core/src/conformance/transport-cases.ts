@@ -133,7 +133,7 @@ const frameCases: readonly TransportCase[] = [
 ];
 
 const queueCases: readonly TransportCase[] = [
-  defineCase('send returns false if the queue is full; drain follows', async (fixture) => {
+  defineCase('send returns false on a full queue, and drain fires later', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one, two] = await fixture.connectPair(limits);
     const acceptedCount = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
@@ -169,7 +169,7 @@ const queueCases: readonly TransportCase[] = [
       ['smaller'.length],
     );
   }),
-  defineCase('send returns false until a peer is up; drain follows', async (fixture) => {
+  defineCase('send returns false until a peer is up, then drain fires', async (fixture) => {
     const one = await fixture.openPeer({ id: 1 });
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('too early')]), false);
     assert.equal(one.endpoint.queuedBytes(2), 0);
@@ -245,7 +245,7 @@ const connectionCases: readonly TransportCase[] = [
     two.endpoint.close();
     await waitUntil(() => !isUp(one, 2), 'the peer is down');
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('lost')]), false);
-    const restarted = await fixture.openPeer({ id: 2 }, { opened: two }); // Same transport.
+    const restarted = await fixture.openPeer({ id: 2 }, { runsOn: two }); // Same transport.
     await waitUntilConnected(one, restarted);
     await sendAndWait(one, restarted, 'again');
   }),
@@ -314,10 +314,10 @@ const guestCases: readonly TransportCase[] = [
     const guestTimeoutMs = 200;
     const local = await fixture.openTransport({}, guestTimeoutMs);
     const remote = await fixture.openTransport({}, guestTimeoutMs);
-    const one = await fixture.openPeer({ id: 1, group: 'listed' }, { opened: local });
-    const two = await fixture.openPeer({ id: 2, group: 'listed' }, { opened: remote });
-    const host = await fixture.openPeer({ id: 1 }, { opened: local });
-    const guest = await fixture.openPeer({ id: 2 }, { opened: remote });
+    const one = await fixture.openPeer({ id: 1, group: 'listed' }, { runsOn: local });
+    const two = await fixture.openPeer({ id: 2, group: 'listed' }, { runsOn: remote });
+    const host = await fixture.openPeer({ id: 1 }, { runsOn: local });
+    const guest = await fixture.openPeer({ id: 2 }, { runsOn: remote });
     connectAll(one, two);
     await waitUntilConnected(one, two);
     setPeers(guest, host);
@@ -336,7 +336,7 @@ const refusalCases: readonly TransportCase[] = [
     const other = await fixture.openPeer({ id: 3, group: 'another' });
     setPeers(other, one, two);
     setPeers(one, two, other);
-    // The round trips give an unwanted connection time to appear. The cases below do the same.
+    // Let some time pass, in case the peer connects late. The cases below do the same.
     await runRoundTrips(one, two);
     assert.deepEqual(other.events, []);
     assert.ok(!isUp(one, 3) && !isUp(two, 3));
@@ -360,7 +360,7 @@ const refusalCases: readonly TransportCase[] = [
     assert.deepEqual(duplicate.events, []);
     assert.ok(!isUp(one, 1));
   }),
-  defineCase("refuses a peer with a connected peer's ID and another store", async (fixture) => {
+  defineCase('refuses a second peer with the same ID but a different store', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     const duplicate = await fixture.openPeer({ id: 2, store: storeOf(77) });
     setPeers(duplicate, one);
@@ -388,8 +388,8 @@ const groupCases: readonly TransportCase[] = [
     const [local, remote] = [await fixture.openTransport(), await fixture.openTransport()];
     const pairs: (readonly [TestPeer, TestPeer])[] = [];
     for (const group of ['one', 'two', 'drei €']) {
-      const one = await fixture.openPeer({ id: 1, group }, { opened: local });
-      const two = await fixture.openPeer({ id: 2, group }, { opened: remote });
+      const one = await fixture.openPeer({ id: 1, group }, { runsOn: local });
+      const two = await fixture.openPeer({ id: 2, group }, { runsOn: remote });
       connectAll(one, two);
       pairs.push([one, two]);
     }
@@ -399,11 +399,13 @@ const groupCases: readonly TransportCase[] = [
     }
   }),
   defineCase('opening a group twice throws RSL_INVALID_OPTION', async (fixture) => {
-    const opened = await fixture.openTransport();
-    const first = await fixture.openPeer({ id: 1 }, { opened });
-    await assert.rejects(fixture.openPeer({ id: 2 }, { opened }), { code: 'RSL_INVALID_OPTION' });
+    const transport = await fixture.openTransport();
+    const first = await fixture.openPeer({ id: 1 }, { runsOn: transport });
+    await assert.rejects(fixture.openPeer({ id: 2 }, { runsOn: transport }), {
+      code: 'RSL_INVALID_OPTION',
+    });
     first.endpoint.close();
-    await fixture.openPeer({ id: 1 }, { opened });
+    await fixture.openPeer({ id: 1 }, { runsOn: transport });
   }),
 ];
 
@@ -412,7 +414,7 @@ const lifecycleCases: readonly TransportCase[] = [
     const { transport } = await fixture.openTransport();
     assert.ok(transport.address.length > 0);
   }),
-  defineCase('close closes every endpoint and stops all events', async (fixture) => {
+  defineCase('closing a transport closes its endpoints and stops all events', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     two.endpoint.send(1, 'votes', [bytesOf('too late')]);
     const closing = one.transport.close();
@@ -434,10 +436,10 @@ const lifecycleCases: readonly TransportCase[] = [
   }),
   defineCase('closing an endpoint does not affect other groups', async (fixture) => {
     const [local, remote] = [await fixture.openTransport(), await fixture.openTransport()];
-    const one = await fixture.openPeer({ id: 1, group: 'stays' }, { opened: local });
-    const two = await fixture.openPeer({ id: 2, group: 'stays' }, { opened: remote });
-    const closingOne = await fixture.openPeer({ id: 1, group: 'goes' }, { opened: local });
-    const closingTwo = await fixture.openPeer({ id: 2, group: 'goes' }, { opened: remote });
+    const one = await fixture.openPeer({ id: 1, group: 'stays' }, { runsOn: local });
+    const two = await fixture.openPeer({ id: 2, group: 'stays' }, { runsOn: remote });
+    const closingOne = await fixture.openPeer({ id: 1, group: 'goes' }, { runsOn: local });
+    const closingTwo = await fixture.openPeer({ id: 2, group: 'goes' }, { runsOn: remote });
     connectAll(one, two);
     connectAll(closingOne, closingTwo);
     await waitUntilConnected(one, two);

@@ -85,12 +85,12 @@ export class TransportFixture {
     return opened;
   }
 
-  /** Opens an endpoint on the transport `options.opened`, or on a new transport by default. */
+  /** Opens an endpoint on the transport `options.runsOn`, or on a new transport by default. */
   async openPeer(
     identity: TestPeerOptions,
-    options?: { readonly limits?: Partial<Limits>; readonly opened?: TransportUnderTest },
+    options?: { readonly limits?: Partial<Limits>; readonly runsOn?: TransportUnderTest },
   ): Promise<TestPeer> {
-    const { transport, addresses } = options?.opened ?? (await this.openTransport(options?.limits));
+    const { transport, addresses } = options?.runsOn ?? (await this.openTransport(options?.limits));
     this.#lastInstanceId += 1;
     const local: LocalIdentity = {
       group: identity.group ?? 'group',
@@ -99,7 +99,7 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // A transport must deliver plain Uint8Arrays, not Buffers, so `slice` makes a copy.
+    // `slice` copies the frame, which the transport must deliver as a plain Uint8Array.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
@@ -178,7 +178,7 @@ export async function sendAndWait(
   }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);
 }
 
-/** Exchanges frames between `a` and `b`, to give other peers' pending events time to arrive. */
+/** Lets time pass by exchanging frames between `a` and `b`, so that pending events can arrive. */
 export async function runRoundTrips(a: TestPeer, b: TestPeer, times = 50): Promise<void> {
   for (let i = 0; i < times; i++) {
     await sendAndWait(a, b, `round trip ${i}`);

@@ -7,8 +7,9 @@
 import type { Slot } from '../paxos/slot.ts';
 
 /**
- * The leader waits only if the batch in flight has at least this many commands. Otherwise, with
- * just two callers, each would wait for the other's command, which could double their latency.
+ * The leader does not wait behind a batch with fewer commands than this, because waiting hurts when
+ * there are few callers. For example, two callers would take turns, which could double their
+ * latency.
  */
 const blockingCommandsMin = 8;
 /** The leader does not wait behind a batch this large, for which the cost per slot is minor. */

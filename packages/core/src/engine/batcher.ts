@@ -68,7 +68,7 @@ export class Batcher {
   readonly #pacer = new BatchPacer();
   /** Holds segments until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** The remaining batches from `splitAtExclusive`, yet to be proposed in `#lastBallot`. */
+  /** Batches, each a list of segments, that are waiting to be proposed in `#lastBallot`. */
   #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
@@ -182,9 +182,9 @@ export class Batcher {
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
-    // An earlier leader may have lowered the group's size limit for a member whose limits this
-    // leader does not know. To avoid undoing that, change no settings until the earlier leaders'
-    // slots have executed.
+    // Suppose that an earlier leader proposed lowering the size limit from 8 to 1 MiB, to suit a
+    // member that this leader has not heard from. A settings change built now would restore 8 MiB,
+    // so wait until the earlier leaders' slots have executed.
     if (isFirst) this.#lastSettingsChangeSlot = group.hasUnknownLimits ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;

@@ -34,7 +34,7 @@ type BootstrapperContext = Pick<
   | 'allConnectedPeers'
   | 'groupName'
   | 'hasPassedRollbackCheck'
-  | 'isClaimedByUnknownGroup'
+  | 'mayGroupAlreadyExist'
   | 'onBootstrapped'
   | 'onRollbackDetected'
   | 'peerStatus'
@@ -83,7 +83,7 @@ interface Attempt {
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
   readonly acceptedBy: Set<number>;
-  /** Members that have taken the next step: storing the membership as their configuration. */
+  /** Members known to have stored the group's first configuration. */
   readonly confirmed: Set<number>;
 }
 
@@ -259,7 +259,7 @@ export class Bootstrapper {
   /**
    * Handles a refusal from a peer that does not accept this replica as a member:
    * - `not-listed` is ignored, because the peer has no group yet.
-   * - `not-first-member` means that the group is in its first configuration, which excludes this
+   * - `not-initial-member` means that the group is in its first configuration, which excludes this
    *   replica. That is a conflict if the caller listed this replica as an initial member.
    * - In any other case, `bootstrap` reports that the group already exists.
    */
@@ -267,7 +267,7 @@ export class Bootstrapper {
     const attempt = this.#attempt;
     if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
     const { id } = this.#context.self;
-    if (reason !== 'not-first-member' || !attempt.addresses.some((member) => member.id === id))
+    if (reason !== 'not-initial-member' || !attempt.addresses.some((member) => member.id === id))
       return this.#finish('already-bootstrapped');
     attempt.conflict ??= { message: `replica ${from.id} has a group without replica ${id}` };
   }
@@ -292,7 +292,7 @@ export class Bootstrapper {
     if (current !== undefined && current.group !== membership.group) {
       return `replica ${id} already belongs to another group`;
     }
-    if (current === undefined && this.#context.isClaimedByUnknownGroup()) {
+    if (current === undefined && this.#context.mayGroupAlreadyExist()) {
       return `replica ${id} is being contacted by an existing group; see its alarms`;
     }
     if (!isInitialMembership(this.#context.groupName, membership)) {
@@ -334,9 +334,9 @@ export class Bootstrapper {
   }
 
   /**
-   * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has
-   * stored it. If only a minority had stored it and then failed, the other members would be stuck:
-   * they could neither learn that every member had accepted, nor accept another membership.
+   * Records that a member has stored the configuration, and resolves `bootstrap` once a quorum has.
+   * A minority is not enough. If only A of A, B and C stored it and then failed, B and C would
+   * never learn that all three had accepted, and could not accept another membership either.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -382,9 +382,9 @@ export class Bootstrapper {
   }
 
   /**
-   * Enters `later` if it is at least `distanceMin` configurations ahead, and this replica is still
-   * waiting for peers to confirm that its log was not rolled back. Those peers may have left the
-   * group, and would then never reply.
+   * After a restart, a replica waits for its peers to confirm that its log was not rolled back. If
+   * they have left the group, they never reply. This method moves such a waiting replica to
+   * `later`, if that is at least `distanceMin` configurations ahead.
    *
    * Skipping is safe once this replica's old votes are not needed. From configuration 5, it may
    * enter:
@@ -437,9 +437,10 @@ export class Bootstrapper {
       addresses.some((member) => member.id === id);
     if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
     // A peer's messages suggest that the group exists. Wait rather than risk creating a second one.
-    if (this.#context.isClaimedByUnknownGroup()) return false;
+    if (this.#context.mayGroupAlreadyExist()) return false;
+    const haveTwoIntervalsPassed = discoveryRounds > 2;
     return (
-      discoveryRounds > 2 ||
+      haveTwoIntervalsPassed ||
       [...this.#configuredPeers, ...this.#context.allConnectedPeers()].every(isListed)
     );
   }
@@ -468,7 +469,7 @@ export class Bootstrapper {
     this.#context.persist({ kind: 'configuration', membership }, () => {
       this.#isWriting = false;
       this.#membership = membership;
-      // Call this first, because the engine uses the membership to decide whom it may send to.
+      // Call this before `send`, which uses the membership to decide who may receive messages.
       this.#context.onBootstrapped(membership);
       for (const { id } of this.#context.allConnectedPeers())
         this.#context.send(id, { kind: 'bootstrapped', membership });
@@ -513,7 +514,7 @@ export class Bootstrapper {
     if (!addresses.some(({ id }) => id === self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
       problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
-    } else if (this.#context.isClaimedByUnknownGroup()) {
+    } else if (this.#context.mayGroupAlreadyExist()) {
       problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
     } else if (missing.length > 0)
       problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;

@@ -64,9 +64,9 @@ export class EffectPerformer {
       case 'set-extra-peers':
         return this.#components.admission.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // Truncate now, without waiting for pending writes. If a peer's snapshot was just
-        // installed, the log may hold stale votes in the slots that it covers. Those votes must be
-        // gone before a later record marks the slots as decided.
+        // Truncate now, without waiting for pending writes. If a peer's snapshot of slot 100 was
+        // just installed, the log may hold stale votes in slots up to 100. Those votes must be gone
+        // before a later record marks the slots as decided.
         return log.truncate(effect.before);
       case 'leave-space-for-snapshots':
         return log.leaveSpaceForSnapshots?.(effect.volume, effect.bytes);

@@ -13,7 +13,7 @@ export function createEngineCalls(
   return {
     transfer: (call) => transferCalls.add(call),
     cancelTransfer: async (id) => transferCalls.cancel(id),
-    handOver: () => transferCalls.handOver(),
+    transferBeforeClose: () => transferCalls.transferBeforeClose(),
     bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
     setElectionPolicy: (policy) => election.setPolicy(policy),
     awaitTakeoverRequest: () => election.awaitTakeoverRequest(),

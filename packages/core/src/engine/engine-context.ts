@@ -42,7 +42,7 @@ export interface EngineContext extends Instrumentation {
    * True if an untrusted peer has recently sent a message from a configuration that this replica
    * does not know. This suggests that a group already exists, with this replica as a member.
    */
-  isClaimedByUnknownGroup(): boolean;
+  mayGroupAlreadyExist(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
   /** Replaces the peers that are trusted to report the group's configuration. */
   setSeeds(peers: readonly PeerAddress[]): void;
@@ -80,5 +80,5 @@ export interface EngineContext extends Instrumentation {
   /** Called when the group becomes idle. Stops the ticks. */
   onQuiesce(): void;
   /** Called when the group is no longer idle. Resumes the ticks at once, and tells the protocol. */
-  onWake(): void;
+  onQuiescenceEnded(): void;
 }

@@ -52,13 +52,12 @@ export class Forwarder {
   /** The room granted by the leader's latest acknowledgment, and when it arrived. */
   #roomBytes = initialRoomBytes;
   #roomAtMs = 0;
-  /** Limits the bytes in flight to what the network can carry, whatever the room. */
+  /** A second limit on the bytes in flight, based on what the network can carry. */
   #window: SendWindow;
   readonly #resendTimer: TransferTimer;
   /** The number of resends since the last acknowledgment. */
   #resendCount = 0;
-  /** When the last frame was sent. */
-  #sentAtMs = 0;
+  #lastSentAtMs = 0;
 
   constructor(
     limits: Limits,
@@ -81,13 +80,14 @@ export class Forwarder {
       this.#window.onResend(nowMs);
       this.#sentCount = this.#sentBytes = 0;
     }
-    // After a long wait, allow one frame, in case an acknowledgment that granted room was lost.
+    // The acknowledgment that granted more room may have been lost. After a long wait, assume one
+    // byte of room, which lets the loop below send one frame.
     if (this.#roomBytes === 0 && nowMs - this.#roomAtMs >= roomWaitMsMax) this.#roomBytes = 1;
     while (this.#sentBytes < this.#roomBytes) {
       const forward = this.#unacknowledged[this.#sentCount] ?? this.#createFrame(nowMs);
       if (forward === undefined) return;
       if (this.#sentCount === 0) this.#resendTimer.start(nowMs);
-      this.#sentAtMs = nowMs;
+      this.#lastSentAtMs = nowMs;
       this.#sentCount += 1;
       this.#sentBytes += forward.segments.length;
       this.#send(leader.id, forward);
@@ -96,9 +96,8 @@ export class Forwarder {
 
   #createFrame(nowMs: number): ForwardMessage | undefined {
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
-    // The frame's size is not known yet, so check only that the window is not already full.
-    if (this.#unacknowledged.length >= forwardsInFlightMax || !this.#window.hasRoomFor(0))
-      return undefined;
+    const isWindowFull = !this.#window.hasRoomFor(0);
+    if (this.#unacknowledged.length >= forwardsInFlightMax || isWindowFull) return undefined;
     const ballot = this.#ballot;
     const bytesMax = Math.min(batchBytesMax, this.#roomBytes - this.#sentBytes);
     const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, bytesMax);
@@ -157,7 +156,7 @@ export class Forwarder {
     if (this.#unacknowledged.length === countBefore) return;
     this.#window.acknowledge(countBefore - this.#unacknowledged.length, nowMs);
     this.#resendCount = 0;
-    this.#resendTimer.start(nowMs, this.#sentAtMs);
+    this.#resendTimer.start(nowMs, this.#lastSentAtMs);
   }
 
   #reset(ballot: Ballot): void {
@@ -281,8 +280,8 @@ export class ForwardQueue {
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
-    // Divide half of the queue among the senders. The remainder is headroom for frames that are
-    // larger than their sender's room.
+    // Divide only half of the queue among the senders, because a sender can exceed its room: a
+    // frame always holds at least one whole command.
     const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);
     const roomBytes = Math.ceil(freeBytes / this.#sourceIds.size);
     for (const source of this.#sources.values()) {

@@ -78,7 +78,7 @@ export class GroupCommit {
 
   /** True if nothing is queued, and no append in flight has records. */
   get isIdle(): boolean {
-    return this.#waiting.length + this.#callbacks.length + this.pendingBytes === 0;
+    return this.#waiting.length === 0 && this.#callbacks.length === 0 && this.pendingBytes === 0;
   }
 
   /** The sequence number of the oldest append that is not durable yet, if any. */
@@ -104,7 +104,7 @@ export class GroupCommit {
     this.#callbacks.push(run);
   }
 
-  /** Appends as many writes as the log has room for. The rest follow as earlier ones complete. */
+  /** Appends the writes that fit in the log's queue. The rest follow as earlier ones complete. */
   flush(): void {
     if (this.#callbacks.length > 0) {
       const { callbacks } = this.#findOrAddWrite(0);
@@ -135,8 +135,8 @@ export class GroupCommit {
   }
 
   /**
-   * True if the log has room for the write. With no bytes in flight, any size is allowed, so that a
-   * write above the limit does not wait forever.
+   * True if the write fits in the log's queue. With no bytes in flight, any size is allowed, so
+   * that a write above the limit does not wait forever.
    */
   #canAppend({ bytes }: Write): boolean {
     if (this.#isClosed || this.#appendsInFlight >= appendsInFlightMax) return false;

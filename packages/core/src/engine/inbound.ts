@@ -58,8 +58,8 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   const isBootstrapped = membership.number !== 0;
   if (!isBootstrapped) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  // Return `otherGroup` only for peers that may read the log. It raises an alarm until the peer
-  // disconnects, and the disconnections of other peers are not reported.
+  // `otherGroup` raises an alarm, which is cleared when the peer disconnects. Disconnections are
+  // tracked only for peers that may read the log, so no other peer may raise that alarm.
   if (frame.group !== envelope.group && !isAllowed(logReaderClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
@@ -84,6 +84,7 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;
   if (isWrongProposer(message, from.id))
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
+  // A `successor` is a member of a later configuration.
   if (message.kind !== 'learn-reply' || classes.has('member') || classes.has('successor'))
     return { to: 'protocol', message };
   // The sender is a former member, so trust it only for slots before the current configuration.

@@ -16,7 +16,7 @@ import { type Protocol, type ReplicaView, emptyRestoredState } from '../paxos/pr
 import { silentLogger } from '../ports/logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
-import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../simulator/world.ts';
 import { resolveElectionPolicy } from '../election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';
@@ -127,7 +127,7 @@ class ScriptedProtocol implements Protocol {
 
 async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
   const world = new SimWorld();
-  const machine = new MachineClock(world);
+  const machine = new HostClock(world);
   const protocol = new ScriptedProtocol(log.trace);
   const leaderships: Leadership[] = [];
   const info = log.info();

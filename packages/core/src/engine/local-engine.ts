@@ -111,7 +111,7 @@ export class LocalEngine implements Engine, TransportEvents {
       allConnectedPeers: () => this.#components.admission.allConnectedPeers,
       isMember: (id) => this.#components.admission.peerClassesOf(id).has('member'),
       refusalReceivedFrom: (id) => this.#components.admission.refusalReceivedFrom(id),
-      isClaimedByUnknownGroup: () => this.#components.admission.isClaimedByUnknownGroup,
+      mayGroupAlreadyExist: () => this.#components.admission.mayGroupAlreadyExist,
       setSeeds: (peers) => this.#components.admission.setSeeds(peers),
       send: (to, message) => this.#components.outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
@@ -131,7 +131,7 @@ export class LocalEngine implements Engine, TransportEvents {
         // Poll the members once more, so that the latest slots are checked for divergence.
         this.#components.memberMonitor.requestAll();
       },
-      onWake: () => this.#components.ticker.onWake(),
+      onQuiescenceEnded: () => this.#components.ticker.onQuiescenceEnded(),
     };
   }
 
@@ -240,15 +240,15 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
-    const showsPeerIsResponsive = routed.to !== 'engine' || routed.message.kind === 'forward';
-    if (showsPeerIsResponsive) this.#components.links.onFrame(from.id, bytes.length);
+    const isReplicationTraffic = routed.to !== 'engine' || routed.message.kind === 'forward';
+    if (isReplicationTraffic) this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (!this.#tryReserveLogSpace(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!election.tryHoldHandoverRequest(input)) this.#inputs.push(input);
+    if (!election.tryHoldTakeoverRequest(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
@@ -347,8 +347,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { election, ticker, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
-    // Ticks normally advance *leader time*, the clock for session expiry. Keep it up to date while
-    // ticks are paused.
+    // Session expiry uses a clock called *leader time*, which must advance even without ticks.
     else if (ticker.isSleeping) this.#advanceLeaderTime(this.#clock.nowMs());
     const read = this.#protocol === undefined ? undefined : this.#application.takeReadRequest();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
@@ -488,14 +487,16 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#components.admission.flush();
-    this.#components.rollbackDetector.start(membership, this.#options.recovered.info.created);
+    const isNewStore = this.#options.recovered.info.created;
+    this.#components.rollbackDetector.start(membership, isNewStore);
   }
 
   #onConfigured(membership: Membership): void {
     const { bootstrapper, rollbackDetector } = this.#components;
     this.#setMembership(membership);
     bootstrapper.onConfigured(membership);
-    rollbackDetector.onConfigured(membership, this.#options.recovered.info.created);
+    const isNewStore = this.#options.recovered.info.created;
+    rollbackDetector.onConfigured(membership, isNewStore);
   }
 
   #setMembership(membership: Membership): void {

@@ -1,4 +1,4 @@
-/** Reports *lost votes*, which can no longer be read from the log, in a group with one voter. */
+/** Checks whether a group's only voter has *lost votes*: votes that are unreadable in its log. */
 import { CorruptionError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
 import { isVoter, type Membership, type StoreId, votersOf } from '../paxos/membership.ts';

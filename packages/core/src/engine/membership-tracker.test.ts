@@ -30,7 +30,7 @@ test('a removed member is a source only until the hand-over has ended', () => {
 test('seeds are trusted only while cut off, and not if the group has listed them', () => {
   const { classesOf, tracker } = createTracker();
   expect(classesOf(5)).toEqual(['guest']);
-  tracker.supersedeSeeds();
+  tracker.excludeMembersFromSeeds();
   tracker.isCutOff = true;
   expect(classesOf(5)).toEqual(['seed']);
   expect(classesOf(4)).toEqual(['former']);
@@ -46,11 +46,11 @@ test('a removed member is no seed after a restart, whichever store it claims', (
 test('a joiner is a seed only while cut off, and only if its change may have succeeded', () => {
   const { classesOf, tracker } = createTracker();
   tracker.setExtraPeers([{ id: 6, addresses: {}, class: 'joiner', store: undefined }]);
-  tracker.supersedeSeeds();
+  tracker.excludeMembersFromSeeds();
   expect(classesOf(6)).toEqual(['joiner']);
   tracker.setExtraPeers([]);
   tracker.isCutOff = true;
   expect(classesOf(6)).toEqual(['seed']);
-  tracker.supersedeSeeds();
+  tracker.excludeMembersFromSeeds();
   expect(classesOf(6)).toEqual(['guest']);
 });

@@ -18,10 +18,10 @@ export class MembershipTracker {
   /** A later configuration that a trusted peer has reported, but this replica has not entered. */
   #laterMembership: Membership | undefined;
   /**
-   * The number of the latest configuration whose members all have the slots of the earlier
-   * configurations.
+   * The number of the latest configuration whose members have all caught up. For example, 3 means
+   * that every member of configuration 3 has all slots of configurations 1 and 2.
    */
-  #latestCompleteNumber = 0;
+  #latestCaughtUpNumber = 0;
   /** Non-members that are admitted as peers because they are joining or leaving the group. */
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
@@ -29,11 +29,11 @@ export class MembershipTracker {
    * The IDs to ignore in `#seeds`, because they are or were members. Otherwise a member that is
    * still on the operator's list would stay trusted after its removal.
    */
-  readonly #supersededSeeds = new Set<ReplicaId>();
+  readonly #excludedSeedIds = new Set<ReplicaId>();
   /**
    * The replicas that a membership change is adding. They count as seeds until this replica learns
-   * the outcome. For example, after a change from {1, 2, 3} to {4, 5, 6}, only 4, 5 and 6 may still
-   * be running to report it.
+   * the outcome. For example, after a change from {1, 2, 3} to {4, 5, 6}, the old members may be
+   * shut down. A replica that missed the change must then learn of it from 4, 5 or 6.
    */
   #possibleMembers: readonly PeerAddress[] = [];
   /** Whether this replica is missing slots that were decided in earlier configurations. */
@@ -58,7 +58,7 @@ export class MembershipTracker {
   get seeds(): readonly PeerAddress[] {
     if (this.#membership.number === 0) return this.#seeds;
     if (!this.isCutOff) return [];
-    const listed = this.#seeds.filter(({ id }) => !this.#supersededSeeds.has(id));
+    const listed = this.#seeds.filter(({ id }) => !this.#excludedSeedIds.has(id));
     return [...listed, ...this.#possibleMembers];
   }
 
@@ -73,7 +73,7 @@ export class MembershipTracker {
     this.#possibleMembers = [];
     const { members, previous } = membership;
     const removed = previous.filter(({ id }) => !members.some((member) => member.id === id));
-    for (const { id } of removed) this.#supersededSeeds.add(id);
+    for (const { id } of removed) this.#excludedSeedIds.add(id);
   }
 
   setExtraPeers(peers: readonly ExtraPeer[]): void {
@@ -86,11 +86,11 @@ export class MembershipTracker {
   }
 
   /**
-   * Stops treating the current members as seeds, in case this replica later misses their removal.
-   * Call while in contact with the group.
+   * Stops treating the current members as seeds. Otherwise a member that is removed while this
+   * replica is cut off could stay trusted as a seed. Call while in contact with the group.
    */
-  supersedeSeeds(): void {
-    for (const { id } of this.#membership.members) this.#supersededSeeds.add(id);
+  excludeMembersFromSeeds(): void {
+    for (const { id } of this.#membership.members) this.#excludedSeedIds.add(id);
     this.#possibleMembers = this.#joiners;
   }
 
@@ -101,7 +101,7 @@ export class MembershipTracker {
   }
 
   onReconfigurationComplete(number: number): void {
-    this.#latestCompleteNumber = Math.max(this.#latestCompleteNumber, number);
+    this.#latestCaughtUpNumber = Math.max(this.#latestCaughtUpNumber, number);
   }
 
   classify({ id, store }: PeerIdentity): ReadonlySet<PeerClass> {
@@ -109,8 +109,8 @@ export class MembershipTracker {
     const isListedIn = (list: readonly Member[]): boolean =>
       list.some((member) => member.id === id && member.store === store);
     if (isListedIn(members)) return memberClasses;
-    // Distrust a peer that uses a member's store ID under another replica ID. Rollback detection
-    // tracks log positions by store ID, so the peer could make the member's log look rolled back.
+    // Distrust a peer that claims another member's store ID. By reporting log positions under that
+    // ID, the peer could make the member appear to have lost writes.
     if (members.some((member) => member.store === store)) return guestClasses;
     const classes = new Set<PeerClass>();
     if (isListedIn(this.#successors)) classes.add('successor');
@@ -146,17 +146,20 @@ export class MembershipTracker {
 
   /** The previous configuration's members, while this replica still needs slots from them. */
   get #predecessors(): readonly Member[] {
-    return this.lacksEarlierSlots ? this.#membersHandingOverTo(this.#membership) : [];
+    return this.lacksEarlierSlots ? this.#previousMembersNeededBy(this.#membership) : [];
   }
 
-  /** The members of `#laterMembership`, and the members that are still handing over to them. */
+  /**
+   * The members of `#laterMembership`. Until they have all caught up, also includes the members of
+   * the configuration before it.
+   */
   get #successors(): readonly Member[] {
     const later = this.#laterMembership;
-    return later === undefined ? [] : [...this.#membersHandingOverTo(later), ...later.members];
+    return later === undefined ? [] : [...this.#previousMembersNeededBy(later), ...later.members];
   }
 
-  #membersHandingOverTo({ number, previous }: Membership): readonly Member[] {
-    return number > this.#latestCompleteNumber ? previous : [];
+  #previousMembersNeededBy({ number, previous }: Membership): readonly Member[] {
+    return number > this.#latestCaughtUpNumber ? previous : [];
   }
 }
 

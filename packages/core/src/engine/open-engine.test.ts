@@ -8,7 +8,7 @@ import { openEngineResources } from './open-engine.ts';
 
 test('closes the log even if the transport fails to close', async () => {
   const events: string[] = [];
-  const info = { firstSlot: 1, damaged: new Map(), copied: 'no' } as unknown as LogInfo;
+  const info = { firstSlot: 1, damaged: new Map() } as unknown as LogInfo;
   const log: Pick<LogStore, 'close' | 'recover'> = {
     recover: async () => info,
     close: async () => void events.push('the log is closed'),

@@ -144,7 +144,6 @@ export function createEngine(
       clock.nowMs(),
     );
   };
-  const randomInt = (limit: number): number => random.nextInt(limit);
   const capabilitiesOf: LayerContext['capabilitiesOf'] = (id) => engine.capabilitiesOf(id);
   const layerContext = {
     self,
@@ -152,7 +151,7 @@ export function createEngine(
     isNewStore,
     limits,
     timings,
-    randomInt,
+    randomInt: (limit: number): number => random.nextInt(limit),
     capabilitiesOf,
     links: (): LinkView => engine.links,
     groupSettings: () => deps.application.progress.settings,

@@ -18,7 +18,7 @@ import type { Endpoint, Lane } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
 import { isAllowed, mustHideGroup, messageAccess } from './admission/message-access.ts';
 
-/** Returns a peer's classes, such as member or guest, which determine what it may receive. */
+/** Returns a peer's classes, such as `member`, which determine what it may receive. */
 type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
 
 const noGroupEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
@@ -110,8 +110,10 @@ export class Outbound {
 }
 
 /**
- * Selects the stream (lane) for a message. To measure the delay of the `bulk` lane toward a peer
- * (`outbound`), the probe uses `bulk` and its echo returns on `votes`. `inbound` is the reverse.
+ * Selects the stream (lane) for a message. A probe and its echo measure the delay of the `bulk`
+ * lane in one direction:
+ * - `outbound`: the probe is sent on `bulk`, and the echo returns on `votes`.
+ * - `inbound`: the probe is sent on `votes`, and the echo returns on `bulk`.
  */
 function laneOf(message: EngineMessage): Lane {
   if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';

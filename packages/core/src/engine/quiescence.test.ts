@@ -47,7 +47,7 @@ class Cluster {
         isIdle: () => !this.busyEngines.has(id),
         flushStoreVersions: () => void this.flushed.push(id),
         onQuiesce: () => {},
-        onWake: () => void this.woken.push(id),
+        onQuiescenceEnded: () => void this.woken.push(id),
       };
       this.members.set(id, new Quiescence(context, { ...timings, quiesceAfterMs }));
     }

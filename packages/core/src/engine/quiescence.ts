@@ -35,7 +35,7 @@ export type QuiescenceContext = Pick<
   | 'flushStoreVersions'
   | 'isIdle'
   | 'onQuiesce'
-  | 'onWake'
+  | 'onQuiescenceEnded'
   | 'protocol'
   | 'self'
   | 'send'
@@ -112,7 +112,7 @@ export class Quiescence {
   #resume(source: ReplicaId | undefined): void {
     this.#isQuiescent = false;
     const leader = this.#context.protocol()?.view.leader;
-    this.#context.onWake();
+    this.#context.onQuiescenceEnded();
     if (leader === undefined || leader.id === this.#context.self.id || leader.id === source) return;
     this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
@@ -130,7 +130,6 @@ export class Quiescence {
     return true;
   }
 
-  /** Handles a quiescence message. Only a `wake` message can count as activity. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':

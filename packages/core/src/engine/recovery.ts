@@ -28,7 +28,7 @@ export interface RecoveredState {
   readonly bootstrapMembership: Membership | undefined;
   readonly startCount: number; // How many times a replica has started on this log before.
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
-  /** Each peer's last reported start count and log position, to detect a rollback of its log. */
+  /** How far each peer's log had advanced at its last report. Used to detect a rolled-back log. */
   readonly storeVersions: readonly StoreVersion[];
   /** The slots that an operator chose not to execute, in ascending order. */
   readonly skippedSlots: readonly Slot[];
@@ -65,13 +65,13 @@ export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<Recove
   // A vote with a corrupt value was still cast, so its ballot counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
-  let gapSlot = decidedThrough + 1; // The first slot that is corrupt or not marked as decided.
-  for (const slot of lost.keys()) gapSlot = Math.min(gapSlot, slot);
-  scan.backlog.add(gapSlot + 1, decidedThrough);
+  let firstMissing = decidedThrough + 1; // The first slot that is corrupt or not marked decided.
+  for (const slot of lost.keys()) firstMissing = Math.min(firstMissing, slot);
+  scan.backlog.add(firstMissing + 1, decidedThrough);
   for (const slot of lost.keys()) scan.backlog.delete(slot);
   if (info.lostTail !== undefined) addLostTail(lost, info.lostTail, scan);
   const { startCount, lastStartNonce, storeVersions } = scan;
-  const slots = { firstSlot, decidedThrough: gapSlot - 1, backlog: scan.backlog.ranges };
+  const slots = { firstSlot, decidedThrough: firstMissing - 1, backlog: scan.backlog.ranges };
   return {
     info,
     restored: { promised, votes, decided, lost, leaseMs, ...slots },

@@ -4,11 +4,10 @@
  * which persist it. The version consists of the number of starts (`count`), a random `nonce` for
  * this start, and a counter of log writes (`position`).
  *
- * A starting replica is *admitted* (allowed to vote) once it passes this check: a quorum and all
- * connected voters must confirm that they have seen no later version of its store. `count` grows
- * only when the check passes, so repeated restarts cannot make a rolled-back store look up to date.
- * If only unreachable members have seen a later version, the rollback goes undetected until one of
- * them reconnects.
+ * A starting replica may vote once it passes this check: a quorum and all connected voters must
+ * confirm that they have seen no later version of its store. `count` grows only when the check
+ * passes, so repeated restarts cannot make a rolled-back store look up to date. If only unreachable
+ * members have seen a later version, the rollback goes undetected until one of them reconnects.
  */
 import { ensures } from '@rsl/contracts';
 import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
@@ -41,8 +40,8 @@ type RollbackDetectorContext = Pick<
 /** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
 /**
- * How often the peers' versions are persisted depends on how far their log positions have grown:
- * every 10 s in a busy group, and every 60 s in a quiet one.
+ * The group counts as busy once the peers' log positions have grown by this much in total. Their
+ * versions are persisted more often in a busy group than in a quiet one.
  */
 const busyGrowthMin = 128;
 const busyPersistIntervalMs = 10_000;
@@ -60,8 +59,8 @@ export class RollbackDetector {
   readonly #versions = new Map<StoreId, StoreVersion>();
   readonly #confirmingVoters = new Set<ReplicaId>();
   #membership: Membership | undefined;
-  // `admitting` means that the check has passed, but the new start count is not durable yet.
-  #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
+  // In `recording-start`, the check has succeeded, but the new start count is not durable yet.
+  #state: 'checking' | 'recording-start' | 'passed' | 'rolled-back' = 'checking';
   #reportedPosition = -1;
   #reportedAtMs = -Infinity;
   #persistedAtMs = -Infinity;
@@ -78,13 +77,13 @@ export class RollbackDetector {
     for (const version of persistedVersions) this.#versions.set(version.store, version);
   }
 
-  /** Starts the check. A new store or a non-voter is admitted immediately. */
+  /** Starts the check. A new store or a non-voter passes immediately. */
   start(membership: Membership, isNewStore: boolean): void {
     this.#membership = membership;
     this.#confirmingVoters.clear();
     const { id, store } = this.#context.self;
-    if (isNewStore || memberOf(membership, id, store)?.role !== 'voter') this.#admit();
-    else this.#admitIfConfirmed();
+    if (isNewStore || memberOf(membership, id, store)?.role !== 'voter') this.#passCheck();
+    else this.#passIfConfirmed();
   }
 
   /**
@@ -99,16 +98,16 @@ export class RollbackDetector {
     const becomesVoter = !wasVoter && isVoter(membership, { self, store });
     if (becomesVoter && !isNewStore && this.isCheckComplete) this.#state = 'checking';
     for (const peer of this.#context.connectedAuthorizedPeers()) this.#report(peer.id);
-    this.#admitIfConfirmed();
+    this.#passIfConfirmed();
   }
 
   /**
-   * Admits the replica once its new start count is on disk. Reports the new store version at once,
+   * Completes the check once the new start count is on disk. Reports the new store version at once,
    * so that peers receive it before any Paxos message.
    */
   onStartRecorded(): void {
-    if (this.#state !== 'admitting') return;
-    this.#state = 'admitted';
+    if (this.#state !== 'recording-start') return;
+    this.#state = 'passed';
     this.#reportIfChanged();
   }
 
@@ -119,13 +118,13 @@ export class RollbackDetector {
   onTick(nowMs: number): void {
     if (this.#membership === undefined || nowMs - this.#reportedAtMs < this.#reportEveryMs) return;
     this.#reportedAtMs = nowMs;
-    this.#admitIfConfirmed();
+    this.#passIfConfirmed();
     this.#reportIfChanged();
     if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
   }
 
   get isCheckComplete(): boolean {
-    return this.#state === 'admitted';
+    return this.#state === 'passed';
   }
 
   /** Reports and persists versions now, because an idle replica is about to stop its timer. */
@@ -141,8 +140,8 @@ export class RollbackDetector {
     const lastSeen = this.#versions.get(from.store);
     const isSameStart = lastSeen?.count === count && lastSeen.nonce === nonce;
     const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);
-    // A peer that wants a reply is not admitted yet. Do not track its version, which may not be
-    // durable.
+    // A peer sets `wantsReply` until its own check is complete. Until then, its version may not be
+    // durable, so do not track it.
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
     const reply = { nonce, isRollback, position: lastSeen?.position ?? 0 };
@@ -159,26 +158,27 @@ export class RollbackDetector {
       return this.#context.onRollbackDetected(position);
     }
     this.#confirmingVoters.add(from.id);
-    this.#admitIfConfirmed();
+    this.#passIfConfirmed();
   }
 
   close(): void {
-    if (this.#positionGrowth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);
+    if (this.#positionGrowth > 0 && this.#state === 'passed') this.#persistVersions(Infinity);
   }
 
-  #admitIfConfirmed(): void {
+  #passIfConfirmed(): void {
     if (this.#membership === undefined || this.#state !== 'checking') return;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
       this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id) && this.#canConfirm(peer.id);
     if ([...this.#context.connectedAuthorizedPeers()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
-    if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();
+    if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id])))
+      this.#passCheck();
   }
 
   /**
    * False if the voter refuses this replica's version reports, for example because it has missed
-   * the membership change that added this replica. Reports from a removed member are still
-   * answered.
+   * the membership change that added this replica. A voter that considers this replica `removed`
+   * still answers the reports.
    */
   #canConfirm(id: ReplicaId): boolean {
     const refusal = this.#context.refusalReceivedFrom(id);
@@ -191,9 +191,9 @@ export class RollbackDetector {
     );
   }
 
-  #admit(): void {
+  #passCheck(): void {
     if (this.#state !== 'checking') return;
-    this.#state = 'admitting';
+    this.#state = 'recording-start';
     this.#context.onRollbackCheckPassed();
   }
 
@@ -207,7 +207,7 @@ export class RollbackDetector {
   #report(to: ReplicaId): void {
     const { versionAtStartup: atStartup } = this.#context;
     const { count, nonce, position } = this.#context.currentVersion();
-    const wantsReply = this.#state !== 'admitted';
+    const wantsReply = this.#state !== 'passed';
     this.#context.send(to, {
       kind: 'store-version',
       wantsReply,
@@ -242,7 +242,7 @@ export class RollbackDetector {
   }
 
   #shouldPersist(nowMs: number): boolean {
-    if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;
+    if (this.#state !== 'passed' || !this.#context.hasFreeSpace()) return false;
     const sinceMs = nowMs - this.#persistedAtMs;
     if (this.#positionGrowth >= busyGrowthMin) return sinceMs >= busyPersistIntervalMs;
     return this.#positionGrowth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;

@@ -13,8 +13,11 @@ import type { RecoveredState } from './recovery.ts';
 export interface SkipPlan {
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
-  /** The newly skipped slots that this replica may have executed. See `checkSkipsNotExecuted`. */
-  readonly addedSlots: readonly Slot[];
+  /**
+   * The slots that `skip` has just added, except those past the end of the log. Startup fails if
+   * the restored state already includes one of them; see `checkSkipsNotExecuted`.
+   */
+  readonly slotsToCheck: readonly Slot[];
   /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
   record(): Promise<void>;
 }
@@ -47,7 +50,7 @@ export function planSkips(
   const slots = [...kept, ...added].toSorted((a, b) => a - b);
   if (slots.length > skippedSlotsMax) {
     const problem = `adds ${added.length} slots to the ${kept.length} that the log records`;
-    const action = `list recorded slots below ${restored.firstSlot} in unskip to make room`;
+    const action = `to make room, pass the slots below ${restored.firstSlot} to the unskip option`;
     throw new InvalidOptionError('skip', `${problem}; the limit is ${skippedSlotsMax}; ${action}`);
   }
   warn(truncated, 'ignoring slots in the skip option that are no longer in the log');
@@ -64,5 +67,5 @@ export function planSkips(
         error === undefined ? resolve() : reject(error),
       );
     });
-  return { slots, addedSlots: added.filter((slot) => slot <= lastSlot), record };
+  return { slots, slotsToCheck: added.filter((slot) => slot <= lastSlot), record };
 }

@@ -16,11 +16,11 @@ const resolutionMs = 1;
 /** The rate at which the two clocks may drift apart, since NTP may adjust only one of them. */
 const driftMax = 0.0005;
 /**
- * An offset more than this far above the reference indicates a suspend. A lease tolerates a suspend
- * of 10 ms, but the threshold is 5 ms, because these errors could hide the other 5 ms:
- * - 1 ms: the wall clock's resolution.
- * - 2 ms: during the longest lease (4 s), the allowance for drift raises the reference.
- * - 2 ms: during the same 4 s, a slow wall clock lowers the offset.
+ * An offset more than this far (5 ms) above the reference indicates a suspend. A lease tolerates a
+ * suspend of 10 ms, but such a suspend can appear up to 5 ms shorter than it was:
+ * - 1 ms, because of the wall clock's resolution.
+ * - 2 ms, because the allowance for drift raises the reference during the longest lease (4 s).
+ * - 2 ms, because a slow wall clock lowers the offset during the same 4 s.
  */
 const thresholdMs = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
 /** How many consecutive clock readings must show a jump before it counts as a suspend. */

@@ -65,7 +65,7 @@ test('has no timer while quiescent, and ticks immediately on waking', () => {
   expect(events).toEqual(['tick measured', 'tick']);
   ticker.onQuiesce();
   expect(timers).toEqual([]);
-  ticker.onWake();
+  ticker.onQuiescenceEnded();
   expect(events.slice(2)).toEqual(['tick measured', 'woken', 'tick']);
   expect(timers.map(({ periodMs }) => periodMs)).toEqual([10]);
   expect(counters.counts).toMatchObject({ quiescences: 1, wakes: 1 });

@@ -33,7 +33,7 @@ export class Ticker {
   ) {
     this.#context = context;
     this.#tickMs = timings.tickMs;
-    // Limit the sleep so that periodic status requests are at most a quarter of an interval late.
+    // Limit the sleep, so that a status request is at most a quarter of `statusIntervalMs` late.
     this.#sleepMsMax = Math.min(idleTickMsMax, timings.statusIntervalMs / 4);
     this.#batcher = batcher;
   }
@@ -54,11 +54,12 @@ export class Ticker {
     if (!this.#isTicking || !(wasTick || this.isSleeping)) return;
     const nowMs = this.#context.clock.nowMs();
     const sleepMs = this.#sleepMsAt(nowMs);
+    const deadlineMs = nowMs + sleepMs;
     // Keep the current timer unless the new deadline is more than one tick earlier.
-    if (!wasTick && nowMs + sleepMs + this.#tickMs >= (this.#sleepsUntilMs as number)) return;
+    if (!wasTick && deadlineMs + this.#tickMs >= (this.#sleepsUntilMs as number)) return;
     if (sleepMs > this.#tickMs) {
       this.#tickEvery(sleepMs);
-      this.#sleepsUntilMs = nowMs + sleepMs;
+      this.#sleepsUntilMs = deadlineMs;
     } else if (this.isSleeping) this.start();
   }
 
@@ -94,10 +95,11 @@ export class Ticker {
   onQuiesce(): void {
     this.stop();
     this.#context.counters.increment('quiescences');
-    if (this.#context.protocol()?.view.role === 'phase2') this.#pollLeaderTimers();
+    const isLeader = this.#context.protocol()?.view.role === 'phase2';
+    if (isLeader) this.#pollLeaderTimers();
   }
 
-  onWake(): void {
+  onQuiescenceEnded(): void {
     this.#context.counters.increment('wakes');
     this.start();
     this.#context.metrics.onTick();

@@ -32,7 +32,7 @@ export const errorCodes = {
   RSL_AUTH_FAILED: {
     class: 'AuthenticationError',
     outcome: 'not-executed',
-    meaning: "A client's user name or password is wrong, or it has presented no credentials.",
+    meaning: 'A client sent a wrong user name or password, or no credentials at all.',
     action: "Correct `auth` or the replicas' `users`, or use a certificate that names a role.",
   },
   RSL_PERMISSION_DENIED: {
@@ -314,13 +314,13 @@ export const errorCodes = {
     class: 'StreamBehindError',
     outcome: 'none',
     meaning: 'A `Replica.executed` stream fell behind by more than `streamBytesMax`.',
-    action: 'Read the state and `executedThrough` together, then stream from the slot after that.',
+    action: 'Reread the state and its `executedThrough` slot, then stream from the next slot.',
   },
   RSL_FRAME_INVALID: {
     class: 'FrameError',
     outcome: 'none',
     meaning: 'A peer sent a frame (message) that is malformed or has an unsupported version.',
-    action: 'Check for a wrong address or version. The connection is closed and the error counted.',
+    action: 'Check for a wrong address or version. The replica closes the connection.',
   },
   RSL_PEER_REFUSED: {
     class: 'PeerRefusedError',

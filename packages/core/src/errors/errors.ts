@@ -317,9 +317,7 @@ function messageOf(cause: unknown): string {
 /** A command's handler threw an exception other than ApplicationError. The replica continues. */
 export class CommandExceptionError extends RslError {
   override readonly name = 'CommandExceptionError';
-  /**
-   * `cause` is the exception, or undefined if a resent command was answered from the result cache.
-   */
+  /** `cause` is the exception, if it is still available. */
   constructor(slot: number, cause?: unknown) {
     const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
     const message = `the command threw an exception in slot ${slot}: ${detail}`;
@@ -411,10 +409,7 @@ export class DivergedError extends RslError {
   /** Which side disagrees with a quorum. */
   readonly verdict: DivergenceFinding['verdict'];
 
-  /**
-   * If `remedy` is given, the message says that the replica had diverged before it restarted, and
-   * includes `remedy` as advice for the operator.
-   */
+  /** Pass `remedy`, advice for the operator, only for a divergence from before the last restart. */
   constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {

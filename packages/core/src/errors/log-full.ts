@@ -8,7 +8,7 @@ import { StorageError } from './errors.ts';
 export const logFullAdvice = (hasCompaction: boolean): string =>
   hasCompaction
     ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space. ' +
-      'If the volume cannot hold two snapshots, stop all writers, save a snapshot on each ' +
+      'To shrink the state instead, stop all writers, save a snapshot on each ' +
       'member (saveNow or SAVE), and then run commands that delete data'
     : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
       'member, or add disk space';

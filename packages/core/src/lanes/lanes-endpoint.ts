@@ -18,8 +18,8 @@ import type {
 } from '../ports/transport.ts';
 import { PeerRoutes } from './peer-routes.ts';
 
-/** If only one transport reaches a peer, the peer is reported as up after four ticks (1 s). */
 const tickMs = 250;
+/** How long to wait for the second transport to connect before reporting a peer as up (1 s). */
 const waitTicksMax = 4;
 /** Limits how many peers can await a `drain` event. */
 const peersAwaitingDrainMax = 1_024;
@@ -69,7 +69,8 @@ export class LanesEndpoint implements Endpoint {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
     if (this.#peersAwaitingDrain.size >= peersAwaitingDrainMax) {
-      // Forget every peer that was not passed to `setPeers`, and assume that the rest are waiting.
+      // The set is full. Reset it to the peers from `setPeers`, so that none of them misses a
+      // `drain` event.
       this.#peersAwaitingDrain.clear();
       for (const { id } of this.#listedPeers) this.#peersAwaitingDrain.add(id);
     }

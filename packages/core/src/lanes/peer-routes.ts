@@ -4,7 +4,10 @@
  */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
-/** A transport is named after the lane that prefers it. */
+/**
+ * As a transport name, `votes` means the transport that the votes lane prefers, and `bulk` means
+ * the one that the bulk lane prefers.
+ */
 type TransportName = Lane;
 
 export class PeerRoutes {
@@ -36,9 +39,10 @@ export class PeerRoutes {
    * Call this after changing `activePeer` or `peerByTransport`.
    */
   updateRoutes(): void {
-    const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
-    this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;
-    this.transportByLane.bulk = bulk ? 'bulk' : votes ? 'votes' : undefined;
+    const votesIfUp = this.isActiveOn('votes') ? 'votes' : undefined;
+    const bulkIfUp = this.isActiveOn('bulk') ? 'bulk' : undefined;
+    this.transportByLane.votes = votesIfUp ?? bulkIfUp;
+    this.transportByLane.bulk = bulkIfUp ?? votesIfUp;
   }
 }
 

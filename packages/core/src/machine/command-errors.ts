@@ -19,10 +19,13 @@ export function pushUnreadable(
 ): void {
   const error = new CommandUnreadableError(exception);
   results.recordError(error.code, error);
-  results.push(codec.encodeResult(resultKinds.unreadable, 0), error);
+  results.push(codec.encodeResult(resultKinds.unreadable, /* unused */ 0), error);
 }
 
-/** If `exception` is an ApplicationError, fails the command at `offset` and returns true. */
+/**
+ * If `exception` is an ApplicationError, fails the command and returns true. `offset` is the
+ * command's position in its batch.
+ */
 export function pushApplicationError(
   exception: unknown,
   offset: number,

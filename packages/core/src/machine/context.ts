@@ -76,5 +76,6 @@ function createRandom(slot: Slot, stream: number, timeMs: number): () => number 
   };
   // Discard the first outputs, which are correlated because adjacent commands have similar seeds.
   for (let i = 0; i < 15; i += 1) next();
+  // Combine 27 and 26 random bits into a 53-bit fraction in [0, 1).
   return () => ((next() >>> 5) * 2 ** 26 + (next() >>> 6)) / 2 ** 53;
 }

@@ -168,7 +168,8 @@ function checkHandlers(option: string, handlers: unknown): void {
     checkFunction(`${option}.${name}`, handler);
     if (name === 'then' || name === 'toJSON') {
       const caller = name === 'then' ? 'await' : 'JSON.stringify';
-      throw new InvalidOptionError(`${option}.${name}`, `${caller} would call it; rename it`);
+      const reason = `${caller} would call it implicitly; give the handler another name`;
+      throw new InvalidOptionError(`${option}.${name}`, reason);
     }
     if (Buffer.byteLength(name) > nameBytesMax)
       throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
@@ -219,7 +220,7 @@ function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void
     if (!isRole(role))
       throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
     if (role === 'read-only' && Object.hasOwn(commands, name))
-      throw new InvalidOptionError(`roles.${name}`, 'a command needs at least read-write');
+      throw new InvalidOptionError(`roles.${name}`, 'a command needs the role read-write or admin');
   }
 }
 

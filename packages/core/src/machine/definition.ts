@@ -120,7 +120,7 @@ export interface StoredPosition {
 export interface MachineDefinition<S, C, Q, V> {
   /**
    * Creates the initial state, at version 1. Every call must return a new object with the same
-   * data. Once a group has run, never change that data. To add a field, for example, use `migrate`.
+   * data. Once a group has run, do not change what this function returns; use `migrate` instead.
    */
   readonly state: () => S;
   /**
@@ -186,8 +186,9 @@ export interface MachineDefinition<S, C, Q, V> {
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
   readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
-   * Opens a state that is kept on disk. Returns the last slot whose changes are all durable, with
-   * that slot's `context.version`. Execution resumes after that slot. Requires `save` and `load`.
+   * Opens a state that is kept on disk. Requires `save` and `load`. Returns the `context.slot` and
+   * `context.version` of the last slot whose changes are all durable. Execution resumes after that
+   * slot.
    */
   readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
   /**

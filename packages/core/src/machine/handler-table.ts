@@ -41,7 +41,7 @@ export function checkArgument({ ignoresArgument, name }: Handler, args: unknown)
   if (!ignoresArgument || typeof args !== 'object' || args === null) return;
   const option = Object.keys(queryOptionNames).find((key) => Object.hasOwn(args, key));
   if (option === undefined) return;
-  const reason = `options come second, even without an argument: ${name}(undefined, { ${option} })`;
+  const reason = `pass options as the second argument: ${name}(undefined, { ${option} })`;
   throw new InvalidOptionError(option, reason);
 }
 

@@ -24,9 +24,9 @@ export function createState(create: () => unknown): object {
 }
 
 /**
- * Creates a state for a machine without its own `save`. Calls `create` twice, to check that the
- * results are equal and share no mutable objects. Throws RSL_UNSUPPORTED_VALUE if the state could
- * not be saved.
+ * Creates a state that the library serializes, because the application defines no `save`. Calls
+ * `create` twice, to check that the results are equal and share no mutable objects. Throws
+ * RSL_UNSUPPORTED_VALUE if the state could not be saved.
  */
 export function createPlainState(create: () => unknown, classes: ClassTable): object {
   const state = createState(create);
@@ -39,7 +39,7 @@ export function createPlainState(create: () => unknown, classes: ClassTable): ob
   const sharesFrozenObjects = pairs.some(({ object, other }) => object === other);
   if (diffPath === undefined) return sharesFrozenObjects ? restoredCopyOf(state, classes) : state;
   const problem = `must return the same data on every call, but ${diffPath} varies`;
-  throw new InvalidOptionError('state', `${problem}; set it in a command`);
+  throw new InvalidOptionError('state', `${problem}; set that value in a command instead`);
 }
 
 /**

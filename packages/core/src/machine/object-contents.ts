@@ -14,7 +14,10 @@ export const isMap = (object: object): object is Map<unknown, unknown> =>
 export const isBinary = (object: object): object is ArrayBufferView | ArrayBuffer =>
   ArrayBuffer.isView(object) || types.isAnyArrayBuffer(object);
 
-/** Returns alternating keys and values. A date or a binary value has one entry, its data. */
+/**
+ * Returns alternating keys and values. The keys of a set are 0, 1, 2 and so on. A date or a binary
+ * value has one entry, its data.
+ */
 export function entriesOf(object: object): unknown[] {
   const entries: unknown[] = [];
   if (Array.isArray(object)) object.forEach((element, i) => entries.push(i, element));
@@ -44,6 +47,7 @@ export interface Place {
 }
 
 const shownStepsMax = 20;
+const shownKeyLengthMax = 100;
 
 /** Returns an expression such as `state.accounts.get("alice")`. */
 export function pathOf(place: Place): string {
@@ -60,14 +64,17 @@ export const entryPathOf = (place: Place, key: unknown): string =>
 
 function stepOf(container: object, key: unknown): string {
   if (types.isDate(container) || isBinary(container)) return '';
-  const text = typeof key === 'string' ? JSON.stringify(key.slice(0, 100)) : textOf(key);
+  const text =
+    typeof key === 'string' ? JSON.stringify(key.slice(0, shownKeyLengthMax)) : textOf(key);
   if (isMap(container)) return `.get(${text})`;
   if (types.isSet(container)) return `.values()[${text}]`;
   return typeof key === 'string' && /^[A-Za-z_$][\w$]*$/.test(key) ? `.${key}` : `[${text}]`;
 }
 
 const textOf = (key: unknown): string =>
-  isObject(key) ? '…' : `${String(key).slice(0, 100)}${typeof key === 'bigint' ? 'n' : ''}`;
+  isObject(key)
+    ? '…'
+    : `${String(key).slice(0, shownKeyLengthMax)}${typeof key === 'bigint' ? 'n' : ''}`;
 
 /** An object of one state, and the corresponding object of the other state. */
 export interface Pair extends Place {
@@ -83,7 +90,7 @@ export function compareStates(state: object, other: object): { path?: string; pa
   const partners = new Map([[state, other]]);
   const pairedOthers = new Set([other]);
   for (const pair of pairs) {
-    if (!isSameKind(pair.object, pair.other)) return { path: pathOf(pair), pairs };
+    if (!isSameShape(pair.object, pair.other)) return { path: pathOf(pair), pairs };
     const [ours, theirs] = [entriesOf(pair.object), entriesOf(pair.other)];
     for (let i = 0; i < Math.max(ours.length, theirs.length); i += 1) {
       const [a, b] = [ours[i], theirs[i]];
@@ -106,7 +113,7 @@ const valuesMatch = (a: unknown, b: unknown, partners: ReadonlyMap<object, objec
  * Compares the class, extensibility and array length of two objects. Classes are compared by name,
  * since each `vm` context has its own built-in classes.
  */
-const isSameKind = (a: object, b: object): boolean =>
+const isSameShape = (a: object, b: object): boolean =>
   Reflect.getPrototypeOf(a)?.constructor?.name === Reflect.getPrototypeOf(b)?.constructor?.name &&
   Object.isExtensible(a) === Object.isExtensible(b) &&
   (!Array.isArray(a) || a.length === (b as unknown[]).length);

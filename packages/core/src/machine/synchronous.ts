@@ -2,8 +2,9 @@
 import { types } from 'node:util';
 
 /**
- * Returns whether `value` has a `then` method. Also silences the rejection of a native promise:
- * every replica runs the same code, so an unhandled rejection would crash them all.
+ * Returns true if `value` is a promise or has a `then` method. A native promise is discarded: if it
+ * rejects, the error is ignored. An unhandled rejection would crash every replica, because they all
+ * run the same code.
  */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
   if (typeof value !== 'object' && typeof value !== 'function') return false;

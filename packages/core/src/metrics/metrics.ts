@@ -151,7 +151,7 @@ export class Metrics {
     if (this.#lastTickMs !== Infinity) this.#lastTickMs = this.#clock.nowMs();
   }
 
-  /** Starts timing a turn. Only turns that handle a tick are measured. */
+  /** Starts timing a turn. The engine calls this only for turns that handle a tick. */
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
     // Add the time from the tick to the start of this turn to the timer's own lateness.

@@ -47,7 +47,7 @@ export class SlowWarnings {
     if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** Warns about an append that is still pending. `checkAppend` counts it once it completes. */
+  /** Warns about a slow append that is still pending, without incrementing `slowAppends`. */
   checkPendingAppend(ms: number): void {
     if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });

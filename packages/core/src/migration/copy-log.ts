@@ -15,8 +15,8 @@ const batchSlotsMax = 1024;
 type OnBatch = (slot: Slot) => void;
 
 /**
- * Copies `source` to `target`, skipping the slots that are already decided in the target. The
- * target must have no promise or undecided vote.
+ * Copies `source` to `target`. The target may already hold decided slots, which are skipped, but it
+ * must hold no promise or undecided vote.
  */
 export async function copyLog(
   source: LogSummary,

@@ -12,7 +12,7 @@ import { applyMigration } from './migrated-log.ts';
 export interface LogSummary {
   readonly log: LogStore;
   readonly location: string;
-  /** The log's info, with the store ID and position by which peers know the replica. */
+  /** The result of `log.recover`, adjusted for an earlier migration, if there was one. */
   readonly info: LogInfo;
   readonly migration: LogMigration | undefined;
   readonly isEmpty: boolean;
@@ -21,7 +21,7 @@ export interface LogSummary {
   readonly startCount: number;
   /** The slots that have a value. */
   readonly slots: SlotRanges;
-  /** The current record of each remaining kind, such as `configuration` and `lease`. */
+  /** The current record of each kind that has no field above, such as `configuration`. */
   readonly metadata: ReadonlyMap<LogRecordKind, LogRecord>;
 }
 

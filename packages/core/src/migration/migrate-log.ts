@@ -41,8 +41,8 @@ export async function migrateLog(options: MigrateLogOptions): Promise<MigrationR
   await withLogs(settings, async (source, target) => {
     if (findPrepared(source, target) === undefined) await prepare(source, target, settings);
   });
-  // Close and reopen the logs before the commit. Closing records where each log ends, so a later
-  // loss of the source's last record, the `outgoing` mark, would be detected.
+  // If the source silently lost its `outgoing` mark, both logs could become usable. Closing a log
+  // makes the loss of its last records detectable, so close and reopen before the commit.
   return withLogs(settings, (source, target) => finish(source, target, settings));
 }
 
@@ -62,7 +62,7 @@ async function withLogs<T>(
     const source = await summarizeLog(sourceLog, from.location ?? 'the old store');
     if (source.isEmpty) throw refusal(source, `is empty; ${advice}`);
     checkIsOriginal(source);
-    // Do not create a new target if the source is unusable, for example after an earlier migration.
+    // Opening a missing target creates it, so first check that the source can still be migrated.
     if (isMissing(to)) await checkLogIsUsable(source.migration);
     const targetLog = await to.open(context);
     try {
@@ -107,13 +107,14 @@ async function prepare(
     startCount: source.startCount,
     ...(lostTail && { lostTail }),
   };
+  // Peers keep seeing the source's ID (`store`). `ownStore` is the ID that the target generated.
   const ownStore = target.log.info().store;
   try {
     const incoming: LogMigration = {
       ...common,
       phase: 'incoming',
       ownStore,
-      positionOffset: position,
+      positionOffset: position, // The target's write counter continues from the source's.
     };
     await recordMigration(target.log, incoming);
     await copyLog(source, target, progressReporter('copying', source, settings));

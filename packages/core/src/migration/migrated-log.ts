@@ -13,8 +13,8 @@ import { CommitFile } from './commit-file.ts';
  * Adjusts a store's `info` to show the store ID and position (write counter) by which peers know
  * the replica.
  *
- * `startCount` is the number of replica starts recorded in the log. Pass it only if nothing has
- * been written since the log was opened.
+ * `startCount`, the number of replica starts recorded in the log, is used to recognize the first
+ * start after the migration. Omit it if the log has been written to since it was opened.
  */
 export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' | 'store'>>(
   info: T,
@@ -34,6 +34,7 @@ export function applyMigration<T extends Pick<LogInfo, 'lostTail' | 'position' |
   return { ...info, position, store: migration.store, lostTail };
 }
 
+/** Combines two upper bounds on the votes that were lost from the end of a log. */
 function mergeBounds(a: VoteBounds | undefined, b: VoteBounds | undefined): VoteBounds | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return { through: Math.max(a.through, b.through), ballot: higherBallot(a.ballot, b.ballot) };
@@ -69,8 +70,9 @@ export async function claimLog(log: LogStore, migration: LogMigration): Promise<
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
   // If someone copied this log's files from elsewhere, the original still needs the commit file.
-  if (log.info().copyStatus === 'files') return;
-  await new CommitFile(migration.commitFile).remove(sideOf(migration));
+  const isCopy = log.info().copyStatus === 'files';
+  if (isCopy) return;
+  await new CommitFile(migration.commitFile).removeIfSelects(sideOf(migration));
 }
 
 /** Rejects with RSL_WRONG_STORE unless a replica may use the log. Does not modify the log. */

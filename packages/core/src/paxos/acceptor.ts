@@ -1,8 +1,9 @@
 /**
- * The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3). A slot is
- * "dispatched" once it is decided and passed to the state machine. The `base` of a ballot is the
- * first slot in which its leader needs this acceptor's vote. The "backlog" holds the decided slots
- * that wait in the log for an earlier, missing slot.
+ * The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3).
+ *
+ * - A slot is *dispatched* once it is decided and passed to the state machine.
+ * - The *backlog* holds the decided slots that wait in the log for an earlier, missing slot.
+ * - The *base* of a ballot is the first slot in which its leader needs this acceptor's vote.
  *
  * IDs such as (P1) refer to rules in docs/internals/protocol.md.
  */
@@ -39,9 +40,9 @@ export interface AcceptorOptions {
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
-/** Limits the votes in memory, as a multiple of `voteAheadSlotsMax`. See `#slotMax`. */
+/** `#votes` counts as full at this many times `voteAheadSlotsMax` votes. See `#slotMax`. */
 const voteWindowsMax = 3;
-/** The most votes moved to the backlog per 2a. It must exceed the one vote that a 2a adds. */
+/** The most votes moved to the backlog per 2a. A 2a adds one vote, so moving two frees memory. */
 const backlogSlotsPer2a = 2;
 /**
  * Decided votes that closely follow a missing slot stay in memory. Their total size is limited to
@@ -176,8 +177,8 @@ export class Acceptor {
     const start = Math.max(this.#learner.dispatchedThrough, configurationFirstSlot - 1);
     const hasRoom = this.#votes.size < voteWindowsMax * voteAheadSlotsMax || this.#votes.has(slot);
     if (slot <= start + voteAheadSlotsMax || !hasRoom) return start + voteAheadSlotsMax;
-    const dispatchableThrough = Math.min(decidedThrough, this.watermark(ballot, base));
-    return Math.max(start, base - 1, dispatchableThrough) + voteAheadSlotsMax;
+    const votedAndDecidedThrough = Math.min(decidedThrough, this.watermark(ballot, base));
+    return Math.max(start, base - 1, votedAndDecidedThrough) + voteAheadSlotsMax;
   }
 
   /** Frees memory by moving a few votes to the backlog, if they are decided but follow a gap. */

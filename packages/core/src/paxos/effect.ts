@@ -57,7 +57,7 @@ export type Effect =
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'reconfiguration-complete' }
-  /** Accept these non-members as peers, and stay connected to them. Replaces the previous list. */
+  /** Stay connected to these joining or leaving replicas. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
   /** Ask the log to leave `bytes` free on `volume`. See `LogStore.leaveSpaceForSnapshots`. */
@@ -71,7 +71,7 @@ export type Effect =
       readonly to: ReplicaId;
       readonly message: object;
     }
-  /** Like `layer-send`, but delivered (even to this replica) once earlier records are durable. */
+  /** Like `layer-send`, but waits until earlier records are durable. `to` may be this replica. */
   | {
       readonly kind: 'layer-send-durable';
       readonly channel: number;
@@ -94,7 +94,7 @@ export type Effect =
       readonly leader: ReplicaId | undefined;
       readonly cookie?: string | undefined;
     }
-  /** The answer to a request for a leadership transfer, if the leader did not change. */
+  /** A requested leadership transfer failed, or its target was already the leader. */
   | TransferReply
   /** The leader is stepping down, because it could not get this slot decided. */
   | { readonly kind: 'stalled'; readonly slot: Slot }

@@ -20,7 +20,10 @@ export interface FollowerView {
   /** When the last 2a was sent or resent. */
   readonly sentAtMs: number | undefined;
   readonly executedThrough: Slot;
-  /** The follower's `setVotePayload` number, from its latest 2b. Undefined until a 2b arrives. */
+  /**
+   * The number that the follower's application passed to `Replica.setVotePayload`, as of the latest
+   * 2b. Undefined until a 2b arrives.
+   */
   readonly payload: bigint | undefined;
 }
 

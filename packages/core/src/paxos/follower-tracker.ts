@@ -85,12 +85,13 @@ export class FollowerTracker {
 
   /**
    * Lets lagging followers vote on new slots before they have caught up, by raising their *base*:
-   * the first slot in which the leader asks for their vote. This is done only if no slot was
-   * decided for a heartbeat interval. At other times, their bandwidth is better spent on catching
-   * up.
+   * the first slot in which the leader asks for their vote. For example, a follower that lacks the
+   * decided slots 10 to 99 gets base 100 in the next heartbeat. Its 2b can then acknowledge all
+   * slots through 100 after voting only in slot 100. That is safe because the earlier slots are
+   * decided.
    *
-   * A follower learns its new base from the next heartbeat. All slots below the base are decided,
-   * so its 2b may then acknowledge them without a vote.
+   * Does nothing until a proposal has waited a heartbeat interval for a decision. While the group
+   * makes progress without these followers, their bandwidth is better spent on catching up.
    */
   raiseBasesIfStalled(nowMs: number): void {
     const { dispatchedThrough } = this.#learner;
@@ -104,9 +105,10 @@ export class FollowerTracker {
       const isFarBehind =
         dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
         this.#leader.valueAt(acceptedThrough + 1) === undefined;
-      // If the follower is far behind, move its base past all decided slots. Otherwise, move it
-      // past the decided slots that the follower has acknowledged. A restart may have made the
-      // follower forget one of those slots, and its 2b cannot advance past a gap.
+      // A 2b cannot acknowledge slots after a gap, so move the base past the gaps:
+      // - A follower that is far behind skips all decided slots.
+      // - Any other follower skips the decided slots that it has acknowledged, because it may have
+      //   forgotten one of them in a restart.
       const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
       if (hasReplied && executedThrough < through)
         progress.base = Math.max(progress.base, through + 1);

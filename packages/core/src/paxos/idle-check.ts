@@ -32,8 +32,10 @@ export class IdleCheck {
     // Stay awake if this replica leads but is no longer allowed to, or if it refuses to vote for
     // its leader. Either case may need a leader change, which depends on timers.
     const { willingness } = this.#context;
-    if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
-      return false;
+    const mayNeedNewLeader = proposer.isLeading
+      ? !willingness.canLead
+      : willingness.withholdsVotesFrom(leader.id);
+    if (mayNeedNewLeader) return false;
     if (!proposer.isLeading) return true;
     const { areOwnVotesDurable } = proposer;
     return (

@@ -14,7 +14,7 @@ export type ReadId = number;
 
 /** An event for the protocol to handle. The current time is passed separately to `step`. */
 export type Input =
-  /** The periodic timer, set by `tickMs`. An idle replica skips ticks. */
+  /** The timer that fires every `tickMs`. An idle replica skips ticks. */
   | { readonly kind: 'tick' }
   /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
@@ -32,7 +32,8 @@ export type Input =
     }
   /**
    * Replica `from` can serve all decided values up to slot `through`, even those decided in other
-   * configurations. `leader` is for non-members, which cannot learn the leader from heartbeats.
+   * configurations. A non-member gets no heartbeats, so it learns who leads from the `leader`
+   * field.
    */
   | {
       readonly kind: 'decided-hint';
@@ -64,7 +65,7 @@ export type Input =
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
   | { readonly kind: 'rollback-check-passed' }
-  /** Ticks have resumed after an idle period in which the group paused its heartbeats and ticks. */
+  /** An idle period has ended. During that period, heartbeats and ticks were paused. */
   | { readonly kind: 'woken' }
   /**
    * The host was suspended since the last step, and the monotonic clock did not count that time.
@@ -108,5 +109,5 @@ export type Input =
     }
   /** A response from the part of a layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
-  /** `up` tells whether `peer` is now both connected and allowed to read the log. */
+  /** `up` is true if `peer` is now connected and authorized, and false otherwise. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

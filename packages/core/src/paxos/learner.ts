@@ -18,6 +18,7 @@ import type { Vote } from './vote.ts';
 /** A notice from the leader of `ballot`: its proposals in slots `base`..`through` are decided. */
 interface Announcement {
   readonly ballot: Ballot;
+  /** All slots before this one are decided too, but possibly in other ballots. */
   readonly base: Slot;
   readonly through: Slot;
 }
@@ -27,8 +28,8 @@ export class Learner {
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   /**
-   * The slots in the backlog. A 1b reports them without their values. A new leader must see any
-   * value that ends the configuration (a `stop`), so such a value never enters the backlog.
+   * The slots in the backlog. A 1b omits their values. A `stop` (the value that ends a
+   * configuration) is kept out of the backlog, because a new leader must see it in the 1b.
    */
   readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
@@ -109,7 +110,7 @@ export class Learner {
     return true;
   }
 
-  /** Records an `Announcement`, unless it is outdated. All slots before `base` are decided too. */
+  /** Records an `Announcement`, unless it is outdated. */
   onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#announcement);
     this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);

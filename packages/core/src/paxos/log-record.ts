@@ -59,9 +59,9 @@ export interface LogMigration {
   /** The ID by which peers know this replica's log. A migration preserves it. */
   readonly store: StoreId;
   /**
-   * This log's own ID at the time of the migration. After a migration from log A to log B, B's
-   * record has `store` A and `ownStore` B. If `changeStoreId` later gives B a new ID, `store` and
-   * `lostTail` no longer apply.
+   * This log's own ID at the time of the migration. After a migration from log A to log B, `store`
+   * is A's ID, and `ownStore` in B's record is B's ID. The fields `store` and `lostTail` are valid
+   * only while the log's ID still equals `ownStore`.
    */
   readonly ownStore: StoreId;
   /** Bounds on the votes that the source may have lost; see `LogInfo.lostTail`. */
@@ -75,7 +75,7 @@ export interface LogMigration {
 
 /** A mismatch with another member. It remains on record until a quorum agrees with this replica. */
 export interface RecordedDivergence {
-  /** The state as of any slot after this one may be wrong. */
+  /** The state may be wrong from slot `after + 1` onward. */
   readonly after: Slot;
   /** The first slot known to differ. */
   readonly slot: Slot;

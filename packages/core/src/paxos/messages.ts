@@ -37,8 +37,8 @@ export interface Phase1a {
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
   /**
-   * In a leadership transfer, the old leader's ballot, whose lease acceptors may now ignore.
-   * Otherwise `zeroBallot`.
+   * In a leadership transfer, the old leader's ballot. Acceptors may ignore any lease that they
+   * granted for that ballot. Outside a transfer, this is `zeroBallot`.
    */
   readonly releasedLeaseBallot: Ballot;
   /** Limits the total size of the values in one 1b. The first value may exceed the limit. */
@@ -215,7 +215,7 @@ export interface LearnReply {
   readonly fromSlot: Slot;
   /** The decided values of consecutive slots, starting at `fromSlot`. */
   readonly values: readonly Value[];
-  /** The first slot that the sender can serve. The previous slot is truncated or unreadable. */
+  /** The first slot that the sender can serve. Slot `firstSlot - 1` is truncated or unreadable. */
   readonly firstSlot: Slot;
   readonly decidedThrough: Slot;
 }

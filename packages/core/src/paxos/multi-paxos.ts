@@ -22,7 +22,7 @@ import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
 import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
-import { NoticeSubscription } from './learning/decision-notices.ts';
+import { DecisionSubscription } from './learning/decision-notices.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { ElectionHold } from './links/election-hold.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -61,7 +61,7 @@ export class MultiPaxos implements Protocol {
   /** Postpones elections while messages are delayed by a slow link. */
   readonly #electionHold: ElectionHold;
   /** Lets a follower ask the leader to announce decisions without delay. */
-  readonly #decisionSubscription = new NoticeSubscription();
+  readonly #decisionSubscription = new DecisionSubscription();
   readonly #out = new Outbox();
   #isVoter: boolean;
   /** The highest round of any ballot seen so far. */
@@ -171,7 +171,7 @@ export class MultiPaxos implements Protocol {
         return this.proposer.reads?.lease.relinquish();
       case 'woken': // Ticks have resumed after the group paused its heartbeats.
         return this.#idleCheck.onWoken(nowMs);
-      case 'turn-end':
+      case 'turn-end': // This pass of the event loop has no more inputs.
         return this.#onTurnEnd(input, nowMs);
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
@@ -291,10 +291,11 @@ export class MultiPaxos implements Protocol {
     const { electionTimeoutMsMin } = this.#settings.timings;
     const contactTimeoutMs = 1.5 * electionTimeoutMsMin;
     const hasContact = this.proposer.hasQuorum(contactTimeoutMs, nowMs);
-    if (!hasContact && !this.#electionHold.hasQuorumContact(nowMs)) {
+    if (!hasContact && !this.#electionHold.hasQuorumCountingCongested(nowMs)) {
       // Another replica may already be the leader.
       return this.#stepDown(nowMs);
     }
+    // Run phase 1 again if this leader can make no further progress in its current ballot.
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     if (this.proposer.needsNewBallot) return this.#campaign(nowMs);
@@ -437,7 +438,7 @@ export class MultiPaxos implements Protocol {
 
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
-    if (this.#electionHold.hasQuorumContact(nowMs)) return;
+    if (this.#electionHold.hasQuorumCountingCongested(nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
@@ -453,7 +454,8 @@ export class MultiPaxos implements Protocol {
     const { to } = request;
     if (this.proposer.isLeading) return this.#onTransferRequest({ ...request, from: self }, nowMs);
     const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
-    if (mayCampaign && this.willingness.canLead && this.election.wouldGrantPreVote(nowMs)) {
+    const isLeaderSilent = this.election.wouldGrantPreVote(nowMs);
+    if (mayCampaign && this.willingness.canLead && isLeaderSilent) {
       this.#succession.priorities.onChosenByOperator();
       return this.#startPreVote(nowMs);
     }
@@ -506,7 +508,7 @@ export class MultiPaxos implements Protocol {
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
     // Decided slots after a gap cannot be dispatched yet. Move their votes to disk to free memory.
-    // This is a good time to write: a 2a is delivered only while the log's write queue has room.
+    // The log's write queue has room, or this 2a would not have been delivered.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
@@ -517,7 +519,8 @@ export class MultiPaxos implements Protocol {
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
       // During a transfer, the nack may come from the successor, whose 1a is still on its way. Step
-      // down to give the successor time to be elected.
+      // down to give the successor time to be elected. Otherwise, a leader that is still in
+      // contact with a quorum tries a higher ballot.
       if (this.#transfer.expectsSuccessor(nowMs)) this.#stepDown(nowMs);
       else if (hasQuorum) this.#campaign(nowMs);
       else this.#follow(undefined);

@@ -11,7 +11,7 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * - `predecessor`: the peer is `former`, and this replica still lacks slots from before the change.
  * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.
  * - `joiner`: a pending membership change adds the peer.
- * - `leaving`: the peer was removed, but is still handing over or completing its clients' commands.
+ * - `leaving`: the peer was removed, but has not finished its work, such as its clients' commands.
  * - `seed`: a peer to contact while this replica has no group or cannot reach its group.
  *   Usually the operator lists these peers.
  */
@@ -48,8 +48,8 @@ export const logReaderClasses: PeerClasses = [
 ];
 
 /**
- * A non-member to which a protocol layer (middleware) grants access. If `store` is undefined, only
- * the replica ID must match.
+ * A non-member to which a protocol plug-in grants access. If `store` is undefined, only the replica
+ * ID must match.
  */
 export interface ExtraPeer extends PeerAddress {
   readonly class: 'joiner' | 'leaving';

@@ -219,7 +219,7 @@ test('limits the number of slots in flight', () => {
   expect(lagging.proposer.freeSlots).toBe(0);
 });
 
-test('decides a slot when a quorum of watermarks has reached it', () => {
+test('decides a slot when a quorum has acknowledged it', () => {
   const fixture = createLeader();
   for (const text of ['a', 'b', 'c']) fixture.proposer.propose(batch(text), 0, fixture.out);
   expect(fixture.proposer.on2b(2, create2b(2), 0, fixture.out)).toBe(true);
@@ -273,7 +273,7 @@ test('resends from the first missing slot', () => {
   expect(slotsSentTo(fixture, 3)).toEqual([2]);
 });
 
-test('limits how far it sends beyond a follower’s watermark', () => {
+test('limits how far it sends beyond the last slot that a follower acknowledged', () => {
   // An unresponsive follower must not fill the send queue of its connection.
   const fixture = createLeader({ limits: { slotsInFlightMax: 2 } });
   for (let slot = 1; slot <= 6; slot += 1) {

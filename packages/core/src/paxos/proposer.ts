@@ -86,8 +86,8 @@ export class Proposer implements LeaderState {
 
   /**
    * True if the leader adopted values for only some of the slots reported in phase 1. For example,
-   * an acceptor reports votes in slots 5 to 9, except that it lists slot 7 as decided and omits its
-   * value. The leader then proposes only slots 5 and 6, and runs phase 1 again for the rest.
+   * a promise has values for slots 5, 6, 8 and 9, but says only that slot 7 is decided. The leader
+   * then proposes slots 5 and 6, and runs phase 1 again for the rest.
    */
   get isAdoptionPartial(): boolean {
     return this.#isAdoptionPartial;
@@ -143,8 +143,9 @@ export class Proposer implements LeaderState {
     const isMissingSlots = learner.dispatchedThrough + 1 < this.#base;
     if ((isMissingSlots ? this.#ballotBytes : this.#undecidedBytes) >= undecidedBytesMax) return 0;
     // Decided slots use memory until they are dispatched, so they are limited too.
-    const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
-    return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
+    const slotsAhead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
+    const free = Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - slotsAhead);
+    return Math.max(0, free);
   }
 
   /** The value proposed or decided in `slot`, if it is in memory. */
@@ -177,8 +178,8 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * Asks again for the missing parts of a candidate's promises. Returns false and sends nothing if
-   * phase 1 has made no progress since the last call.
+   * Asks again for the missing parts of a candidate's promises. Gives up and returns false if no
+   * peer has sent a part since the last call.
    */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
@@ -383,11 +384,11 @@ export class Proposer implements LeaderState {
    * True if the leader is stuck fetching its missing slots below `base`, and must campaign again.
    */
   isLearningStalled(nowMs: number): boolean {
-    return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
+    return this.msSinceLearned(nowMs) > this.#options.settings.timings.learnStallMs;
   }
 
   /** Time since the leader last fetched a missing slot below `base`, or 0 if none is missing. */
-  learnStalledMs(nowMs: number): number {
+  msSinceLearned(nowMs: number): number {
     if (!this.isLeading || this.#options.learner.dispatchedThrough + 1 >= this.#base) return 0;
     return nowMs - this.#lastLearnedAtMs;
   }
@@ -396,7 +397,7 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = nowMs;
   }
 
-  /** Excludes `delayMs`, during which the missing slots were in transit, from `learnStalledMs`. */
+  /** Excludes `delayMs`, during which the missing slots were in transit, from `msSinceLearned`. */
   onLearningDelayed(delayMs: number, nowMs: number): void {
     this.#lastLearnedAtMs = Math.min(nowMs, this.#lastLearnedAtMs + delayMs);
   }

@@ -4,10 +4,10 @@ import { type Membership, type ReplicaId, votersOf } from './membership.ts';
 /** The size of a majority of `count` voters. Any two majorities share a voter. */
 export const quorumSizeOf = (count: number): number => Math.floor(count / 2) + 1;
 
-/** The distinct voters of a configuration. `size` is the number of them that form a quorum. */
+/** Decides whether a set of replicas includes a majority of a configuration's voters. */
 export class Quorum {
   readonly voters: readonly ReplicaId[];
-  readonly size: number;
+  readonly size: number; // How many voters form a majority.
 
   constructor(membership: Membership) {
     this.voters = [...new Set(votersOf(membership).map((member) => member.id))];

@@ -38,7 +38,7 @@ export interface ClientConnection {
   readonly remote: string;
   /** Set on the replica's end if the client presented a certificate. It never changes. */
   readonly identity?: ClientIdentity | undefined;
-  /** On the replica's end: true for TLS. A TLS client must present a certificate or a password. */
+  /** True if the connection uses TLS. Set on the replica's end. */
   readonly isEncrypted?: boolean;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.

@@ -20,8 +20,8 @@ export interface OpenContext extends ProcessContext {
   readonly group: string;
   readonly self: ReplicaId;
   /**
-   * Resolves with the slot of the replica's newest verified snapshot of the group, or 0 if there is
-   * none. A log store that finds corruption may discard the slots that this snapshot covers,
+   * Resolves with the slot of this replica's newest verified snapshot, or 0 if it has none for
+   * `groupId`. A log store that finds corruption may discard the slots that this snapshot covers,
    * instead of failing to open. This function reads the whole snapshot. Call it only while opening
    * the log.
    */

@@ -134,8 +134,8 @@ export interface ApplicationLayerContext {
   /** Sends a response to the layer's engine side. */
   sendToEngine(response: LayerResponse): void;
   /**
-   * Stops the replica with a fatal error. If the error shows that this replica has diverged, the
-   * divergence is recorded first.
+   * Stops the replica with a fatal error. If the error shows that this replica has diverged, first
+   * records the divergence in the log.
    */
   fail(error: Error): void;
   /**
@@ -193,8 +193,8 @@ export interface ReplicatedState {
   /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
   readonly isSnapshotRequested: boolean;
   /**
-   * True if the output of `save` can be compared across replicas. That output includes the command
-   * results that client sessions cache, so this is false while the replica lacks any of them.
+   * True if the output of `save` can be compared across replicas. False while this replica lacks a
+   * part of that output: a command result that a client has not acknowledged yet.
    */
   readonly isComparable: boolean;
   /**

@@ -32,7 +32,8 @@ const handleOf = (stream: unknown): StreamHandle | undefined =>
 
 /** Returns an outlet that suits the type of `fd`. Throws if the descriptor is closed. */
 export function openLogOutlet(fd: number): LogOutlet {
-  // Keep `bigint`. Without it, this call triggers a Node bug that can break the next `import`.
+  // `bigint: true` avoids a Node bug: without it, an `fstat` of a pipe stops the next `import` from
+  // resolving symbolic links.
   const stats = fs.fstatSync(fd, { bigint: true });
   // Write directly on Windows, which has no non-blocking descriptors, and to a device such as
   // /dev/null, which never blocks.
@@ -40,7 +41,7 @@ export function openLogOutlet(fd: number): LogOutlet {
     return { write: (line, offset) => writeNow(fd, line, offset) };
   const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;
   if (reopened !== undefined) return { write: (line, offset) => writeNow(reopened, line, offset) };
-  // Otherwise, switch Node's own stream to non-blocking mode for each write, if possible.
+  // If stdout or stderr is a pipe or socket, make it non-blocking during each write.
   const isStream = (stats.isFIFO() || stats.isSocket()) && (fd === 1 || fd === 2);
   const handle = isStream ? handleOf(fd === 1 ? process.stdout : process.stderr) : undefined;
   if (handle === undefined) return new RelayOutlet(fd);

@@ -11,6 +11,7 @@ const retryMs = 1_000;
 /** At exit, a destination counts as stuck after this long without progress. */
 const stuckMs = 1_000;
 const exitWaitMsMax = 3_000;
+const exitPollMs = 5;
 const lineFeed = 0x0a;
 
 interface Line {
@@ -61,7 +62,7 @@ export class LogSink {
 
   /** Writes `text` and a line break. Queues the line if the destination has no room for it. */
   write(text: string): void {
-    const line = this.#encode(text, 0);
+    const line = this.#encode(text, /* reportedDrops */ 0);
     if (this.#queuedBytes + line.bytes.length > queuedLogBytesMax) this.#countDropped(line);
     else this.#enqueue(line);
     this.#flush();
@@ -146,9 +147,10 @@ export class LogSink {
   }
 
   #countDropped({ reportedDrops }: Line): void {
-    // If this line was itself a notice of 5 dropped lines, the next notice must include those 5.
-    if (reportedDrops === 0) this.#droppedLines += 1;
-    this.#unreportedDrops += Math.max(1, reportedDrops);
+    const isNotice = reportedDrops > 0;
+    if (!isNotice) this.#droppedLines += 1;
+    // If a notice of 5 dropped lines is itself dropped, the next notice must include those 5.
+    this.#unreportedDrops += isNotice ? reportedDrops : 1;
   }
 
   /** Flushes the queue at process exit. Waits synchronously, because the event loop has ended. */
@@ -157,7 +159,7 @@ export class LogSink {
     const cell = new Int32Array(new SharedArrayBuffer(4));
     for (this.#flush(); this.#queuedBytes > 0; this.#flush()) {
       if (performance.now() >= Math.min(deadlineMs, this.#progressAtMs + stuckMs)) return;
-      Atomics.wait(cell, 0, 0, 5);
+      Atomics.wait(cell, 0, 0, exitPollMs); // Sleeps, because nothing notifies `cell`.
     }
   }
 }

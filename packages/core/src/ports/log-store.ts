@@ -72,8 +72,8 @@ export interface StoredValue {
  * append and on `close`. If records are missing, `open` must do one of the following:
  *
  * - Reject with RSL_LOG_CORRUPT.
- * - Durably set `LogInfo.lostTail`. Restore `position`, `firstSlot`, the promise and the other
- *   records that `truncate` retains, from a copy kept outside the lost records.
+ * - Durably set `LogInfo.lostTail`. Also use a separately stored copy to restore `position`,
+ *   `firstSlot`, and the records listed under `truncate`, including the promise.
  *
  * Never restore a lost `decided-through` record. Suppose that the replica voted for A and later for
  * B in slot 7, and B was decided. If the vote for B is lost, "decided through 7" would select A.
@@ -107,7 +107,7 @@ export interface LogStore {
   /**
    * Completes earlier appends, then assigns a new store ID and resolves once the ID is durable.
    * From then on, `recover` and `read` omit the old promises and undecided votes. Other records
-   * survive. Called between `recover` and the first append, or as the last operation.
+   * survive. Called only at startup (after `recover`, before any append) or just before `close`.
    */
   changeStoreId(): Promise<StoreId>;
   /**

@@ -72,8 +72,8 @@ export interface SnapshotStore {
   footprint?(): Promise<SnapshotFootprint>;
   /**
    * Called when space is low, to free the space that no committed snapshot uses. Deletes any
-   * quarantined snapshot and, with `partialCopy`, a partial copy that is not open. Also completes
-   * any deletions that are running in the background.
+   * quarantined snapshot, and completes any background deletions. If `options.partialCopy` is true,
+   * also deletes the partial copy, unless it is open.
    */
   reclaim?(options: { readonly partialCopy: boolean }): Promise<void>;
   /** Aborts all writers and closes all readers. Idempotent. */

@@ -52,14 +52,14 @@ export interface BatchResults {
    *
    * - `code` is compared instead of the result, so the error's message may change between versions.
    * - `exception` is logged and counted. Pass it if the failure was unexpected.
-   * - `part` identifies the failed operation, if the command consists of several. The result is
-   *   then compared as well as `code`, so it must not contain the error's message.
+   * - `part` says which operation failed, in a command that has several, such as a transaction. If
+   *   you pass `part`, the result is compared too, so leave the error's message out of the result.
    */
   recordError(code: string, exception?: unknown, part?: number): void;
   /**
-   * Avoids computing an expensive result only to compare it. Replicas compare `summary`, a 32-bit
-   * integer, instead of the next result to be pushed. `isWanted` is then true for that result only
-   * if a caller or session awaits it.
+   * Makes replicas compare `summary`, a 32-bit integer, instead of the next result to be pushed.
+   * Use it for a result that is expensive to build: for example, pass the length of a long list.
+   * `isWanted` is then true for that result only if a caller or session awaits it.
    *
    * Every replica must call `summarize` for the same results, whether or not they are wanted. This
    * method is absent if results are not compared, as in offline tools.
@@ -100,8 +100,8 @@ export interface StateMachine {
    */
   commandVersion?(bytes: Uint8Array, start: number, end: number): number | undefined;
   /**
-   * Returns the role that a remote client needs for a command. A result of undefined or `read-only`
-   * is treated as `read-write`.
+   * Returns the role that a remote client needs for a command. Every command needs at least
+   * `read-write`, even if this method returns `read-only` or undefined.
    *
    * Called before the command enters the log, on the replica that serves the client. Not called for
    * admin clients. The bytes are untrusted: parse them exactly as `execute` does. If this method

@@ -62,7 +62,7 @@ export interface TransportEvents {
  * that group, even if another group admits it. A guest causes `peer` and `frame` events too, but:
  *
  * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at
- *   most `guestQueueBytesMax`. `send` returns false for a larger frame to or from a guest, and
+ *   most `guestQueueBytesMax`. At both ends, `send` returns false for a larger frame, and
  *   `drain` follows once the guest is admitted.
  * - The transport disconnects a guest after a few seconds, or sooner to make room for another peer.
  *   The guest may connect again.

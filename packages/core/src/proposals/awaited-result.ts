@@ -42,7 +42,7 @@ export class AwaitedResult<R> implements ResultListener {
 
   resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
     const codec = this.#codec;
-    const commandIndex = 0;
+    const commandIndex = 0; // There is only one command.
     this.#sampler?.onResult(commandIndex);
     this.#removeAbortListener?.();
     try {

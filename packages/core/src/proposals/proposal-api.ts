@@ -26,9 +26,9 @@ export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
   return timeoutMs;
 }
 
-/** The client session that a proposal belongs to, and the placement that the client asked for. */
+/** The client session that a proposal belongs to. */
 export interface SessionTag {
-  /** `controlMarker` for commands that the library executes itself, such as opening a session. */
+  /** The session, or `controlMarker` for a built-in command such as opening a session. */
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
   /** Set if a remote client asked for its command to be the only one in its slot. */
@@ -147,13 +147,13 @@ export class ProposalApi<C, R> {
   }
 
   /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
-  guard(results: ResultListener): Required<ResultListener> {
+  guardListener(results: ResultListener): Required<ResultListener> {
     return new GuardedResultListener(results, undefined, this.#logger);
   }
 
   /**
-   * Registers `flush` to run before the next proposal, so that new commands cannot overtake
-   * commands that the caller is holding back. Any previously registered callback runs now.
+   * Registers `flush` to run before the next proposal. A caller that batches commands uses this to
+   * propose its batch first, which keeps commands in order. Any previous `flush` runs now.
    */
   beforeNextProposal(flush: () => void): void {
     this.#runPendingFlush();

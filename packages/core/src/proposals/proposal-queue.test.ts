@@ -162,11 +162,11 @@ test('lets a listener propose from its result callback', () => {
 });
 
 test("keeps segments small enough for any member until the group's size limit is known", () => {
-  const options = { self: 3, runId: 7, limits: defaultLimits, awaitsGroupSizeLimit: true };
+  const options = { self: 3, runId: 7, limits: defaultLimits, awaitsCommandSizeLimit: true };
   const proposals = new ProposalQueue(options);
   proposals.add(commands(100, 1_000), new Caller(), 1_000);
   expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(31);
-  proposals.setGroupLimit(1_000_000);
+  proposals.setGroupSizeLimit(1_000_000);
   expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(69);
 });
 

@@ -61,8 +61,8 @@ export interface ProposalQueueOptions {
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
   /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
-  /** If true, large commands wait until `setGroupLimit` gives the size that all members accept. */
-  readonly awaitsGroupSizeLimit?: boolean;
+  /** If true, large commands are not sent until `setGroupSizeLimit` is called. */
+  readonly awaitsCommandSizeLimit?: boolean;
   /** Called by `add` with the size of the largest command being added, and the size limit. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
@@ -90,7 +90,7 @@ export class ProposalQueue {
   readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
-  /** True while all sending is paused, because a large command is waiting for `setGroupLimit`. */
+  /** True while nothing is sent, because a large command is waiting for `setGroupSizeLimit`. */
   #isPausedForGroupLimit = false;
 
   constructor(options: ProposalQueueOptions) {
@@ -132,8 +132,8 @@ export class ProposalQueue {
   /**
    * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
    * RSL_COMMAND_TOO_LARGE. `firstSessionSequence` is the first command's number in its session. For
-   * the library's own commands, pass `controlMarker` as `session`. They are exempt from the command
-   * size limits.
+   * the library's own commands, which are exempt from the command size limits, pass `controlMarker`
+   * as `session`.
    */
   add(
     commands: CommandList,
@@ -173,7 +173,7 @@ export class ProposalQueue {
     this.#pendingBytes += bytes;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
     if (largest > alwaysFitsBytes && this.#groupBytesMax === undefined)
-      this.#isPausedForGroupLimit = this.#options.awaitsGroupSizeLimit === true;
+      this.#isPausedForGroupLimit = this.#options.awaitsCommandSizeLimit === true;
     return first;
   }
 
@@ -193,7 +193,8 @@ export class ProposalQueue {
     // An empty queue accepts a single command even above `pendingBytesMax`. Otherwise such a
     // command could never run.
     const isOnlyCommand = count === 1 && this.#pendingCount === 0;
-    const splittableBytes = count > 1 ? bytes : 0; // A call with one command cannot be split.
+    // The error advises splitting an oversized call, which is impossible with a single command.
+    const splittableBytes = count > 1 ? bytes : 0;
     if (this.#pendingBytes + bytes > pendingBytesMax && !isOnlyCommand)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax, splittableBytes);
     // Finished commands still occupy the ring until all older commands have finished too.
@@ -215,7 +216,7 @@ export class ProposalQueue {
    * exceed it. Commands of up to `alwaysFitsBytes` never fail here, because every replica can
    * replicate that size, whatever its limits.
    */
-  setGroupLimit(bytesMax: number): void {
+  setGroupSizeLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
     this.#groupBytesMax = bytesMax;
     this.#isPausedForGroupLimit = false;
@@ -249,7 +250,7 @@ export class ProposalQueue {
     this.#seekQueued();
     const from = this.#cursor;
     const header = this.#headerAt(from);
-    const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsGroupSizeLimit;
+    const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsCommandSizeLimit;
     const segmentBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
     this.#cursor = this.#markSent(
       from,
@@ -373,13 +374,18 @@ export class ProposalQueue {
   }
 
   /**
-   * Like `resolve`, for `count` commands from `first` on. Their results are adjacent in `bytes`:
-   * the first from `offsets[at]` to `offsets[at + 1]`, and so on. Commands of the same call are all
-   * marked as done before any result is delivered. A listener that closes the replica therefore
-   * still receives the remaining results.
+   * Like `resolve`, for `count` commands from `first` on. Their results are adjacent in `bytes`,
+   * starting at `offsets[firstResult]`. Commands of the same call are all marked as done before any
+   * result is delivered. A listener that closes the replica therefore still receives the remaining
+   * results.
    */
-  resolveRange(first: number, count: number, { bytes, offsets }: PackedCommands, at = 0): void {
-    for (let s = first, i = at, end = first + count; s < end; ) {
+  resolveRange(
+    first: number,
+    count: number,
+    { bytes, offsets }: PackedCommands,
+    firstResult = 0,
+  ): void {
+    for (let s = first, i = firstResult, end = first + count; s < end; ) {
       const to = this.#endOfSentRun(s, end);
       if (to === s) {
         this.resolve(s, bytes, offsets[i], offsets[i + 1]);
@@ -419,8 +425,8 @@ export class ProposalQueue {
    */
   reject(sequence: number, error: RslError): void {
     if (!this.isPending(sequence)) return;
-    // RSL_SLOT_SKIPPED applies to all attempts: the skipped slot consumes the command's session
-    // sequence number, so no other attempt can execute.
+    // After RSL_SLOT_SKIPPED, no other attempt can execute either: the session has recorded the
+    // command's number as used.
     const isLatestAttemptOnly =
       error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
     const isUnknown = isLatestAttemptOnly && this.#possiblyExecuted.has(sequence);
@@ -454,10 +460,11 @@ export class ProposalQueue {
   }
 
   /**
-   * Resends or fails each sent command, because it may have executed in a slot that the installed
-   * snapshot covers. A command is resent if it has a session, and otherwise fails with an unknown
-   * outcome. Commands that open, keep alive or close a session are also resent: at worst, an extra
-   * session opens and expires.
+   * Handles the sent commands, which may have executed in a slot that the snapshot covers:
+   * - A command with a session is resent.
+   * - A command that opens, keeps alive or closes a session is resent. At worst, a duplicate opens
+   *   an unused session, which later expires.
+   * - Any other command fails with an unknown outcome.
    */
   onSnapshotInstalled(): void {
     this.#sentRanges = [];

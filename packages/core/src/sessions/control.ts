@@ -28,7 +28,7 @@ export type SessionControl =
 
 export type Control =
   | SessionControl
-  /** Changes the group's settings. The leader puts this command first in a batch. */
+  /** Changes the group's settings. */
   | { readonly kind: 'settings'; readonly settings: GroupSettings }
   /** Sets the group's time to the timestamp of this command's batch, even if time moves back. */
   | { readonly kind: 'reset-time' };

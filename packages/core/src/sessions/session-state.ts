@@ -36,8 +36,8 @@ const initialCapacity = 16;
 /** An empty ring buffer of results shrinks only if its capacity exceeds this number of entries. */
 const keptCapacity = 256;
 /**
- * A busy session keeps a larger buffer: this many entries per incoming command. With 10 incoming
- * commands, a buffer of 512 entries is kept, and a buffer of 1,024 shrinks.
+ * A busy session may keep more: this many entries per incoming command. With 10 incoming commands,
+ * the buffer shrinks only if it has more than 640 entries.
  */
 const keptCapacityPerCommand = 64;
 const stateNew = 0;
@@ -96,8 +96,8 @@ export class SessionState implements SessionKey {
 
   /**
    * Marks up to `countMax` consecutive numbers from `sequence` as executing, so that duplicates in
-   * the same slot are not executed. Returns how many were marked. If `sequence` arrives out of
-   * order, marks only that number, because the following numbers may already have executed.
+   * the same slot are not executed. Returns how many were marked. A late arrival is marked alone:
+   * if 5 arrives after 7, then 6 may already have executed.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
@@ -119,9 +119,8 @@ export class SessionState implements SessionKey {
 
   /**
    * Stores bytes `start` to `end` of `result`, and returns the size retained. `result` is undefined
-   * if this replica has no result, for example because the slot was skipped. A missing result
-   * cannot make replicas diverge, because stored results do not affect which commands execute
-   * later.
+   * if this replica has no result. That cannot make replicas diverge, because stored results do not
+   * affect which commands execute later.
    */
   finish(
     sequence: number,

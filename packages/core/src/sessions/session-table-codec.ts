@@ -2,15 +2,17 @@
  * Serializes the session table. Replicas that have executed the same slots produce the same bytes.
  * Integers are little-endian. Times are *leader time*, a millisecond clock that runs only while a
  * leader can propose. A session's slot and offset locate the command that opened the session. Its
- * owner, if any, is the remote user who opened it. A list is a u32 count followed by its items.
+ * owner, if any, is the remote user who opened it.
+ *
+ * A list is a u32 count followed by its items. A `command` is one that the session has executed.
  *
  *   table     u8 format (1); u64 current time; sessions; LRU; owners (omitted if empty)
  *   sessions  list of session, in the order they were opened
  *   LRU       list of u32 session index: the sessions with results, least recently used first
  *   owners    list of (u32 session index; owner)
  *   session   u64 slot; u32 offset; u32 TTL in ms; u64 time of last use;
- *             u64 last sequence number that the client acknowledged; list of executed
- *   executed  u64 sequence number; u32 (result length + 1), or 0 if not retained; the result
+ *             u64 last sequence number that the client acknowledged; list of command
+ *   command   u64 sequence number; u32 (result length + 1), or 0 if not retained; the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';

@@ -68,7 +68,7 @@ export class SessionTable {
 
   /**
    * Frees the results up to sequence number `through`. `incoming` is the number of commands about
-   * to be added, so that the session does not shrink buffers that it will need again.
+   * to be added, a hint for sizing the session's buffer.
    */
   acknowledge(session: SessionState, through: number, incoming = 0): void {
     this.bytes -= session.acknowledge(through, incoming);
@@ -77,8 +77,7 @@ export class SessionTable {
 
   /**
    * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
-   * `bytes` is not copied and must not be modified. Pass undefined if there is no result, for
-   * example because the command's slot was skipped.
+   * `bytes` is not copied and must not be modified. Pass undefined if there is no result.
    */
   finish(
     session: SessionState,

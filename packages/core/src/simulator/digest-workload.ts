@@ -14,7 +14,7 @@ import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
-  /** The command size limit that bursts of commands test. If undefined, there are no bursts. */
+  /** The size limit of a command. If set, the workload tests it with bursts of large commands. */
   readonly commandBytesMax: number | undefined;
   /**
    * Returns true while faults are injected. Bursts of commands are proposed only then, because they

@@ -144,7 +144,7 @@ export class ExternalClients {
     const response = await client.query(new Uint8Array(0), { timeoutMs }).catch(ignoreRslError);
     if (response === undefined) return;
     const slot = Number(Buffer.from(response).toString());
-    const executedThrough = slot;
+    const executedThrough = slot; // The replica has executed at least the slot that it returned.
     this.#options.checkers.runGuarded(() =>
       reads.onRead(unknownReplica, highestAcknowledgedSlot, slot, executedThrough),
     );

@@ -18,7 +18,10 @@ export interface IdlePhaseOptions {
 
 export class IdlePhase {
   readonly #options: IdlePhaseOptions;
-  /** The sum of all samples. Each `run` samples the number of quiescent replicas twice. */
+  /**
+   * A running total for the report. Each `run` adds the number of quiescent replicas at two
+   * moments.
+   */
   quiescentSamples = 0;
 
   constructor(options: IdlePhaseOptions) {

@@ -55,7 +55,8 @@ export class LocalClients {
 
   /** Runs one turn of `workload` as an additional client with a new session. */
   takeExtraTurn(process: SimProcess, random: SeededRandom, workload: Workload): void {
-    void this.#takeTurn(this.#sessions.length, random, process, new SimSession(), workload);
+    const extraClient = this.#sessions.length;
+    void this.#takeTurn(extraClient, random, process, new SimSession(), workload);
   }
 
   #takeTurn(
@@ -71,12 +72,9 @@ export class LocalClients {
     return workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }
 
-  /**
-   * Fails the run, unless an injected fault could have caused the error. Faults can cause a
-   * `ReplicaDownError` or any library error, which is recognized by its `outcome` field.
-   */
+  /** Fails the run, unless an injected fault could have caused the error. */
   #onTurnError(error: unknown): void {
-    const hasOutcome = error instanceof Error && 'outcome' in error;
-    if (!hasOutcome && !(error instanceof ReplicaDownError)) this.#options.onFailure(error);
+    const isLibraryError = error instanceof Error && 'outcome' in error;
+    if (!isLibraryError && !(error instanceof ReplicaDownError)) this.#options.onFailure(error);
   }
 }

@@ -25,7 +25,7 @@ import { MemorySnapshotDisk } from '../testing/memory-snapshot-disk.ts';
 import type { IoDelay } from '../testing/memory-snapshot-store.ts';
 import { type MemoryNetwork, memoryTransport } from '../testing/memory-transport.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
-import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
+import { HostClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
 /** An action of a process. The simulator may kill the process just before the action. */
@@ -120,7 +120,7 @@ export class SimProcess {
   nextVersion = 1;
   /** The election priority and hooks that the next start uses. */
   electionOptions: ElectionOptions = {};
-  readonly machineClock: MachineClock;
+  readonly hostClock: HostClock;
   readonly #options: SimProcessOptions;
   #peers: readonly PeerAddress[] | undefined;
   disk = new MemoryDisk();
@@ -152,7 +152,7 @@ export class SimProcess {
     this.#options = options;
     this.limits = resolveLimits(overrideLimits(options.limits));
     this.nextLimits = this.limits;
-    this.machineClock = new MachineClock(options.world, options.clockRate);
+    this.hostClock = new HostClock(options.world, options.clockRate);
   }
 
   /** The engine's clock. Each start of the process creates a new clock. */
@@ -178,9 +178,9 @@ export class SimProcess {
   start(): void {
     const { world, network, random, timings, lease, on } = this.#options;
     this.limits = this.nextLimits;
-    const clock = new ProcessClock(world, this.machineClock);
+    const clock = new ProcessClock(world, this.hostClock);
     const useWorker = this.#options.useWorker === true;
-    const applicationClock = useWorker ? new ProcessClock(world, this.machineClock) : clock;
+    const applicationClock = useWorker ? new ProcessClock(world, this.hostClock) : clock;
     const stallRandom = useWorker ? random.fork('application') : undefined;
     this.#clock = clock;
     this.#applicationClock = applicationClock;
@@ -286,12 +286,12 @@ export class SimProcess {
 
   /** Suspends the host, which also stops the host's monotonic clock. */
   suspend(forMs: number): void {
-    this.machineClock.suspend(forMs);
+    this.hostClock.suspend(forMs);
   }
 
   /** Ends any pause or suspension. */
   resume(): void {
-    this.machineClock.resume();
+    this.hostClock.resume();
     this.pause(0); // Replaces the current pause.
   }
 

@@ -69,8 +69,8 @@ export interface ClockConfig {
 }
 
 /**
- * Returns random lease and clock settings. Up to half of the seeds enable leases. With leases,
- * clock rates stay within the drift that a lease tolerates.
+ * Returns random lease and clock settings. With leases, clock rates stay within the drift that a
+ * lease tolerates.
  */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
   const narrowRates = [0.95, 1, 1.05];

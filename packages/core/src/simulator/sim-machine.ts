@@ -24,8 +24,8 @@ export type Instruction =
       readonly origin: ReplicaId;
     }
   /**
-   * Simulates a corrupt decided value. The command is proposed with `copy: 0`. To corrupt it on
-   * replica 3, for example, the simulator changes it to `copy: 3` in that replica's log.
+   * Simulates a corrupt decided value. `copy` is the ID of the replica whose copy of the command
+   * was corrupted, or 0 if the command is intact.
    */
   | { readonly kind: 'value'; readonly copy: ReplicaId };
 
@@ -117,8 +117,8 @@ export class SimMachine implements StateMachine {
       this.#deviate({ kind: 'value', slot, source: instruction.copy });
     if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
     const { kind, origin } = instruction;
-    // Replicas compare results only in some slots, and a wrong result elsewhere would go unnoticed.
-    // On every replica but the proposer, a result is wanted only if it will be compared.
+    // Produce a wrong result only if the replicas will compare it, which they do in some slots.
+    // `isWanted` identifies those slots, except on the proposer, whose caller also wants results.
     const isSureToBeCompared = isWanted && id !== origin;
     if (kind === 'other-result' && !isSureToBeCompared) return '';
     this.#deviate({ kind, slot, source: id });
@@ -146,7 +146,8 @@ export class SimMachine implements StateMachine {
     for await (const chunk of chunks) parts.push(chunk);
     const saved = JSON.parse(Buffer.concat(parts).toString()) as SavedState;
     check(saved.version === version && version <= this.version, () => {
-      return `version ${this.version} loaded a state of version ${saved.version} as ${version}`;
+      const state = `a state saved at version ${saved.version} was loaded as version ${version}`;
+      return `${state}; the machine supports up to version ${this.version}`;
     });
     this.#digest.slot = saved.slot;
     this.#digest.digest = saved.digest;

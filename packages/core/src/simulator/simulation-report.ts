@@ -21,13 +21,13 @@ export interface SimulationReport {
   readonly reads: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
-  /** The number of replicas that had suspended their heartbeats, summed over periodic checks. */
+  /** How many times a periodic check found a replica idle, with its heartbeats suspended. */
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;
   /** Calls of `transferLeadership` and `campaign` that succeeded. */
   readonly transfers: number;
-  /** The number of executed commands whose callers requested a slot without other commands. */
+  /** The number of executed commands that were required to be alone in their slot. */
   readonly exclusiveCommands: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];

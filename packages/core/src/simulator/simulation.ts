@@ -89,8 +89,9 @@ export interface SimulationOptions extends ResourceOptions {
   /** The length of each round's fault phase: 6 to 18 s by default. */
   readonly faultPhaseMs?: number;
   /**
-   * Ends each round with a soak: a long period of light load and rare faults. A soak lasts a random
-   * 25% to 100% of this time, and may overrun by up to about 10 minutes. Default: 0, for no soak.
+   * Ends each round with a soak: light load, with bursts of faults up to 10 minutes apart. The soak
+   * runs for a random 25% to 100% of this time, and then until the next burst ends. Default: 0, for
+   * no soak.
    */
   readonly soakMsMax?: number;
   readonly timings?: Partial<Timings>;
@@ -147,7 +148,7 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /** The time that replicas need to exchange log positions, which reveal a rolled-back disk. */
+  /** The time that replicas need to tell each other how far they have written their logs. */
   readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
@@ -255,7 +256,8 @@ export class Simulation {
       safetyOnly: this.safetyOnly,
       statusIntervalMs,
       isMember: (process) => this.#membershipFaults.isMember(process),
-      takeTurn: (process, workload) => this.#localClients.takeExtraTurn(process, random, workload),
+      runWorkload: (process, workload) =>
+        this.#localClients.takeExtraTurn(process, random, workload),
       advance: (forMs) => this.#advance(forMs),
       runUntil: this.#runUntil,
       endFaults: () => this.#endFaults(),
@@ -339,7 +341,11 @@ export class Simulation {
     });
     bootstrap.start();
     // Faults may stall bootstrap, so it is required to complete only after `#endFaults`.
-    await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, /* giveUpMs */ 10_000);
+    await this.#runUntil(
+      'bootstrap to complete',
+      () => bootstrap.isDone,
+      /* softTimeoutMs */ 10_000,
+    );
     this.#endFaults();
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone);
     this.#lossBudget.enable();
@@ -449,7 +455,7 @@ export class Simulation {
         random: this.#random.fork(`process ${id}`),
         clockRate: random.pick(initialRates),
         peers: ids.filter((other) => other !== id && other <= members).map(addressOf),
-        limits: this.#resources.randomLimits(random),
+        limits: this.#resources.pickLimits(random),
         logBounds: this.#resources.logBounds,
         timings,
         lease,
@@ -496,7 +502,7 @@ export class Simulation {
       configurations,
       possibleNextMembers: () => this.checkers.decisions.possibleNextMembers,
       nowMs: () => this.world.nowMs,
-      isUnlimited: this.safetyOnly,
+      allowsMajorityLoss: this.safetyOnly,
     });
   }
 
@@ -568,7 +574,7 @@ export class Simulation {
   #randomizeNextLimits(): void {
     if (!this.#resources.boundaryLimits || !this.#random.chance(1)) return;
     const process = this.#random.pick(this.processes);
-    process.nextLimits = { ...process.nextLimits, ...this.#resources.randomLimits(this.#random) };
+    process.nextLimits = { ...process.nextLimits, ...this.#resources.pickLimits(this.#random) };
   }
 
   #checkReplicas(): void {

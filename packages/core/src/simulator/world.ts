@@ -135,7 +135,7 @@ const wallStartMs = 1_700_000_000_000;
  * The clock of one machine, which outlives its processes. It can drift, jump ahead and be
  * suspended, and its wall clock can be set arbitrarily.
  */
-export class MachineClock {
+export class HostClock {
   readonly #world: SimWorld;
   #rate: number;
   /**
@@ -203,12 +203,12 @@ export class MachineClock {
 /** The clock of one process. A pause delays its callbacks, and `kill` cancels them. */
 export class ProcessClock implements Clock {
   readonly #world: SimWorld;
-  readonly #machine: MachineClock;
+  readonly #machine: HostClock;
   #isKilled = false;
   #pausedUntilMs = 0;
   #lastReadMs = 0;
 
-  constructor(world: SimWorld, machine: MachineClock = new MachineClock(world)) {
+  constructor(world: SimWorld, machine: HostClock = new HostClock(world)) {
     this.#world = world;
     this.#machine = machine;
   }

@@ -30,7 +30,7 @@ export class EventQueue {
     let node = this.#heapEnd;
     this.#heapEnd += 3;
     while (node > 0) {
-      const parent = 3 * (((node - 3) / 6) | 0);
+      const parent = parentOffsetOf(node);
       if ((heap[parent] as number) <= atMs) break;
       copyNode(heap, parent, node);
       node = parent;
@@ -66,6 +66,10 @@ export class EventQueue {
     heap.set(this.#heap);
     this.#heap = heap;
   }
+}
+
+function parentOffsetOf(offset: number): number {
+  return 3 * (((offset - 3) / 6) | 0);
 }
 
 function isBefore(heap: Float64Array, a: number, b: number): boolean {

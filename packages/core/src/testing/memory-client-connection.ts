@@ -108,7 +108,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
     if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
-      // Schedule a check for `drain`. Deliveries normally trigger it, but none may be pending.
+      // Check for `drain` once even if no delivery follows. Each delivery also checks.
       if (this.#refusedBytes === 0)
         this.#scheduler.soon(this.#process.clock, () => this.#emitDrainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);

@@ -192,19 +192,19 @@ export class MemoryDisk {
 
   /**
    * Simulates the loss of the last `count` records. Only `vote`, `decided` and `decided-through`
-   * records are lost, because a real store has a second copy of the others. Call it while the log
-   * is closed.
+   * records are lost, because a real store has a second copy of the others. A value also survives
+   * if a remaining `decided-through` record covers its slot. Call this while the log is closed.
    */
   loseTail(count: number): void {
     const tail = this.records.splice(Math.max(0, this.records.length - count));
     const decidedThrough = this.#decidedThrough();
     const slots = new Set<Slot>();
     for (const record of tail) {
-      // Keep the values up to `decidedThrough`: this class does not model their loss.
       if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
       else if (record.kind !== 'decided-through') this.records.push(record);
     }
     for (const slot of slots) this.#deleteValue(slot);
+    // Rebuild those slots from any older records that survive.
     for (const record of this.records) {
       if (!isValueRecord(record) || !slots.has(record.slot)) continue;
       if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);

@@ -52,7 +52,7 @@ export class MemorySnapshotDisk {
   /** Incremented on each crash. A store that was opened before the crash can no longer write. */
   generation = 0;
   /** True once a store has been opened on this disk. */
-  isUsed = false;
+  wasOpened = false;
   /** The number of snapshots that the replica is configured to retain. Only checkers read it. */
   snapshotsMax = Infinity;
   /** How many snapshots beyond `snapshotsMax` may exist due to restarts and failed removals. */
@@ -73,7 +73,7 @@ export class MemorySnapshotDisk {
 
   /** Makes every durable snapshot visible. Returns the current generation. */
   open(): number {
-    this.isUsed = true;
+    this.wasOpened = true;
     this.extraSnapshotsAllowed += 1;
     for (const snapshot of this.#hiddenUntilOpen.splice(0)) this.put(snapshot);
     return this.generation;
@@ -116,7 +116,7 @@ export class MemorySnapshotDisk {
   remove(slots: readonly Slot[], reason: RemovalReason): void {
     // Ignore a request to quarantine a corrupt snapshot if `repair` has since fixed it.
     const removed =
-      reason === 'discarded' ? slots : slots.filter((slot) => !this.#wasRepaired(slot));
+      reason === 'quarantined' ? slots.filter((slot) => !this.#wasRepaired(slot)) : slots;
     this.on.removing(removed, reason);
     for (const slot of removed) {
       this.snapshots.delete(slot);
@@ -161,7 +161,7 @@ export class MemorySnapshotDisk {
     for (const [slot, snapshot] of this.#originals) copy.#originals.set(slot, snapshot);
     copy.#hiddenUntilOpen = [...this.#hiddenUntilOpen];
     copy.partialCopy = this.partialCopy;
-    copy.isUsed = this.isUsed;
+    copy.wasOpened = this.wasOpened;
     copy.snapshotsMax = this.snapshotsMax;
     copy.extraSnapshotsAllowed = this.extraSnapshotsAllowed;
     copy.wasDamaged = this.wasDamaged;

@@ -86,8 +86,8 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isAlive) return;
-    // The simulator checks the number of snapshots. Allow one more, in case the removal fails. A
-    // successful `remove` resets the allowance.
+    // If the removal fails, an old snapshot stays on the disk, and the simulator must not report
+    // that as a bug. A successful `remove` resets this counter.
     this.#disk.extraSnapshotsAllowed += 1;
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
@@ -237,7 +237,6 @@ class MemoryWriter implements SnapshotWriter {
     // `disk.bytes` includes a partial copy, but not an unfinished local save.
     const uncommittedBytes = this.#source === undefined ? this.#bytes : 0;
     const unusedCapacity = disk.capacityBytes - disk.bytes - uncommittedBytes;
-    // A test can limit both the total bytes written (`bytesFree`) and the size of the disk.
     if (bytes > Math.min(disk.bytesFree, unusedCapacity)) {
       disk.on.faultHit('full', this.#operation);
       throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');

@@ -224,7 +224,7 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
-    const { network, limits, clock } = this.#transport;
+    const { limits } = this.#transport;
     const peer = this.connectedPeers.get(to);
     let bytes = 0;
     for (const part of parts) bytes += part.length;
@@ -245,8 +245,7 @@ export class MemoryEndpoint implements Endpoint {
     if (peer === undefined || isFull || bytes > Math.min(limits.frameBytesMax, peerBytesMax)) {
       this.#awaitingDrain.add(to);
       // An empty queue has no frame whose departure would emit `drain`, so schedule the event here.
-      if (peer !== undefined && queue[lane] === 0)
-        network.schedule(0, clock, () => this.#dequeue(to, lane, 0));
+      if (peer !== undefined && queue[lane] === 0) this.#scheduleDrain(to);
       return false;
     }
     const frame = concatBytes(parts, bytes);
@@ -272,7 +271,7 @@ export class MemoryEndpoint implements Endpoint {
     const onDequeued = (): void => this.#dequeue(to, lane, bytes);
     const { links } = network;
     const isThrottled = links !== undefined && links.onSend(from, to, frame);
-    // Check the link again, because the `deliveryDelays` callback may have broken the connection.
+    // Check the link again, because a test's `deliveryDelays` callback may call `disconnect`.
     if (isThrottled && isSameLink()) {
       const onTransmitted = (): void => {
         for (const delayMs of delays) network.schedule(delayMs, clock, deliver);
@@ -313,9 +312,9 @@ export class MemoryEndpoint implements Endpoint {
     peer.connectedPeers.set(this.local.id, this);
     this.#updateGuest(peer);
     peer.#updateGuest(this);
-    this.#emitPeer(peer, true);
+    this.#emitPeer(peer, 'up');
     // Check the link again, because the event handler that just ran may have broken it.
-    if (this.connectedPeers.get(id) === peer) peer.#emitPeer(this, true);
+    if (this.connectedPeers.get(id) === peer) peer.#emitPeer(this, 'up');
   }
 
   unlink(peer: MemoryEndpoint): void {
@@ -327,8 +326,8 @@ export class MemoryEndpoint implements Endpoint {
     links?.discard(peer.local.id, this.local.id);
     this.#updateGuest(peer);
     peer.#updateGuest(this);
-    this.#emitPeer(peer, false);
-    peer.#emitPeer(this, false);
+    this.#emitPeer(peer, 'down');
+    peer.#emitPeer(this, 'down');
   }
 
   receive(from: ReplicaId, frame: Uint8Array): void {
@@ -361,7 +360,8 @@ export class MemoryEndpoint implements Endpoint {
       network.schedule(0, clock, () => this.#dequeue(to, 'votes', 0));
   }
 
-  #emitPeer({ local }: MemoryEndpoint, up: boolean): void {
+  #emitPeer({ local }: MemoryEndpoint, state: 'up' | 'down'): void {
+    const up = state === 'up';
     if (this.#isClosed) return;
     const { id, store, instance } = local;
     this.#events.peer({ id, store, instance }, up);

@@ -3,7 +3,10 @@ import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from './event-queue.ts';
 
 const wallStartMs = 1_700_000_000_000;
-/** Each `defer` callback advances the clock by this much, so that timers fire even under load. */
+/**
+ * Each `defer` callback advances the clock by this much. Otherwise an endless chain of callbacks
+ * would stop time, and no timer would fire.
+ */
 const callbackMs = 0.01;
 
 /**

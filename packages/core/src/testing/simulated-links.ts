@@ -130,7 +130,7 @@ export class SimulatedLinks {
    */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
-    // Bytes 2 and 3 of a frame hold its `WireCode`.
+    // Bytes 2 and 3 of a frame hold its `WireCode`: the channel and the kind.
     const key = trafficKeyOf(to, frame[2] ?? 0, frame[3] ?? 0);
     sentBytes.set(key, (sentBytes.get(key) ?? 0) + frame.length);
     const rate = Math.min(bytesPerSecond, bytesPerSecondByPeer.get(to) ?? Infinity);
@@ -231,7 +231,7 @@ function shareBandwidth({ flows, bytesPerSecond, bytesPerSecondByPeer }: Sender)
   if (bytesPerSecond === Infinity) return;
   let bytesPerMsLeft = bytesPerSecond / 1_000;
   let flowsLeft = flows.length;
-  // `|| 0` replaces the NaN that results if both rates are Infinity.
+  // `|| 0` is needed because Infinity - Infinity is NaN.
   const slowestFirst = flows.toSorted((a, b) => Math.sign(a.bytesPerMs - b.bytesPerMs) || 0);
   for (const flow of slowestFirst) {
     flow.bytesPerMs = Math.min(flow.bytesPerMs, bytesPerMsLeft / flowsLeft);

@@ -114,7 +114,7 @@ export class StandaloneMachine {
   }
 
   /** Executes a slot that is already in the log. */
-  replay(slot: Slot, value: Value): void {
+  executeSlot(slot: Slot, value: Value): void {
     const isNew = true; // As opposed to a slot that is replayed during recovery.
     this.#runner.execute(slot, value, isNew);
     this.#snapshots?.onExecuted(slot, value);
@@ -123,7 +123,7 @@ export class StandaloneMachine {
   /** Appends an encoded batch to the log and executes it. */
   executeValue(value: Value): Slot {
     const slot = this.log.append(value);
-    this.replay(slot, value);
+    this.executeSlot(slot, value);
     return slot;
   }
 

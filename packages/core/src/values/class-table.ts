@@ -1,7 +1,7 @@
 /** The types of objects that can be encoded: some built-in ones, and the classes a user lists. */
 import { InvalidOptionError } from '../errors/errors.ts';
 import { SnapshotMap } from './snapshot-map.ts';
-import { survivesMsgpack, tags } from './tokens.ts';
+import { isEncodedLosslessly, tags } from './tokens.ts';
 
 /** Classes, keyed by the name under which their instances are stored. A name must never change. */
 export type Classes = Readonly<Record<string, abstract new (...args: never) => object>>;
@@ -65,7 +65,7 @@ export class ClassTable {
       if (typeof prototype !== 'object' || prototype === null)
         throw new InvalidOptionError(`classes.${name}`, `expected a class, got ${typeof listed}`);
       if (builtInTypes.has(prototype)) continue;
-      if (!survivesMsgpack(name))
+      if (!isEncodedLosslessly(name))
         throw new InvalidOptionError(`classes.${name}`, 'the name is not well-formed text');
       const problem = this.#types.has(prototype) ? 'is listed twice' : whyNotRestorable(prototype);
       if (problem !== undefined) throw new InvalidOptionError(`classes.${name}`, problem);

@@ -21,9 +21,9 @@ export class Contents {
   items: unknown[] = [];
   integrity: Integrity = integrityLevels.none;
   /**
-   * Why the object cannot be encoded. The text is appended to the object's path to form an error
-   * message. Replicas compare the errors of commands, so the text must not depend on the Node
-   * version.
+   * Why the object cannot be encoded, such as ' has a detached buffer'. The text follows the
+   * object's path in an error message. It must be the same on every version of Node, because
+   * replicas compare the errors of commands.
    */
   problem: string | undefined;
   /** A view of a `SnapshotMap` that is being saved. The encoder reads it into `items` gradually. */
@@ -144,7 +144,7 @@ const attributesProblem = ' is non-enumerable or read-only; use an ordinary prop
 function readProperties(object: object, contents: Contents, isSaving: boolean): string | undefined {
   const { integrity } = contents;
   const keys = Object.getOwnPropertyNames(object);
-  // Allocate the exact size. On the first `push`, V8 would reserve room for 17 items.
+  // Allocate the exact size, because `push` would reserve extra memory.
   const items = (contents.items = new Array<unknown>(2 * keys.length));
   for (let i = 0; i < keys.length; i += 1) {
     const key = keys[i] as string;

@@ -17,11 +17,11 @@ const ReturnsArgument = function (object: object) {
 ) => object;
 
 /** Returns a class with a new private field, which it can add to any object. */
-function createField() {
+function createFieldClass() {
   return class Field extends ReturnsArgument {
     /**
-     * Added to each stored mark, so that `release` can forget marks without visiting the objects.
-     * After marks 0 to 9 are released, `base` is 10, and stored values below 10 mean "no mark".
+     * The field stores `base + mark`, and a value below `base` means "no mark". `release` can thus
+     * forget marks 0 to 9 by adding 10 to `base`, without visiting the objects.
      */
     static base = 0;
     #value = 0;
@@ -48,12 +48,12 @@ function createField() {
  */
 let canMarkFrozenObjects = true;
 try {
-  createField().set(Object.freeze({}), 0);
+  createFieldClass().set(Object.freeze({}), 0);
 } catch {
   canMarkFrozenObjects = false;
 }
 
-type Field = ReturnType<typeof createField>;
+type Field = ReturnType<typeof createFieldClass>;
 
 /**
  * Released fields, kept for reuse. An object therefore gains no more fields than there are
@@ -74,7 +74,8 @@ export class ObjectMarks {
 
   /** Sets the object's mark, which must not be negative. */
   set(object: object, mark: number): void {
-    if (this.#mapped.size >= mappedObjectsMax) this.#field ??= idleFields.pop() ?? createField();
+    if (this.#mapped.size >= mappedObjectsMax)
+      this.#field ??= idleFields.pop() ?? createFieldClass();
     this.#highestMark = Math.max(this.#highestMark, mark);
     const field = this.#field;
     if (field?.set(object, field.base + mark) !== true) this.#mapped.set(object, mark);

@@ -1,10 +1,7 @@
 /** Finds binary values that share memory. Encoding and decoding would silently lose the sharing. */
 import { ObjectMarks } from './object-marks.ts';
 
-/**
- * The location of a binary value. It is recorded when the value is read, because a command handler
- * may detach the buffer afterwards.
- */
+/** The location of a binary value. Unlike a typed array, it survives detaching the buffer. */
 export interface MemoryRange {
   readonly buffer: object;
   readonly bufferBytes: number;

@@ -14,8 +14,8 @@
  * objects are unchanged.
  *
  * The writer visits the objects in an order that depends only on the state. All replicas therefore
- * write the same bytes, whichever objects their handlers touched, and an object that several
- * entries share stays shared.
+ * write the same bytes, whichever objects their handlers touched. An object that several entries
+ * refer to is written only once.
  */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
@@ -33,6 +33,9 @@ import type { ObjectSource } from './value-writer.ts';
 const newMark = 0;
 const capturedMark = (index: number): number => 2 * index + 1;
 const writtenMark = (number: number): number => 2 * number + 2;
+const isCaptured = (mark: number): boolean => mark % 2 === 1;
+const capturedIndexOf = (mark: number): number => (mark - 1) / 2;
+const serialNumberOf = (mark: number): number => mark / 2 - 1;
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
@@ -60,7 +63,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     }
   }
 
-  /** Marks `value` as new, so that it is not captured. This is only an optimization. */
+  /** Marks `value` as new, which saves the cost of capturing it later. */
   onStored(value: unknown): void {
     try {
       if (isObject(value) && this.#marks.get(value) === undefined) this.#marks.set(value, newMark);
@@ -72,7 +75,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   /** Returns the serial number of `object`, or undefined if it is not written yet. */
   numberOf(object: object): number | undefined {
     const mark = this.#marks.get(object) ?? newMark;
-    return mark === newMark || mark % 2 === 1 ? undefined : mark / 2 - 1;
+    return mark === newMark || isCaptured(mark) ? undefined : serialNumberOf(mark);
   }
 
   /** Marks `object` as written, and returns its contents as of the save's start. */
@@ -82,7 +85,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     this.#marks.set(object, writtenMark(number));
     // The object was not captured, so read it now.
     if (mark === newMark) return readContents(object, this.#classes, this);
-    const index = (mark - 1) / 2;
+    const index = capturedIndexOf(mark);
     const contents = this.#captured[index] as Contents;
     this.#captured[index] = undefined;
     this.#freeIndexes.push(index);

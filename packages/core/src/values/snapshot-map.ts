@@ -147,7 +147,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     this.#lastChangeStamp = currentChangeStamp();
   }
 
-  /** Iterates over the keys in hash order. Even the first step may sort about 4,096 keys. */
+  /** Iterates over the keys in hash order, sorting about 4,096 keys or fewer at a time. */
   *keys(): IterableIterator<K> {
     // Visit keys added during the iteration last. Otherwise their order would depend on the shard
     // boundaries, which can differ on a replica that restored a snapshot.
@@ -250,7 +250,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
   /** Splits the shard that contains `hash`. Open views retain the original, unchanged. */
   #split({ depth, entries }: Shard<K, V>, hash: number): void {
     if (depth === this.#depth) {
-      // Skip the split if the directory would have more entries than the map. Keys chosen to
+      // Skip the split if the directory's length would exceed the number of keys. Keys chosen to
       // collide could otherwise keep doubling the directory.
       if (2 * this.#directory.length > this.#size) return;
       const old = this.#directory;

@@ -22,9 +22,8 @@ const lengthBytes = 4;
  */
 const partWeight = 64 * 1024;
 /**
- * The weight to write between pauses. Writing a whole part without a pause can take 200 ms while
- * the garbage collector marks a large heap, because each 64 KiB of allocation then costs about 5
- * ms. A step of this weight allocates less than 64 KiB.
+ * The weight to write between pauses. It is much smaller than a part, because writing a whole part
+ * can block the event loop for 200 ms while the garbage collector is busy.
  */
 export const gradualStepWeight = 2 * 1024;
 const noBytes = new Uint8Array(0);
@@ -51,8 +50,8 @@ export function* saveState(
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(Math.min(partWeight, writer.weight + stepWeight));
-      // Commands may change the unwritten items during the `yield`. Report each item as read, which
-      // makes `source` copy it now.
+      // Make `source` copy the unwritten items now, because commands may change them during the
+      // `yield`.
       writer.visitUnwritten((item) => source.onRead(item));
       if (!isDone && writer.weight < partWeight) {
         yield noBytes;

@@ -21,7 +21,7 @@ export const tags = {
   negativeZero: 2,
   nan: 3, // Not packed as a float, because its bits differ between processors.
   bigint: 4, // Hexadecimal digits, with a sign.
-  utf16: 5, // The code units of a string that UTF-8 would change.
+  utf16: 5, // The UTF-16 code units of a string that fails `isEncodedLosslessly`.
   hole: 6, // A missing element of a sparse array.
   reference: 7, // The number of an earlier object.
   integrity: 8, // The `Integrity` of the object that follows.
@@ -48,14 +48,14 @@ const byteOrderMark = 0xfeff;
  * encode. It can also lose a leading byte order mark, because it decodes long strings with
  * TextDecoder.
  */
-export const survivesMsgpack = (text: string): boolean =>
+export const isEncodedLosslessly = (text: string): boolean =>
   // Node 20 has `isWellFormed`, but the ES2023 types do not.
   (text as unknown as { isWellFormed(): boolean }).isWellFormed() &&
   (text === '' || text.charCodeAt(0) !== byteOrderMark);
 
 /** True if `value` is encoded as itself, without a tag. */
 export function isSingleToken(value: unknown): boolean {
-  if (typeof value === 'string') return survivesMsgpack(value);
+  if (typeof value === 'string') return isEncodedLosslessly(value);
   if (typeof value === 'number') return !Number.isNaN(value) && !Object.is(value, -0);
   if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value;
   return typeof value === 'boolean';
@@ -65,8 +65,7 @@ const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 
 /**
- * After a larger output than this, msgpackr is given a new buffer. Otherwise it would keep a buffer
- * several times as large as that output.
+ * If an output exceeds this size, msgpackr's buffer is replaced with a small one to free memory.
  */
 const retainedOutputBytesMax = 1024 * 1024;
 const packBufferBytes = 64 * 1024;
@@ -131,8 +130,9 @@ export function firstTokenAt(bytes: Uint8Array, start: number): number {
 }
 
 /**
- * Throws unless the range holds exactly one array of scalars. Nested input could overflow the stack
- * on some replicas only, and msgpackr's extensions let a few bytes expand to a huge value.
+ * Throws unless the range holds exactly one array of scalars. Deeply nested arrays could overflow
+ * one replica's stack but not another's, and msgpackr's extension types let a few bytes expand to a
+ * huge value.
  */
 function checkScalarArray(bytes: Uint8Array, start: number, end: number): void {
   let position = firstTokenAt(bytes, start);

@@ -85,7 +85,8 @@ export function readValue(
   depthMax?: number,
 ): unknown {
   const first = tokens[position];
-  // Fast path: a single scalar token is its own value. NaN is left for `ValueReader` to reject.
+  // Fast path: a single scalar token is its own value. A bare NaN token is malformed, because NaN
+  // is encoded as `tags.nan`.
   if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
     return first;
   const flatObject = readFlatObject(tokens, position);
@@ -97,4 +98,4 @@ export function readValue(
 
 /** Copies `value` by encoding and decoding it. Throws the same errors as `writeValue`. */
 export const copyValue = (value: unknown, name: string, classes: ClassTable): unknown =>
-  readValue(tokensOf('unused header', value, name, classes), 1, classes);
+  readValue(tokensOf('unused header', value, name, classes), /* position */ 1, classes);

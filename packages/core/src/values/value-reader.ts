@@ -35,7 +35,7 @@ export class ValueReader {
   readonly #stack: OpenContainer[] = [];
   #tokens: readonly unknown[] = [];
   #position = 0;
-  /** The property and class names seen in this `read` call. Tokens may refer to them by index. */
+  /** The property and class names in the current part. Later tokens may refer to them by index. */
   #names: string[] = [];
   #hasValue = false;
   #value: unknown;
@@ -127,7 +127,7 @@ export class ValueReader {
       }
       case tags.integrity: {
         const integrity = this.#nextInteger();
-        if (this.#next() !== null) throw malformed('a frozen primitive');
+        if (this.#next() !== null) throw malformed('an integrity level without an object');
         const objectTag = this.#nextInteger();
         // Refuse sealed or frozen binary values: only some versions of V8 can seal a typed array.
         const integrityMax =

@@ -6,7 +6,7 @@
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
 import { type MemoryRange, OverlapDetector } from './overlap-detector.ts';
-import { isSingleToken, tags } from './tokens.ts';
+import { integrityLevels, isSingleToken, tags } from './tokens.ts';
 
 /**
  * Supplies the contents of objects, and remembers which objects have been written. Objects are
@@ -33,7 +33,7 @@ interface Frame {
  * length.
  */
 const itemWeight = 8;
-/** The weight of an object, excluding its items. An object takes longer to write than an item. */
+/** The extra weight of an item that is an object, excluding the object's contents. */
 const objectWeight = 32;
 
 const hasPropertyNames = (tag: number): boolean => tag >= tags.object;
@@ -102,8 +102,8 @@ export class ValueWriter {
   }
 
   /**
-   * Calls `visit` for the remaining items of each partly written container. Skips the entries of
-   * `SnapshotMap` views, and any items that an earlier call has visited.
+   * Calls `visit` for the remaining items of each partly written container, at most once per item.
+   * Skips a `SnapshotMap`, which preserves its own entries for the save.
    */
   visitUnwritten(visit: (item: unknown) => void): void {
     for (let depth = this.#stack.length - 1; depth >= 0; depth -= 1) {
@@ -140,8 +140,7 @@ export class ValueWriter {
     this.weight += objectWeight;
     const { integrity, items, name, problem, tag, view } = contents;
     if (problem !== undefined) this.#fail(problem);
-    // `integrity` is nonzero for a frozen, sealed or non-extensible object.
-    if (integrity !== 0) tokens.push(null, tags.integrity, integrity);
+    if (integrity !== integrityLevels.none) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
     if (tag === tags.binary) return this.#writeBinary(contents);

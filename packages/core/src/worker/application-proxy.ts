@@ -38,7 +38,7 @@ export interface ApplicationProxyOptions {
   readonly runId: number;
   /** The ring buffer that carries commands, reads and execution progress from the application. */
   readonly inputRing: RingReader;
-  /** Counts the bytes of commands that have left the proxy's queue, for flow control. */
+  /** A shared counter of the bytes that have left the `commands` queue, for flow control. */
   readonly releasedBytes: SharedArrayBuffer;
   /** Returns the object that sends decided slots to the state machine. */
   readonly slotFeed: () => SlotFeed;
@@ -137,7 +137,7 @@ export class ApplicationProxy implements Application {
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /** Removes and returns each combined read whose reads have all been canceled. */
+  /** Removes and returns the combined reads that no caller is waiting for any longer. */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {

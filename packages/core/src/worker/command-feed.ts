@@ -46,7 +46,8 @@ export class CommandFeed {
   /** `executedThrough` is the last slot executed so far, or 0 if there is none. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
-    this.#reportedThrough = executedThrough === 0 ? 0 : undefined;
+    const hasProgressToReport = executedThrough !== 0;
+    this.#reportedThrough = hasProgressToReport ? undefined : 0;
     // Send at most half a batch at a time, so that commands from other replicas fit in the batch
     // too.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));

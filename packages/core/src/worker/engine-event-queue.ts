@@ -51,7 +51,8 @@ export class EngineEventQueue {
 
   /** Sends the remaining events at shutdown, without waiting for an ack. */
   end(): void {
-    this.onAck();
+    this.#isAwaitingAck = false;
+    this.flush();
   }
 
   onAck(): void {

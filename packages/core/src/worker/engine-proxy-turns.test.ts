@@ -9,7 +9,7 @@ import { noOp } from '../paxos/value.ts';
 import { sealBatch } from '../codec/batch.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
-import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
+import { HostClock, ProcessClock, SimWorld } from '../simulator/world.ts';
 import { serializeError } from './serialized-error.ts';
 import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { encodeSlotRecord } from './ring-records.ts';
@@ -31,7 +31,7 @@ const lockWord = 5;
 
 function createFixture() {
   const world = new SimWorld();
-  const clock = new ProcessClock(world, new MachineClock(world));
+  const clock = new ProcessClock(world, new HostClock(world));
   const machine = new Machine();
   const events: string[] = [];
   const requests: MessageToEngine['kind'][] = [];
@@ -95,7 +95,7 @@ test('stops the replica and closes the engine when the state machine throws', as
   await world.run(world.nowMs + 20);
   expect(failures).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
   expect(engine.isStopped).toBe(true);
-  expect(requests).toEqual(['begin', 'close']);
+  expect(requests).toEqual(['start', 'close']);
   expect(events).toEqual(['stopped']);
 });
 

@@ -89,8 +89,8 @@ export class EngineProxy implements Engine {
     const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
     this.#commandFeed = new CommandFeed(feedOptions, executedThrough);
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
-    // Ask the engine for the decided slots after `executedThrough`.
-    send({ kind: 'begin', executedThrough });
+    // Start the engine, which then sends the decided slots after `executedThrough`.
+    send({ kind: 'start', executedThrough });
   }
 
   get isStopped(): boolean {
@@ -195,7 +195,7 @@ export class EngineProxy implements Engine {
         return;
       case 'layer-request':
         return this.#onLayerRequest(message.channel, message.request);
-      case 'installed':
+      case 'snapshot-installed':
         this.#options.application.onSnapshotInstalled(message.slot);
         return this.wake();
       case 'events':
@@ -271,7 +271,7 @@ export class EngineProxy implements Engine {
   #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
-      const { slot, live, value } = decodeSlotRecord(bytes);
+      const { slot, live, value } = decodeSlotRecord(bytes); // `live` is false during log replay.
       // A snapshot that was loaded while this slot waited in the ring may already include the slot.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
@@ -279,7 +279,7 @@ export class EngineProxy implements Engine {
     // While a snapshot is being loaded, slots stay in the ring.
     if (application.isLoading) return;
     const untilMs = clock.nowMs() + executeMsMax;
-    // `requestWakeup` returns false if another slot has arrived in the meantime.
+    // Empty the ring, then ask to be woken for the next slot. Repeat if a slot arrived in between.
     do {
       while (this.#slotRing.read(executeRecord)) {
         if (this.#stopped !== undefined) return;

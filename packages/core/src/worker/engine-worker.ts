@@ -1,5 +1,5 @@
 /**
- * Hosts the engine (protocol, log and transport) on a worker thread. On the main thread's `begin`
+ * Hosts the engine (protocol, log and transport) on a worker thread. On the main thread's `start`
  * request, the log is replayed into the state machine. The engine starts when that replay ends.
  */
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -100,7 +100,7 @@ export class EngineWorker {
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
       hasLayers: factories.layers.length > 0,
       onLayerRequest: (channel, request) => send({ kind: 'layer-request', channel, request }),
-      onSnapshotInstalled: (slot) => send({ kind: 'installed', slot }),
+      onSnapshotInstalled: (slot) => send({ kind: 'snapshot-installed', slot }),
       onTurnEnd: () => this.#onTurnEnd(),
       onStopped: (failure) => this.#onStopped(failure),
     });
@@ -121,7 +121,7 @@ export class EngineWorker {
       this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
-      const { slots, addedSlots } = resources.skipPlan;
+      const { slots, slotsToCheck } = resources.skipPlan;
       const state = {
         group,
         initialState,
@@ -130,7 +130,7 @@ export class EngineWorker {
         decidedThrough,
         recordedDivergence,
       };
-      send({ kind: 'opened', store: info.store, ...state, skips: { slots, addedSlots } });
+      send({ kind: 'opened', store: info.store, ...state, skips: { slots, slotsToCheck } });
     } catch (error) {
       this.#fail(error);
       await this.close();
@@ -157,8 +157,10 @@ export class EngineWorker {
         return this.#pollMainThread();
       case 'snapshot-slot':
         return this.#onSnapshotSlot?.(request.slot);
-      case 'begin':
-        this.#begin(request.executedThrough).catch((error: unknown) => this.#fail(error));
+      case 'start':
+        this.#recordSkipsAndReplay(request.executedThrough).catch((error: unknown) =>
+          this.#fail(error),
+        );
         return;
       case 'set-initial-state':
         return this.#engine?.bootstrapper.setInitialState(request.initialState);
@@ -177,6 +179,7 @@ export class EngineWorker {
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
+        // Called only to reset the histograms.
         this.#instrumentation.metrics.snapshot(/* counters */ {}, /* reset */ true);
         return;
       case 'close':
@@ -188,7 +191,7 @@ export class EngineWorker {
   }
 
   /** Durably records which slots the operator chose to skip, and then starts the replay. */
-  async #begin(executedThrough: Slot): Promise<void> {
+  async #recordSkipsAndReplay(executedThrough: Slot): Promise<void> {
     const { recovered, skipPlan } = this.#resources as EngineResources;
     await skipPlan.record();
     if (this.#closing !== undefined) return;

@@ -36,7 +36,9 @@ export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
-  /** A flow control counter: the command bytes that the engine no longer buffers, modulo 2^32. */
+  /**
+   * For flow control: the total bytes of commands that have left the engine's buffer, modulo 2^32.
+   */
   readonly releasedBytes: SharedArrayBuffer;
 }
 
@@ -51,7 +53,9 @@ export interface EngineThreadData {
   readonly self: ReplicaId;
   readonly limits: Limits;
   readonly timings: Timings;
+  /** The thresholds above which an operation is reported as slow. */
   readonly slow: SlowThresholds;
+  /** The slots that the operator has chosen not to execute. */
   readonly skips: SkipOptions;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
@@ -66,6 +70,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /** Replica events and log lines, which are delivered in order. */
 export type EngineEvent =
+  /** `recovered` follows `leading`, once the slots of earlier leaders have been executed. */
   | { readonly kind: 'leading' | 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
@@ -89,7 +94,7 @@ export type MessageFromEngine =
    * asks for the slot of the latest snapshot, and waits for `snapshot-slot`.
    */
   | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
-  /** The log and transport are open, and the engine is waiting for `begin`. */
+  /** The log and transport are open, and the engine is waiting for `start`. */
   | {
       readonly kind: 'opened';
       /** The random ID of the log. */
@@ -100,7 +105,7 @@ export type MessageFromEngine =
       readonly membership?: Membership | undefined;
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
-      readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;
+      readonly skips: Pick<SkipPlan, 'slotsToCheck' | 'slots'>;
       /** An unresolved mismatch with another member, which means that the state may be wrong. */
       readonly recordedDivergence: RecordedDivergence | undefined;
     }
@@ -109,7 +114,7 @@ export type MessageFromEngine =
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: LayerRequest }
   /** A layer has loaded the snapshot at `slot`, and the engine continues from the next slot. */
-  | { readonly kind: 'installed'; readonly slot: Slot }
+  | { readonly kind: 'snapshot-installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
   | { readonly kind: 'call-resolved'; readonly callId: number; readonly result: unknown }
   | { readonly kind: 'call-rejected'; readonly callId: number; readonly error: SerializedError }
@@ -124,12 +129,12 @@ export type MessageToEngine =
   /** Answers `find-snapshot-slot`. */
   | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The application is ready, so the engine may send the slots after `executedThrough`. */
-  | { readonly kind: 'begin'; readonly executedThrough: Slot }
-  /** Sent before `begin` with the last slot that the restored state includes. */
+  | { readonly kind: 'start'; readonly executedThrough: Slot }
+  /** Sent before `start` with the last slot in the restored state, before any log replay. */
   | { readonly kind: 'state-restored'; readonly through: Slot }
-  /** Sent before `begin` if the state machine was restored from a backup. */
+  /** Sent before `start` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
-  /** Sent before `begin` with the configuration of the restored snapshot. */
+  /** Sent before `start` with the configuration of the restored snapshot. */
   | { readonly kind: 'set-membership'; readonly membership: Membership }
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: LayerResponse }
   | {

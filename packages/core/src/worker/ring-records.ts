@@ -68,14 +68,16 @@ export function encodeProgress(progress: ProgressRecord): readonly Uint8Array[] 
 
 export function decodeProgress(bytes: Uint8Array): ProgressRecord {
   const numbers = decodeNumbers(bytes, 10);
-  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(7);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
+  const wakeAtMs = numbers[5];
+  const nextExpiryInMs = numbers[6];
+  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(7);
   return {
     executedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
-    wakeAtMs: numbers[5] === noDeadline ? undefined : numbers[5],
-    sessions: { nextExpiryInMs: numbers[6] === noDeadline ? undefined : numbers[6] },
+    wakeAtMs: wakeAtMs === noDeadline ? undefined : wakeAtMs,
+    sessions: { nextExpiryInMs: nextExpiryInMs === noDeadline ? undefined : nextExpiryInMs },
     settings: { protocolVersion, applicationVersion, payloadBytesMax },
   };
 }

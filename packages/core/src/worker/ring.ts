@@ -1,11 +1,13 @@
 /**
  * A single-producer, single-consumer ring of records in shared memory.
  *
- * The memory holds the control words, then a buffer whose size is a power of two. `head` and
- * `tail` count bytes modulo 2^32. A record is a length, a kind, and a payload padded to a multiple
- * of eight bytes. Records never wrap, so they can be read in place; large ones are split into
- * fragments. Only the reader advances `head`, and only the writer advances `tail`. Each does so
- * atomically once done with the bytes, so a record is never read or overwritten too early.
+ * The memory holds the integers listed in `wordIndex`, then a buffer whose size is a power of two.
+ * A record is a length, a kind, and a payload padded to a multiple of eight bytes. Records never
+ * wrap, so they can be read in place; large ones are split into fragments.
+ *
+ * `head` and `tail` count bytes modulo 2^32, and are updated atomically. The writer advances `tail`
+ * after writing a record, and the reader advances `head` after reading it. A record is therefore
+ * never read or overwritten too early.
  */
 import { ensures, requires } from '@rsl/contracts';
 

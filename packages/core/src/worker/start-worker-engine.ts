@@ -71,7 +71,7 @@ export async function startWorkerEngine<C, R>(
     const snapshotSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine(logBounds, options.stateMachine, progress, snapshotSource);
-    checkSkipsNotExecuted(skips.addedSlots, progress);
+    checkSkipsNotExecuted(skips.slotsToCheck, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = (startedEngine = new EngineProxy(deps, progress.executedThrough));
@@ -92,10 +92,10 @@ function createEngineData<C, R>(
   const { limits } = resolved;
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Twice the limit on queued commands, to leave room for reads and reports of executed slots.
+    // Twice the limit on queued commands: this ring also carries reads and execution progress.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
-    // Counts the command bytes that the engine no longer buffers, for flow control.
+    // For flow control: counts the bytes of commands that have left the engine's queue.
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
   };
   const runId = random.nextInt(2 ** 47); // Identifies this start of the replica.

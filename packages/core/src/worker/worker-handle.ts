@@ -34,7 +34,7 @@ export class WorkerHandle {
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
-  /** Finds the slot of the newest verified snapshot, which is needed to repair a corrupt log. */
+  /** Finds the slot of the newest verified snapshot, when the worker thread asks for it. */
   findSnapshotSlot: OpenContext['findSnapshotSlot'];
 
   constructor(connection: WorkerConnection, logger: Logger) {

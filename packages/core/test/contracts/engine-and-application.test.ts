@@ -94,7 +94,7 @@ testViolation('executed-4 snapshots only move forward (P7)', () => {
   runner.install(5, snapshotState(10, 1));
 });
 
-testViolation('executed-5 a snapshot never lowers leader time or the ballot (P10)', () => {
+testViolation('executed-5 a snapshot never lowers the session clock or the ballot (P10)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.install(5, snapshotState(10, 1));
   runner.install(6, snapshotState(9, 1));
@@ -179,7 +179,7 @@ testViolation(
         isIdle: () => (idleChecks += 1) < 4,
         flushStoreVersions: () => undefined,
         onQuiesce: () => undefined,
-        onWake: () => undefined,
+        onQuiescenceEnded: () => undefined,
       },
       { electionTimeoutMsMin: 300, quiesceAfterMs: 500 },
     );

@@ -41,7 +41,7 @@ testViolation('start-1 no undecided slot is truncated (P11)', () => {
   );
 });
 
-testViolation('start-2 no snapshot is awaited (S6)', () => {
+testViolation('start-2 the replica is not waiting for a snapshot (S6)', () => {
   createRoles(group(3), { ...emptyRestoredState, isAwaitingSnapshot: true }, settingsOf(1), 0);
 });
 

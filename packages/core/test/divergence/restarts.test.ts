@@ -223,7 +223,7 @@ test.each([false, true])(
       await restart(cluster, 3);
       expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
       await pass(2_000);
-      await expect(at(cluster, 3).barrier('local')).rejects.toThrow(/delete the state/);
+      await expect(at(cluster, 3).barrier('local')).rejects.toThrow(/delete any state/);
       expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
     }
     await cluster.stop(3);

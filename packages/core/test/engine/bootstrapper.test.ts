@@ -39,7 +39,7 @@ function createFixture(membership?: Membership, agreed?: Membership, initialStat
       send: (to, message) => sent.push({ to, message }),
       persist: (record, then) => writes.push({ record, then }),
       setSeeds: () => {},
-      isClaimedByUnknownGroup: () => false,
+      mayGroupAlreadyExist: () => false,
       hasPassedRollbackCheck: () => true,
       onBootstrapped: (adopted) => bootstrapped.push(adopted),
       onRollbackDetected: () => void (rollbacks.count += 1),

@@ -150,7 +150,9 @@ test.each<[string, object]>([
 
 test('the options of a remote command are refused in place of its argument', () => {
   const bytes = machineCodec().encodeCommand({ name: 'increment', args: { timeoutMs: 5 } });
-  expect(() => counter.create().codec.admitCommand?.(bytes)).toThrow(invalid('come second'));
+  expect(() => counter.create().codec.admitCommand?.(bytes)).toThrow(
+    invalid('as the second argument'),
+  );
 });
 
 test('no result or exception of a handler stops the group or raises an alarm', async () => {

@@ -199,7 +199,7 @@ const actions: Readonly<Record<string, Action>> = {
   start,
   pause: (fixture, [id, ms]) => fixture.process(parseInteger(id)).pause(parseInteger(ms)),
   clock: (fixture, [id, rate]) => {
-    fixture.process(parseInteger(id)).machineClock.rate = Number(rate);
+    fixture.process(parseInteger(id)).hostClock.rate = Number(rate);
   },
   stall: (fixture, [id]) => void fixture.stalled.add(parseInteger(id)),
   unstall: (fixture, [id]) => fixture.unstall(parseInteger(id)),

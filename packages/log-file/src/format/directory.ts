@@ -30,9 +30,9 @@ export const tempFile = (directory: string, n: number): string =>
   path.join(directory, `draft-${n}`);
 export const identityFile = (directory: string): string => path.join(directory, 'identity');
 
-/** The test file of `prepareDirectory` gets a number far above those of other temporary files. */
-const probeNumberMin = 5_000_000_000;
-const probeNumberEnd = 10_000_000_000;
+/** `prepareDirectory` numbers its test file in this range, far above other temporary files. */
+const testFileNumberMin = 5_000_000_000;
+const testFileNumberEnd = 10_000_000_000;
 
 export interface DirectoryListing {
   /** The segments' sequence numbers, in ascending order. */
@@ -64,9 +64,9 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
     // Create a test file. Its name is random because the directory is not locked yet, so another
     // process may have temporary files here. After a crash, the next start deletes the file.
-    const probe = tempFile(directory, randomInt(probeNumberMin, probeNumberEnd));
-    files.close(files.open(probe, 'create'));
-    files.remove(probe);
+    const testFile = tempFile(directory, randomInt(testFileNumberMin, testFileNumberEnd));
+    files.close(files.open(testFile, 'create'));
+    files.remove(testFile);
   } catch (cause) {
     // Ignore a full disk. An existing log can still be opened, because its files are preallocated.
     const { code } = cause as NodeJS.ErrnoException;

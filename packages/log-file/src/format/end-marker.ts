@@ -25,7 +25,7 @@ import { statFileId } from '@rsl/storage';
 import { readFileId, writeFileId } from './header-file-id.ts';
 import type { FileRecord, StoredRecord } from './record.ts';
 import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from './record.ts';
-import { forEachRecord, groupHeaderBytes, isValueIntact, lostTailKind } from './record.ts';
+import { forEachRecord, writeGroupHeaderBytes, isValueIntact, lostTailKind } from './record.ts';
 import { lostTailRecords, readWriteGroupHeader, sealWriteGroup, voteBoundsOf } from './record.ts';
 import { decodeOwner, ownerKind } from './shared-record.ts';
 
@@ -123,10 +123,11 @@ function readEndMarker(file: string): StoredEndMarker | undefined {
 
 function decodeEndMarker(memory: ByteView, actualFileId: FileId): StoredEndMarker | undefined {
   const { bytes, view } = memory;
-  if (bytes.length < headerBytes + groupHeaderBytes) return undefined;
+  if (bytes.length < headerBytes + writeGroupHeaderBytes) return undefined;
   const checksum = crc32(bytes.subarray(8, headerBytes));
   if (view.getUint32(0, true) !== magic || view.getUint32(4, true) !== checksum) return undefined;
-  const header = readWriteGroupHeader(memory, headerBytes, headerBytes, checksum);
+  const fileOffset = headerBytes; // `memory` holds the whole file.
+  const header = readWriteGroupHeader(memory, headerBytes, fileOffset, checksum);
   if (header === undefined || headerBytes + header.length > bytes.length) return undefined;
   const records = new Map<number, FileRecord[]>();
   const isValid = forEachRecord(memory, headerBytes, header, (stored) => {

@@ -182,7 +182,7 @@ function* preallocate(
 /** Throws ENOSPC unless `bytes` are free, to avoid filling the disk with an incomplete file. */
 function checkFreeSpace(directory: string, bytes: number): void {
   const { bavail, bsize, blocks } = fs.statfsSync(directory);
-  // Some file systems do not report their size.
+  // `blocks` is 0 if the file system does not report its size.
   if (blocks === 0 || bavail * bsize >= bytes) return;
   const message = `ENOSPC: need ${bytes} bytes, but only ${bavail * bsize} are free`;
   throw Object.assign(new Error(message), { code: 'ENOSPC' });

@@ -37,8 +37,8 @@ import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
 /** Writes are aligned and padded to whole blocks, so a synced block is never rewritten. */
 export const blockBytes = 4096;
-export const groupAlignment = 64;
-export const groupHeaderBytes = 64;
+export const writeGroupAlignment = 64;
+export const writeGroupHeaderBytes = 64;
 export const recordHeaderBytes = 32;
 
 const writeGroupMagic = 0x67_4c_53_52;
@@ -75,7 +75,10 @@ export const voteKind = 2;
 export const decidedKind = 3;
 const ownerKind = kinds.indexOf('owner') + 1;
 
-/** False for the kinds that are internal to this package: `owner` through `lost-tail`. */
+/**
+ * True for the kinds of `LogRecord`. The rest, `owner` through `lost-tail`, are internal to this
+ * package.
+ */
 export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
 
 export interface WriteGroupFields {
@@ -116,9 +119,9 @@ export function buildWriteGroup(
   relocated = false,
 ): WriteGroup {
   const values = records.map(serializeValue);
-  let bytes = groupHeaderBytes + records.length * recordHeaderBytes;
+  let bytes = writeGroupHeaderBytes + records.length * recordHeaderBytes;
   for (const value of values) bytes += value.length;
-  return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
+  return { records, ownerIds, relocated, values, bytes: roundUp(bytes, writeGroupAlignment) };
 }
 
 /** Returns the bytes of a record's value, which are empty if its kind has no value. */
@@ -133,8 +136,8 @@ export function encodeWriteGroup(
   header: WriteGroupFields,
 ): void {
   const { view, bytes } = target;
-  const headersEnd = at + groupHeaderBytes + writeGroup.records.length * recordHeaderBytes;
-  let recordAt = at + groupHeaderBytes;
+  const headersEnd = at + writeGroupHeaderBytes + writeGroup.records.length * recordHeaderBytes;
+  let recordAt = at + writeGroupHeaderBytes;
   let valueAt = headersEnd;
   writeGroup.records.forEach((record, i) => {
     const value = writeGroup.values[i] as Uint8Array;
@@ -151,14 +154,14 @@ export function encodeWriteGroup(
   });
   bytes.fill(0, valueAt, at + writeGroup.bytes);
 
-  bytes.fill(0, at, at + groupHeaderBytes);
+  bytes.fill(0, at, at + writeGroupHeaderBytes);
   view.setUint32(at, writeGroupMagic, true);
   setUint53(view, at + 8, header.number);
   view.setUint32(at + 16, header.syncedSegment, true);
   view.setUint32(at + 20, header.syncedOffset, true);
   setUint53(view, at + 24, header.firstSlot);
   view.setUint32(at + 32, writeGroup.records.length, true);
-  view.setUint32(at + 36, crc32(bytes, 0, at + groupHeaderBytes, headersEnd), true);
+  view.setUint32(at + 36, crc32(bytes, 0, at + writeGroupHeaderBytes, headersEnd), true);
   view.setUint32(at + 44, header.isCarryOver ? carryOverFlag : 0, true);
   view.setUint32(at + 48, header.oldestNeededSegment, true);
   view.setUint32(at + 52, header.offset, true);
@@ -167,7 +170,11 @@ export function encodeWriteGroup(
 /** Sets the length and header checksum. `length` may include padding to the end of a block. */
 export function sealWriteGroup(target: ByteView, at: number, length: number, seed: number): void {
   target.view.setUint32(at + 40, length, true);
-  target.view.setUint32(at + 4, crc32(target.bytes, seed, at + 8, at + groupHeaderBytes), true);
+  target.view.setUint32(
+    at + 4,
+    crc32(target.bytes, seed, at + 8, at + writeGroupHeaderBytes),
+    true,
+  );
 }
 
 function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uint8Array): void {
@@ -240,7 +247,7 @@ export function readWriteGroupHeader(
   seed: number,
 ): WriteGroupHeader | undefined {
   if (view.getUint32(at, true) !== writeGroupMagic) return undefined;
-  const checksum = crc32(bytes, seed, at + 8, at + groupHeaderBytes);
+  const checksum = crc32(bytes, seed, at + 8, at + writeGroupHeaderBytes);
   if (view.getUint32(at + 4, true) !== checksum) return undefined;
   const header: WriteGroupHeader = {
     number: getUint53(view, at + 8),
@@ -254,8 +261,8 @@ export function readWriteGroupHeader(
     oldestNeededSegment: view.getUint32(at + 48, true),
     offset: view.getUint32(at + 52, true),
   };
-  const fits = groupHeaderBytes + header.count * recordHeaderBytes <= header.length;
-  const isValid = header.offset === fileOffset && header.length % groupAlignment === 0 && fits;
+  const fits = writeGroupHeaderBytes + header.count * recordHeaderBytes <= header.length;
+  const isValid = header.offset === fileOffset && header.length % writeGroupAlignment === 0 && fits;
   return isValid && header.number > 0 && header.firstSlot > 0 ? header : undefined;
 }
 
@@ -286,7 +293,7 @@ export function forEachRecord(
   header: WriteGroupHeader,
   visit: (record: StoredRecord) => boolean,
 ): boolean {
-  const headersAt = at + groupHeaderBytes;
+  const headersAt = at + writeGroupHeaderBytes;
   const headersEnd = headersAt + header.count * recordHeaderBytes;
   if (crc32(bytes, 0, headersAt, headersEnd) !== header.recordsChecksum) return false;
   const record: StoredRecord = {

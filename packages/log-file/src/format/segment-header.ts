@@ -14,7 +14,8 @@
  *   48  u64      previousEnd; 0 in the first segment
  *   56  3 × u64  device, inode and birth time; 0 if unknown
  *   80  u32      flags (1: followsLostTail)
- *   88  u64      discardedThrough, or 0; then zeros
+ *   88  u64      discardedThrough, or 0
+ *   96           zeros, to the end of the block
  *
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
@@ -30,7 +31,7 @@ const segmentMagic = 0x73_4c_53_52;
 
 export interface SegmentHeader {
   readonly sequence: number; // The segment's number.
-  readonly store: StoreId; // The log's random ID at the time this segment was created.
+  readonly store: StoreId; // The log's random ID, which can change between segments.
   /**
    * Seeds the checksums, so that a client cannot craft a value that looks like a valid write group.
    */
@@ -44,8 +45,9 @@ export interface SegmentHeader {
   readonly firstWriteGroupNumber: number; // The numbering continues across segments.
   readonly previousEnd: number;
   /**
-   * True if write groups were lost just before this segment, so their numbers may be missing. This
-   * segment's first write group then restores the log's metadata, such as the promised ballot.
+   * True if disk damage destroyed the last write groups before this segment, so the numbering may
+   * have a gap. This segment's first write group then restores the log's metadata, such as the
+   * promised ballot.
    */
   readonly followsLostTail?: boolean;
   /** If the log before this segment was discarded as corrupt, the last discarded slot. */

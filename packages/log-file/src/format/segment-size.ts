@@ -10,7 +10,7 @@ const MiB = 1024 * KiB;
 const segmentsPerCapacity = 16;
 
 /** The size to which segments shrink when space is short. */
-export const smallestSegmentBytes = (segmentBytes: number): number => Math.min(segmentBytes, MiB);
+export const smallestSegmentBytes = (bytesMax: number): number => Math.min(bytesMax, MiB);
 
 /**
  * Returns the segment size for a log that can use `capacityBytes`, clamped between `bytesMin` and

@@ -6,7 +6,7 @@ export const sharedIdentity = { group: 'many groups', self: 0 };
 
 export type { OwnerEntry, SharedRecord };
 
-/** The number on disk of each kind of `SharedRecord`. An *owner* is a replica using the log. */
+/** The record kinds, as stored on disk. An *owner* is a replica that uses the log. */
 export const ownerKind = 11;
 export const firstSlotKind = 12;
 export const lostVoteKind = 13;

@@ -13,7 +13,7 @@ const logIn = (directory: string): InspectableLog => ({
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`, and also with:
  * - `RSL_LOG_CORRUPT` if the log is damaged, because an unreadable record might supersede an
- *   earlier vote. Records missing from the end of the log are tolerated.
+ *   earlier vote. A log that only lacks its last records is accepted.
  * - `RSL_WRONG_STORE` if the log was migrated to another store, or is the target of an unfinished
  *   migration.
  */

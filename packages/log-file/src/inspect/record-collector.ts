@@ -32,7 +32,7 @@ import {
 import { StoreSummary, type LostSlots } from '@rsl/storage/inspect';
 import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from '@rsl/storage/inspect';
 
-/** The *lost* slots of each owner ID: those whose values an earlier scan found to be corrupt. */
+/** For each owner ID, the slots whose values an earlier scan found to be corrupt. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
@@ -160,7 +160,8 @@ export class RecordCollector {
     }
     const summary = this.#summaries.get(stored.ownerId);
     if (summary === undefined) return undefined;
-    if (isLogRecordKind(stored.kind) && !header.isCarryOver && !stored.relocated) {
+    const isCopyOfOlderRecord = header.isCarryOver || stored.relocated;
+    if (isLogRecordKind(stored.kind) && !isCopyOfOlderRecord) {
       summary.position = header.number;
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isCorrupt);

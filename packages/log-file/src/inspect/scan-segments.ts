@@ -57,7 +57,7 @@ interface SegmentFile {
   readonly sequence: number;
   readonly file: string;
   readonly bytes: number;
-  /** Whether the file is a copy, judged by comparing its file ID with the ID in its header. */
+  /** Whether this file is a copy of the file that the log originally wrote. */
   readonly copied: CopyStatus;
   /** Undefined if the header is unreadable or belongs to another segment. */
   readonly segment: Segment | undefined;
@@ -201,7 +201,8 @@ class ScanPass {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
       const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
-      // Skip a carry-over if it only repeats records that `visit` saw in the previous segment.
+      // Skip a carry-over if `visit` has already seen its records. That is not the case in the
+      // oldest segment, or if the end of the previous segment was lost.
       if (header.isCarryOver && !isOldest && !segment.header.followsLostTail) return undefined;
       return visit?.(writeGroup);
     };

@@ -82,12 +82,12 @@ class SegmentWalker {
   async run(): Promise<WalkResult> {
     const reader = await SegmentReader.open(this.#segment);
     try {
-      for (let retriedOffset = 0; ; ) {
+      for (let lastRereadOffset = 0; ; ) {
         const scan = await this.#scan(reader);
         const problem = await this.#findProblem(reader, scan);
         if (problem === undefined) return { end: scan.end, torn: await this.#isTorn(reader, scan) };
-        if (retriedOffset !== scan.end && !this.#damage.isFull) {
-          retriedOffset = scan.end;
+        if (lastRereadOffset !== scan.end && !this.#damage.isFull) {
+          lastRereadOffset = scan.end;
           reader.discardBuffer();
           continue;
         }
@@ -100,10 +100,10 @@ class SegmentWalker {
   }
 
   async #scan(reader: SegmentReader): Promise<WriteGroupScan> {
-    const visit: WriteGroupVisitor = (memory, at, header, lost) => {
+    const visit: WriteGroupVisitor = (memory, at, header, corruptRecords) => {
       this.offset = header.offset + header.length;
-      // `lost` holds the records with corrupt values. If there are any, read the group again.
-      if (lost.size === 0 || this.#damage.isFull) return this.#visit(memory, at, header, lost);
+      const shouldReread = corruptRecords.size > 0 && !this.#damage.isFull;
+      if (!shouldReread) return this.#visit(memory, at, header, corruptRecords);
       const reread = this.#readAgain(header);
       return this.#visit(reread.memory, reread.at, reread.header, reread.corruptRecords);
     };
@@ -142,7 +142,7 @@ class SegmentWalker {
       scan.nextGroupNumber === firstWriteGroupNumber || nextHeader.followsLostTail;
     if (scan.end === previousEnd && isNumberValid) return undefined;
     const lastNumber = firstWriteGroupNumber - 1;
-    return `the next segment expects group ${lastNumber} to end at byte ${previousEnd}`;
+    return `the next segment expects write group ${lastNumber} to end at byte ${previousEnd}`;
   }
 
   /** Moves to the next valid write group after the damage. Returns false if there is none. */

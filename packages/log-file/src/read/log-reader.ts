@@ -77,7 +77,7 @@ export class LogReader {
       if (!segment.coversSlot(slot)) continue;
       if (segment.table === undefined) return undefined;
       const location = segment.table.find(slot);
-      // Ignore the undecided votes that were discarded when the log was given a new ID.
+      // Ignore undecided votes from before the replica became a new acceptor (got a new store ID).
       if (location === undefined || !this.#state.isValueInEffect(segment, slot, location.ballot))
         continue;
       if (location.ballot === undefined) return { segment, location };

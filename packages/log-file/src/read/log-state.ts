@@ -80,7 +80,10 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /** Returns false for an old vote that was not known to be decided when the store ID changed. */
+  /**
+   * Returns false for an old vote that was not known to be decided when the store ID changed.
+   * `ballot` is undefined for a decided value, which is always in effect.
+   */
   isValueInEffect(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return (
       ballot === undefined || slot <= this.oldVotesValidThrough || !this.hasOldStoreId(segment)
@@ -119,9 +122,8 @@ export class LogState extends SegmentCatalog {
   }
 
   /**
-   * Returns the metadata records to write again after the end of the log was lost. `marker` holds a
-   * copy of the metadata, stored outside the segments. Only `decided-through` is taken from the
-   * surviving log.
+   * Returns the metadata records to write again after the end of the log was lost: those saved in
+   * `marker` (which is stored outside the segments), plus the log's own `decided-through` record.
    */
   recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
     // If the store ID has changed since the marker was written, drop the marker's promise and its

@@ -33,12 +33,9 @@ import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './se
 const headerOffsets = { sequence: 12, store: 16, size: 32, firstWriteGroupNumber: 40 } as const;
 
 export interface SegmentRecoveryResult {
-  /** True unless the log already ends in a sync marker (an empty write group after an fsync). */
+  /** Whether to append a sync marker: an empty write group that shows earlier data was synced. */
   readonly isSyncMarkerNeeded: boolean;
-  /**
-   * The segments whose files appear to be copies, for example from a backup. Includes only segments
-   * with the current store ID (the log's identity as an acceptor).
-   */
+  /** The segments whose files appear to be copies, for example from a backup. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
   /** True if the log has lost its tail. The caller must then repair the log. */
   readonly isTailLost: boolean;
@@ -87,10 +84,10 @@ export async function recoverSegments(
 }
 
 /**
- * Rescans the log for intact copies of the corrupt values in `state.lost`. The first scan misses a
- * copy that precedes the corrupt record.
+ * For each corrupt value in `state.lost`, rescans the log for an intact record of the same value.
+ * The first scan misses an intact record that precedes the corrupt one.
  */
-export async function findIntactCopies(state: LogState): Promise<void> {
+export async function findIntactValues(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
     try {
@@ -119,8 +116,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const copyStatus = compareFileIds(header.fileId, fileId);
-  // The caller gives a copied log a new store ID. Skip segments from before the last ID change, so
-  // that the same copy is not reported at every start.
+  // The caller gives a copied log a new store ID (its identity as an acceptor). Skip segments with
+  // an older ID, so that the same copy is not reported at every start.
   if (copyStatus !== 'no' && header.store === identity.store)
     copiedSegments.set(segment, copyStatus);
   return segment;
@@ -228,9 +225,10 @@ async function readSegment(
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // Check that no segment is missing from the start of the log, unless it was discarded as
-      // corrupt. Suppose that the files start at segment 5, but the last write group needs segment
-      // 3. That is an error, unless the end marker shows that the log was later truncated to 5.
+      // Check for missing segments at the start of the log. Suppose that the files start at segment
+      // 5, but the last write group needs segment 3. That is valid in only two cases:
+      // - Segments 3 and 4 were discarded as corrupt.
+      // - The end marker shows that they were truncated after that write group.
       const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
       if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)

@@ -7,7 +7,7 @@ import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage
 import { ballotOf, type LogState } from './log-state.ts';
 import type { StoredRecord } from '../format/record.ts';
 import { blockBytes, decodeRecord, forEachRecord, isSlotRecord } from '../format/record.ts';
-import { findIntactCopies } from './recover.ts';
+import { findIntactValues } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
@@ -41,9 +41,9 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     }
   }
   // If the replay marked more values as lost, look for intact copies elsewhere in the log.
-  if (state.lost.size > lostCountBefore) await findIntactCopies(state);
-  // A vote implies a promise, but the vote may have been truncated or corrupted. If the replay has
-  // not reached the promised ballot, end it with an explicit promise record.
+  if (state.lost.size > lostCountBefore) await findIntactValues(state);
+  // A vote in ballot 7 also promises ballot 7, but that vote may have been truncated or corrupted.
+  // Emit a promise record, unless a ballot at least as high as the promise was replayed.
   tracker.finish(state.promise);
 }
 

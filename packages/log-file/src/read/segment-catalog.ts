@@ -49,9 +49,10 @@ export abstract class SegmentCatalog {
   }
 
   /**
-   * Updates `position`. Peers use the position to detect a log that was restored from an old
-   * backup, so merely opening a log must not advance it. Empty write groups therefore do not count,
-   * and neither does the *carry-over*: the write group that repeats metadata in a new segment.
+   * Updates `position`. Peers recognize a log restored from an old backup by its lower position. If
+   * merely opening a log advanced the position, restarts could hide the restore. Empty write groups
+   * therefore do not count, and neither does the *carry-over*: the write group that repeats
+   * metadata in a new segment.
    */
   protected advancePosition(header: WriteGroupHeader): void {
     this.position = positionAfter(this.position, header);

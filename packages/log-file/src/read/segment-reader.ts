@@ -4,8 +4,8 @@ import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
 import {
   forEachRecord,
-  groupAlignment,
-  groupHeaderBytes,
+  writeGroupAlignment,
+  writeGroupHeaderBytes,
   isSlotRecord,
   hasWriteGroupMagic,
   readWriteGroupHeader,
@@ -69,9 +69,9 @@ export class SegmentReader {
   /**
    * Visits the write groups from offset `start` up to the first invalid one.
    *
-   * A corrupt slot value ends the scan only if it may be a torn write, that is, if its write group
-   * is not known to be synced. `knownSyncedEnd` is the offset up to which the segment was synced,
-   * and defaults to the result of `findSyncedExtent`.
+   * If a synced write group has a corrupt slot value, the scan continues. If the group is not known
+   * to be synced, the scan ends, because the write may be torn. `knownSyncedEnd` is the offset up
+   * to which the segment was synced, and defaults to the result of `findSyncedExtent`.
    */
   async scan(
     start: number,
@@ -84,8 +84,8 @@ export class SegmentReader {
     let nextGroupNumber = firstNumber;
     const stop = (problem: string, offset = end) => ({ end, nextGroupNumber, problem, offset });
     for (;;) {
-      if (end + groupHeaderBytes > size) return stop('the segment is full');
-      if (!this.#isLoaded(end, groupHeaderBytes)) await this.#load(end, groupHeaderBytes);
+      if (end + writeGroupHeaderBytes > size) return stop('the segment is full');
+      if (!this.#isLoaded(end, writeGroupHeaderBytes)) await this.#load(end, writeGroupHeaderBytes);
       const header = readWriteGroupHeader(this.#memory, end - this.#from, end, checksumSeed);
       if (header === undefined) return stop('no valid write group');
       const { number } = header;
@@ -127,8 +127,8 @@ export class SegmentReader {
   async #readSyncedExtent(from: number, numberMin: number): Promise<SyncedExtent> {
     const { size, checksumSeed, sequence } = this.#segment;
     let synced: SyncedExtent = { end: 0, proofOffset: undefined };
-    for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
-      if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
+    for (let at = from; at + writeGroupHeaderBytes <= size; at += writeGroupAlignment) {
+      if (!this.#isLoaded(at, writeGroupHeaderBytes)) await this.#load(at, writeGroupHeaderBytes);
       if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readWriteGroupHeader(this.#memory, at - this.#from, at, checksumSeed);
       if (header === undefined || header.number < numberMin) continue;
@@ -142,8 +142,8 @@ export class SegmentReader {
   /** Searches from offset `from` for the header of a write group numbered `numberMin` or more. */
   async findNextHeader(from: number, numberMin: number): Promise<WriteGroupHeader | undefined> {
     const { size, checksumSeed } = this.#segment;
-    for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
-      if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
+    for (let at = from; at + writeGroupHeaderBytes <= size; at += writeGroupAlignment) {
+      if (!this.#isLoaded(at, writeGroupHeaderBytes)) await this.#load(at, writeGroupHeaderBytes);
       if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readWriteGroupHeader(this.#memory, at - this.#from, at, checksumSeed);
       if (header !== undefined && header.number >= numberMin) return header;
@@ -205,7 +205,7 @@ export function findDamage(
   });
   if (!areHeadersValid) {
     const problem = 'the record headers fail their checksum';
-    return { problem, offset: groupHeaderBytes, corruptRecords: undefined };
+    return { problem, offset: writeGroupHeaderBytes, corruptRecords: undefined };
   }
   return (
     firstProblem && {

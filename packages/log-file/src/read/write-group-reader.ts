@@ -6,7 +6,11 @@
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
-import { groupHeaderBytes, readWriteGroupHeader, type WriteGroupHeader } from '../format/record.ts';
+import {
+  writeGroupHeaderBytes,
+  readWriteGroupHeader,
+  type WriteGroupHeader,
+} from '../format/record.ts';
 import type { Segment } from './segment.ts';
 import { findDamage, noCorruptRecords, shiftOffsets } from './segment-reader.ts';
 
@@ -39,7 +43,7 @@ export class WriteGroupReader {
 
   /** Reads the write group at `offset`. Throws on any damage other than corrupt slot values. */
   loadWriteGroup(offset: number): LoadedWriteGroup {
-    this.#load(offset, groupHeaderBytes);
+    this.#load(offset, writeGroupHeaderBytes);
     const { checksumSeed, file } = this.segment;
     const header = readWriteGroupHeader(this.#memory, offset - this.#from, offset, checksumSeed);
     if (header === undefined) throw new CorruptionError(file, offset, 'no valid write group');

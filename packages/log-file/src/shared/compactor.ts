@@ -36,6 +36,7 @@ export const copyBytesMax = 1024 * 1024;
 export interface CompactorContext {
   readonly state: SharedLogState;
   readonly appender: Pick<Appender, 'append' | 'scheduleTruncationWrite'>;
+  /** Retries a task while the process is out of file descriptors. */
   readonly descriptorWaiter: Pick<DescriptorWaiter, 'run'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
@@ -47,13 +48,13 @@ interface RecordCopy {
   /** The replica that the record belongs to. */
   readonly owner: RecordOwner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** Where the original record is. Undefined if `record` only notes that a value is corrupt. */
+  /** Where the original record is. Undefined for `lost-vote` and `lost-decided` records. */
   readonly from: SourceLocation | undefined;
 }
 
 /**
- * Identifies the original record. The offset alone is ambiguous, because a zero-length value shares
- * its offset with the next value.
+ * Identifies the original record. The ballot is included because two values can have the same
+ * offset if the first is empty.
  */
 interface SourceLocation {
   readonly segment: number;
@@ -129,7 +130,7 @@ export class Compactor {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
       if (!this.#hasSkippedRecord) state.segmentsWithCorruptValues.delete(segment.sequence);
-      // The segment can be reclaimed only after a write has recorded that it is no longer needed.
+      // Record on disk that the segment is no longer needed. Only then can it be reclaimed.
       appender.scheduleTruncationWrite();
     } catch (error) {
       const { code } = error as RslError;

@@ -29,7 +29,7 @@ const modeDescriptions = {
 /** An append that stores nothing, and completes once all earlier appends have completed. */
 const emptyAppend = buildWriteGroup([]);
 
-export interface GroupLogContext {
+export interface GroupLogDependencies {
   readonly storage: SharedStorage;
   /** This replica's state within the shared log. */
   readonly owner: RecordOwner;
@@ -41,7 +41,7 @@ export interface GroupLogContext {
 }
 
 export class GroupLog implements LogStore {
-  readonly #deps: GroupLogContext;
+  readonly #deps: GroupLogDependencies;
   readonly #storage: SharedStorage;
   readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
@@ -54,7 +54,7 @@ export class GroupLog implements LogStore {
   #isTruncationPending = false;
   #closing: Promise<void> | undefined;
 
-  constructor(deps: GroupLogContext) {
+  constructor(deps: GroupLogDependencies) {
     this.#deps = deps;
     this.#storage = deps.storage;
     this.#owner = deps.owner;
@@ -94,9 +94,10 @@ export class GroupLog implements LogStore {
   }
 
   /**
-   * Builds one atomic append from `records` and any pending truncation. Suppose that a snapshot
-   * replaces slots 1-100, which this log never held, and `records` marks them as decided. If a
-   * crash lost only the truncation, the log would have decided slots without values.
+   * Builds one append from `records` and any pending truncation, so that a crash keeps both or
+   * neither. For example, a replica with an empty log installs a snapshot of slot 100. It truncates
+   * slots 1-100 and marks them as decided. If only the mark survived, the log would have decided
+   * slots without values.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;
@@ -179,6 +180,7 @@ export class GroupLog implements LogStore {
       damaged: lost.damagedSlots(requestedFirstSlot),
       lostTail: this.#owner.votes.lostTail,
       position,
+      // `files`: the files were copied. `device`: only the disk's device number has changed.
       copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modeDescriptions[options.sync],
     };
@@ -201,7 +203,7 @@ export class GroupLog implements LogStore {
     } catch {
       // Ignore the error: only `append` reports a failed or full log.
     }
-    this.#storage.releaseOwner(owner);
+    this.#storage.releaseGroup(owner);
     await this.#deps.release();
   }
 }

@@ -36,7 +36,7 @@ export class RecordOwner {
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly metadata = new MetadataRecords();
-  /** Tracks *lost* (corrupt) values. Their slots are *damaged* unless a replacement is intact. */
+  /** Tracks *lost* (corrupt) values. A slot is *damaged* until its lost value is replaced. */
   readonly lost = new LostValues();
   readonly votes = new VoteTracker();
   /**
@@ -49,8 +49,8 @@ export class RecordOwner {
   /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
   oldVotesValidThrough: Slot = 0;
   /**
-   * The number of the segment file with the replica's first append: Infinity before any append, 0
-   * if unknown.
+   * The number of the segment file that holds the replica's first append. It is Infinity if the
+   * replica has never appended, and 0 if the segment is unknown.
    */
   #firstSegment: number;
   /** The space that the values in `index` take in the log. */

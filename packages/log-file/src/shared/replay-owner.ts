@@ -34,10 +34,11 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
-    // If the end of the log was lost, recovery has restored the latest metadata. Replay it last, so
-    // that the older records above do not override it.
+    // If the end of the log was lost, recovery restored the metadata from a separate copy. That
+    // copy may be newer than the records above, so replay it last.
     if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
+  // The record that held the highest ballot may have been truncated or corrupted.
   replayPromiseIfMissing(owner.metadata.promise);
 }
 
@@ -104,8 +105,8 @@ function replayAppend(
       if (isOldVote && slot > owner.oldVotesValidThrough) return true;
       if (corruptRecords.has(stored.at)) {
         // The value is corrupt, so record the loss instead of replaying the value.
-        const valueAt = header.offset + stored.valueAt - at;
-        owner.markLost(slot, ballot, { segment: sequence, offset: valueAt });
+        const fileOffset = header.offset + stored.valueAt - at;
+        owner.markLost(slot, ballot, { segment: sequence, offset: fileOffset });
         return true;
       }
     }

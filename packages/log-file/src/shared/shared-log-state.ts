@@ -41,7 +41,7 @@ export class SharedLogState extends SegmentCatalog {
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, RecordOwner>();
   readonly liveBytes = new LiveBytes();
-  /** Segments with corrupt values. Each is kept until compaction has recorded what was lost. */
+  /** Segments with corrupt values. Each is kept until compaction has dealt with those values. */
   readonly segmentsWithCorruptValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
@@ -97,9 +97,9 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // Declare all segments as needed (0), so that recovery fails if one is missing after a lost
-    // tail. For example, compaction copies values from segment 3 to the tail, and segment 3 is
-    // deleted. If the tail is then lost, so are those values.
+    // Make recovery from a lost tail fail if any segment is missing. For example, compaction copies
+    // values from segment 3 to the tail, and deletes segment 3. If the tail is then lost, so are
+    // those values.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 
@@ -108,7 +108,7 @@ export class SharedLogState extends SegmentCatalog {
     const records = new Map<number, FileRecord[]>();
     for (const [id, restored] of marker.records) {
       const owner = this.owners.get(id);
-      // Keep the `decided-through` record from the part of the log that survived.
+      // The marker has no `decided-through` record, so take it from the surviving log.
       const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
       const [first] = restored;
       // An owner whose log position still matches the marker has lost no records. Omit the marker's
@@ -119,7 +119,7 @@ export class SharedLogState extends SegmentCatalog {
         first.owner.store === owner.store;
       records.set(id, [
         ...restored.filter(({ kind }) => !isIntact || kind !== 'lost-tail'),
-        // An intact owner may still have lost votes in an earlier lost tail.
+        // If the owner lost a tail on an earlier occasion, keep the record of that loss.
         ...lostTailRecords(isIntact ? owner.votes.lostTail : undefined),
         ...(surviving ?? []),
       ]);
@@ -201,6 +201,7 @@ export class SharedLogState extends SegmentCatalog {
     } else if (kind === lostTailKind) {
       owner.votes.addLostTail(voteBoundsOf(memory, record));
     } else if (kind === lostVoteKind) {
+      // Compaction writes this kind and the next in place of a corrupt record that it cannot copy.
       const ballot = ballotAt(memory.view, record.at);
       this.#applyLostValue(segment, owner, slot, ballot, /* relocated */ true);
     } else if (kind === lostDecidedKind)

@@ -1,6 +1,6 @@
 /**
  * Manages the segments (fixed-size files) of a log shared by many Paxos groups, and rejects appends
- * when space runs out. Each record has an *owner*: the local replica of one group.
+ * when space runs out. The replica that wrote a record is called the record's *owner*.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
@@ -105,7 +105,7 @@ export class SharedStorage {
     }
   }
 
-  releaseOwner({ group }: RecordOwner): void {
+  releaseGroup({ group }: RecordOwner): void {
     this.#openGroups.delete(group);
     this.#headroomBytesByGroup.delete(group);
   }
@@ -139,8 +139,8 @@ export class SharedStorage {
     // Fast path: the append fits in the current segment, and the spare (preallocated) segments
     // provide the space that compaction needs.
     if (pool.spareBytes >= compactionBytes && appender.segmentFreeBytes >= bytes) return undefined;
-    // Do not use `pool.bytesFree`: after a failed allocation, it ignores the disk's free space.
-    // Appends would be rejected without another attempt to allocate, even once the disk had room.
+    // Count the disk's free space even if the last segment allocation failed (`pool.bytesFree` does
+    // not). Otherwise appends would still be rejected after space had been freed.
     const freeBytes = pool.estimatedBytesFree;
     if (freeBytes - bytes >= compactionBytes) return undefined;
     this.#compactor.startIfDue();
@@ -232,8 +232,8 @@ export class SharedStorage {
    */
   async #recordCopyStatus(): Promise<void> {
     const { copyStatus, options, appender, directory, context, state } = this.#components;
-    if (copyStatus !== 'files' && !options.moved) return;
     const isCopied = copyStatus === 'files';
+    if (!isCopied && !options.moved) return;
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
     await this.#appendOwners(
       owners.map(({ id, entry }) => ({ id, entry: { ...entry, copied: isCopied } })),

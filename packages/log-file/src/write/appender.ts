@@ -20,7 +20,7 @@ import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { SyncMarkerScheduler } from './sync-markers.ts';
 import type { ActiveFile } from './disk-monitor.ts';
 import type { WriteGroup } from '../format/record.ts';
-import { blockBytes, buildWriteGroup, groupHeaderBytes } from '../format/record.ts';
+import { blockBytes, buildWriteGroup, writeGroupHeaderBytes } from '../format/record.ts';
 import { runStoreIdChange, type StoreIdChange } from './store-id-change.ts';
 import { SegmentReclaimer } from './segment-reclaimer.ts';
 import { syncMarkerReserveBytes, SegmentSpace } from './segment-space.ts';
@@ -79,7 +79,7 @@ export class Appender {
   constructor(options: AppenderOptions, context: AppenderContext, isMarkerNeeded: boolean) {
     this.#options = options;
     this.#context = context;
-    this.#catalog = context.state;
+    this.#catalog = context.catalog;
     const onDue = () => this.#writeMarker();
     this.#markers = new SyncMarkerScheduler(
       context.clock,
@@ -94,15 +94,16 @@ export class Appender {
       context.writer.setBuffer(buffer.index, buffer.sharedBuffer);
     }
     const { current } = this.#catalog;
-    // A segment that holds only its header block still needs its carry-over.
-    if (current.end === blockBytes && !this.#catalog.hasOldStoreId(current)) {
+    const acceptsAppends = !this.#catalog.hasOldStoreId(current);
+    // An empty segment still needs its carry-over.
+    if (current.end === blockBytes && acceptsAppends) {
       this.#addCarryOver(this.#catalog.buildCarryOver());
     }
-    this.#reclaimer = new SegmentReclaimer(context.state, context.pool, (error) => {
+    this.#reclaimer = new SegmentReclaimer(context.catalog, context.pool, (error) => {
       if (error !== undefined) this.fail(fileOperationError(options.directory, error));
       this.#advance();
     });
-    this.#space = new SegmentSpace(context.state, context.pool, this.#reclaimer);
+    this.#space = new SegmentSpace(context.catalog, context.pool, this.#reclaimer);
     this.#markers.schedule();
   }
 
@@ -233,8 +234,8 @@ export class Appender {
         if (this.#filling.usedBytes === 0) this.#changeStoreId(planIdChange());
         return;
       }
-      if (writeGroup !== undefined && !this.#ensureSpace(writeGroup.bytes, done === undefined))
-        return;
+      const isMarker = done === undefined;
+      if (writeGroup !== undefined && !this.#ensureSpace(writeGroup.bytes, isMarker)) return;
       this.#queue.shift();
       if (writeGroup !== undefined) this.#addAppendToBuffer(writeGroup, done);
       else if (this.#filling.usedBytes > 0 && done !== undefined)
@@ -279,7 +280,8 @@ export class Appender {
 
   #write(): void {
     const batch = this.#filling;
-    // A log that several replicas share stores truncations as records. Add them if they fit.
+    // A log that several replicas share stores truncations as records. If they do not fit, they
+    // wait for a later write.
     const truncations = this.#catalog.buildTruncationGroup();
     if (truncations && this.#space.fitsUsingReserve(batch, truncations.bytes))
       this.#addToBuffer(truncations);
@@ -311,7 +313,7 @@ export class Appender {
     this.#reclaimer.oldestNeededSegment = batch.oldestNeededSegment;
     this.#advance();
     this.#reclaimer.reclaimNext();
-    this.#context.onProgress(false);
+    this.#context.onProgress(/* hasRotated */ false);
     for (const done of callbacks) runCallback(done);
   }
 
@@ -339,7 +341,8 @@ export class Appender {
   /** False if a sync marker would need a new segment and no preallocated file is ready. */
   #canWriteMarker(): boolean {
     return (
-      this.#context.pool.hasSpare || this.#space.fitsUsingReserve(this.#filling, groupHeaderBytes)
+      this.#context.pool.hasSpare ||
+      this.#space.fitsUsingReserve(this.#filling, writeGroupHeaderBytes)
     );
   }
 
@@ -351,7 +354,7 @@ export class Appender {
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.isReclaimPending) return;
       const canFreeSegments = this.#space.hasNewlyObsoleteSegments();
-      if (canFreeSegments && this.#space.fitsUsingReserve(this.#filling, groupHeaderBytes)) {
+      if (canFreeSegments && this.#space.fitsUsingReserve(this.#filling, writeGroupHeaderBytes)) {
         // Obsolete segments can be freed only after a write has recorded them as obsolete. Write a
         // sync marker for that purpose.
         this.#addToBuffer(buildSyncMarker());
@@ -373,7 +376,7 @@ export class Appender {
     this.#filling.reset(segment, blockBytes);
     this.#addCarryOver(carryOver);
     this.#context.pool.adjustSpares();
-    this.#context.onProgress(true);
+    this.#context.onProgress(/* hasRotated */ true);
     this.#advance();
   }
 

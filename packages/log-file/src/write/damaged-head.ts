@@ -18,6 +18,7 @@ import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from '../
 import { forEachRecord, isSlotRecord, sealWriteGroup } from '../format/record.ts';
 import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
 import { encodeSegmentHeader, readSegmentHeader } from '../format/segment-header.ts';
+import { soleOwnerId } from '../read/log-state.ts';
 import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
 import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts';
 import { Segment } from '../read/segment.ts';
@@ -42,9 +43,9 @@ export async function discardDamagedHead(
   cause: unknown,
 ): Promise<boolean> {
   const { directory, identity, marker, files, logger } = repair;
-  // A single replica's log keeps its records under owner ID 0. A log that several groups share has
-  // no such owner and is not repaired, because no single snapshot could replace its head.
-  const records = marker.records.get(0) ?? [];
+  // A log shared by several groups has no records under `soleOwnerId`. It is not repaired, because
+  // no single snapshot could replace its head.
+  const records = marker.records.get(soleOwnerId) ?? [];
   const group = records.find((record) => record.kind === 'configuration')?.membership.group;
   if (group === undefined || marker.store !== identity.store) return false;
   const snapshotSlot = (await findSnapshotSlot?.(group)) ?? 0;
@@ -53,24 +54,24 @@ export async function discardDamagedHead(
   const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
   const [oldest] = runs;
   if (oldest === undefined) return false;
-  // The end marker keeps a `lost-tail` record ready in case the log loses its tail. That record
-  // gives the highest slot that may have a vote.
+  // In the end marker, the `lost-tail` record gives the highest slot that may have a vote.
   const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
   const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
   const slots = new Set(runs.flatMap((run) => run.slots));
   for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
     if (!slots.has(slot)) return false;
-  // Give up if the end marker predates a write group that would be discarded, because that write
-  // group may hold newer metadata.
+  // Give up if a write group newer than the end marker would be discarded, because it may hold
+  // newer metadata. `marker.position` is the number of the last write group that the marker covers.
   const { first, segment } = oldest;
   if (marker.position < first.number - 1) return false;
-  // A new carry-over is built from the marker, so the segment must have the marker's store ID.
+  // Do not copy the marker's metadata into a segment that was written under another store ID.
   if (!first.isCarryOver && segment.header.store !== marker.store) return false;
   const fields = { directory, snapshotSlot, err: cause };
   logger.warn(fields, 'discarded a corrupt part of the log that a snapshot covers; check the disk');
   startLogAt(repair, oldest, carryOver, snapshotSlot);
   for (const sequence of listDirectory(directory).segments) {
     if (sequence >= segment.sequence) break;
+    // With no `spare` name to recycle it under, the file is deleted.
     runTask(files, { kind: 'retire', file: segmentFile(directory, sequence), spare: undefined });
   }
   return true;
@@ -85,7 +86,7 @@ async function findIntactRuns(
   const runs: Run[] = [];
   for (const sequence of listDirectory(directory).segments.toReversed()) {
     const next = runs[0]?.segment;
-    // Stop if a segment is missing, or if the next segment has lost its start.
+    // Stop at a gap: a missing segment, or a run that does not begin with its segment's carry-over.
     if (next !== undefined && (sequence !== next.sequence - 1 || !runs[0]?.first.isCarryOver))
       break;
     try {

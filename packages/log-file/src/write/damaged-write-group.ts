@@ -42,7 +42,7 @@ interface Hole {
  */
 export async function replaceDamagedWriteGroup(repair: RepairContext): Promise<boolean> {
   const { identity, marker, files, logger } = repair;
-  // This check also rejects a log that several groups share, which has no sole owner.
+  // A log that several groups share is never repaired here: it has no records under `soleOwnerId`.
   const hasConfiguration =
     marker.records.get(soleOwnerId)?.some(({ kind }) => kind === 'configuration') ?? false;
   if (!hasConfiguration || marker.store !== identity.store) return false;
@@ -171,8 +171,8 @@ class Survey {
   }
 
   visit(segment: Segment, memory: ByteView, at: number, header: WriteGroupHeader): void {
-    // A carry-over repeats earlier metadata at the start of a segment. Replay uses it only if the
-    // write groups before it are missing.
+    // A carry-over repeats earlier metadata at the start of a segment. When the log is opened, a
+    // carry-over is replayed only if the write groups before it are missing.
     const isReplayed =
       this.#isFirstWriteGroup || !header.isCarryOver || segment.header.followsLostTail;
     this.#isFirstWriteGroup = false;
@@ -195,7 +195,7 @@ class Survey {
    */
   buildSubstitute(): FileRecord[] | undefined {
     const markerRecords = this.#marker.records.get(soleOwnerId) ?? [];
-    // The end marker stores the bounds as a `lost-tail` record, even if nothing was lost.
+    // The end marker reuses the `lost-tail` record format to store these bounds.
     const voteBounds = markerRecords.find((record) => record.kind === 'lost-tail');
     if (voteBounds === undefined) return undefined;
     this.#markDoubtfulThrough(Math.max(voteBounds.through, this.#decidedThrough));

@@ -19,8 +19,8 @@ export interface DiskMonitorOptions {
   /** Returns the file that the log is currently appending to. */
   activeFile(this: void): ActiveFile;
   /**
-   * Returns the future log files that are being preallocated. A poll counts their space as free,
-   * because `recordAllocation` deducts it once they are complete.
+   * Returns the files that are being preallocated for the log. A poll counts their space as free,
+   * or else it would be deducted twice: `recordAllocation` deducts it once they are complete.
    */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
@@ -63,10 +63,7 @@ export class DiskMonitor {
     this.freeInodes = Math.max(0, this.freeInodes - filesAdded);
   }
 
-  /**
-   * Measures the free space synchronously. Unlike a poll, treats a file that is being preallocated
-   * as used space.
-   */
+  /** Measures the free space synchronously. `tempFiles` count as used space here. */
   measureNow(): void {
     try {
       const stats = fs.statfsSync(this.#options.directory);

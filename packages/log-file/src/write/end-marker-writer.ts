@@ -16,14 +16,14 @@ import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
 
 const delayMsMin = 100;
-/** Limits the write rate. A log with hundreds of groups has a large marker. */
+/** Limits the write rate. The marker is large if hundreds of Paxos groups share the log. */
 const bytesPerMsMax = 2_000;
 /** Each copy is allocated in advance, so that it can be updated on a full disk. */
 const preallocatedBytes = 32 * 1024;
 
 export interface EndMarkerWriterContext {
   readonly directory: string;
-  readonly state: SegmentCatalog;
+  readonly catalog: SegmentCatalog;
   readonly files: FileSystem;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -100,7 +100,7 @@ export class EndMarkerWriter {
    * would be left with an old marker.
    */
   #isCurrent(): boolean {
-    const version = versionOf(this.#context.state.buildEndMarker());
+    const version = versionOf(this.#context.catalog.buildEndMarker());
     return this.#versions.every((stored) => stored === version);
   }
 
@@ -114,9 +114,9 @@ export class EndMarkerWriter {
    * valid copy is never overwritten.
    */
   async #writeNextCopy(): Promise<void> {
-    const { directory, state, logger, onFailed } = this.#context;
+    const { directory, catalog, logger, onFailed } = this.#context;
     const copy = this.#nextCopy;
-    const marker = state.buildEndMarker();
+    const marker = catalog.buildEndMarker();
     this.#versions[copy] = undefined;
     try {
       await this.#write(endMarkerFiles(directory)[copy] as string, marker);

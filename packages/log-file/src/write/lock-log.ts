@@ -39,8 +39,7 @@ export async function lockLog(directory: string): Promise<LockedLog> {
   try {
     const identity = readUnsharedIdentity(directory);
     return {
-      // Keep the order `slot, digest, where`. A reader rebuilds the JSON in that order to verify
-      // its checksum.
+      // Write the keys of `successor` in this order. Verifying the file's checksum depends on it.
       abandon: ({ digest, slot, where }) =>
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
       release: () => lock.release(),

@@ -164,7 +164,8 @@ async function recoverState<S extends SegmentCatalog>(
   restoreSegmentFiles(repair);
   const result = await read().catch(async (error: unknown) => {
     if (!isDamage(error)) throw error;
-    // Try to drop the log up to the end of the damage, or else to replace only the damaged write.
+    // Discard the start of the log, including the damage, if that is safe. Otherwise, try to
+    // replace only the damaged write.
     const isRepaired =
       (await discardDamagedHead(repair, context, error)) ||
       (error instanceof CorruptionError && (await replaceDamagedWriteGroup(repair)));
@@ -254,7 +255,7 @@ function createComponents<S extends SegmentCatalog>(
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);
   const onFailed = (error: RslError) => appender.fail(error);
   const endMarker = new EndMarkerWriter(
-    { directory, state, files, clock, logger, isAsync: usesThread, onFailed },
+    { directory, catalog: state, files, clock, logger, isAsync: usesThread, onFailed },
     markers,
   );
   const onProgress = (hasRotated: boolean) => {
@@ -265,7 +266,7 @@ function createComponents<S extends SegmentCatalog>(
   };
   const appender: Appender = new Appender(
     { ...options, directory, isDirect },
-    { state, files, writer, pool, clock, random, descriptorWaiter, onProgress },
+    { catalog: state, files, writer, pool, clock, random, descriptorWaiter, onProgress },
     isSyncMarkerNeeded,
   );
   pool.adjustSpares();

@@ -85,8 +85,8 @@ export function repairLostTail(context: RepairContext, catalog: SegmentCatalog):
   runTask(files, { kind: 'write', file: temp, bytes });
   const fd = files.open(temp, 'existing');
   try {
-    // A copied log is detected because the file IDs (inode and birth time) in its headers do not
-    // match its files. Write the old ID in that case, so that the repair does not hide the copy.
+    // A log counts as copied if the file IDs (inode and birth time) in its headers do not match its
+    // files. If this log is a copy, write the original's ID, so that it still counts as copied.
     const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
@@ -102,13 +102,14 @@ function encodeRepairSegment(
 ): { readonly header: SegmentHeader; readonly bytes: Uint8Array } {
   const group = mergeIntoWriteGroup(catalog.recordsAfterLostTail(marker));
   const groupBytes = roundUp(group.bytes, blockBytes);
+  const freeBytes = blockBytes + syncMarkerReserveBytes;
   const previous = catalog.segments.at(-1);
   const header: SegmentHeader = {
     sequence: (previous?.sequence ?? 0) + 1,
     store: identity.store,
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
-    size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
+    size: blockBytes + groupBytes + freeBytes,
     // The number of the next real append. The records below are marked `isCarryOver`, so they do
     // not count as an append, and the log stays at `marker.position`.
     firstWriteGroupNumber: marker.position + 1,

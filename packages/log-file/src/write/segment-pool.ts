@@ -30,8 +30,8 @@ const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number 
  */
 const lowSpaceSegments = 8;
 /**
- * Truncating the log frees space, but first needs this much to write a record. The pool keeps its
- * last spare if the active segment has less space left.
+ * The space that the log needs to record a truncation. The pool deletes its last spare only if the
+ * active segment has this much space left.
  */
 const truncationBytes = 4 * blockBytes;
 const noHeadroom = 0;
@@ -108,9 +108,9 @@ export class SegmentPool {
   get estimatedBytesFree(): number {
     const { reserveBytes, segmentFreeBytes } = this.#options;
     const preallocatedBytes = segmentFreeBytes() + this.spareBytes;
-    // Elections may use the headroom, but commands may not. Suppose that the reserve is 16 MiB, and
-    // only 100 MiB of headroom is free. The result is then 12 MiB. That lets an election write, but
-    // the replica refuses commands, because less than the reserve is free.
+    // Elections may use the headroom, but commands may not. The replica refuses commands when less
+    // than the reserve is free. So if only headroom is left, report at most 75% of the reserve:
+    // elections can still write, and commands are refused.
     const electionBytes = Math.min(
       preallocatedBytes + this.#allocatableBytes(noHeadroom),
       0.75 * reserveBytes,
@@ -219,9 +219,8 @@ export class SegmentPool {
   }
 
   /**
-   * True if another spare is needed, given the total size of the existing spares. The target is 1.5
-   * times the reserve. If segments are smaller than the reserve, the target is a single spare
-   * instead, to limit the number of files.
+   * True if another spare is needed. The spares should total 1.5 times the reserve. If segments are
+   * smaller than the reserve, that could take many files, so one spare is enough.
    */
   #needsSpare(spareBytes: number): boolean {
     const { reserveBytes, segmentBytes } = this.#options;
@@ -289,7 +288,8 @@ export class SegmentPool {
    */
   #volumeFreeBytes(headroomBytes: number): number {
     const { freeBytes, freeInodes } = this.#options.disk;
-    return freeInodes <= (headroomBytes > 0 ? 1 : 0) ? 0 : Math.max(0, freeBytes - headroomBytes);
+    const snapshotInodes = headroomBytes > 0 ? 1 : 0;
+    return freeInodes <= snapshotInodes ? 0 : Math.max(0, freeBytes - headroomBytes);
   }
 
   #allocatableBytes(headroomBytes: number): number {

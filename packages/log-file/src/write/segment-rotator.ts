@@ -23,7 +23,7 @@ export interface SegmentRotatorOptions {
 }
 
 export interface SegmentRotatorContext {
-  readonly state: SegmentCatalog;
+  readonly catalog: SegmentCatalog;
   readonly files: FileSystem;
   readonly pool: SegmentPool;
   readonly writer: Writer;
@@ -48,7 +48,7 @@ export class SegmentRotator {
   constructor(options: SegmentRotatorOptions, context: SegmentRotatorContext) {
     this.#options = options;
     this.#context = context;
-    const { file } = context.state.current;
+    const { file } = context.catalog.current;
     this.#fd = context.files.open(file, 'existing', options.isDirect);
     this.#activeFile = { file, inode: fs.fstatSync(this.#fd).ino };
     context.writer.setTarget({ ...this.#activeFile, isDirect: options.isDirect });
@@ -67,19 +67,19 @@ export class SegmentRotator {
    * *carry-over*, which is the metadata that the log repeats at the start of each segment.
    */
   rotate(bytes: number, reservedBytes: number, callbacks: RotationCallbacks): void {
-    const { state, pool, random } = this.#context;
+    const { catalog, pool, random } = this.#context;
     const { directory, writeBytesMax } = this.#options;
-    const previous = state.current;
-    const carryOver = state.buildCarryOver();
+    const previous = catalog.current;
+    const carryOver = catalog.buildCarryOver();
     // The first block holds the segment header.
     const neededBytes =
       blockBytes + roundUp(carryOver.bytes, blockBytes) + roundUp(bytes, blockBytes);
     const header: Omit<SegmentHeader, 'size'> = {
       sequence: previous.sequence + 1,
-      store: state.store,
+      store: catalog.store,
       salt: random.nextInt(2 ** 32),
       writeBytesMax,
-      firstWriteGroupNumber: state.nextGroupNumber,
+      firstWriteGroupNumber: catalog.nextGroupNumber,
       previousEnd: previous.end,
       fileId: unknownFileId,
     };

@@ -1,4 +1,7 @@
-/** Decides whether a write fits into the active segment, the log file that is being appended to. */
+/**
+ * Decides whether a write fits into the active segment, the log file that is being appended to.
+ * When the log gets a new ID (its *store ID*), nothing more fits into a segment with the old ID.
+ */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { blockBytes } from '../format/record.ts';
 import type { SegmentReclaimer } from './segment-reclaimer.ts';
@@ -63,6 +66,7 @@ export class SegmentSpace {
    */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
     if (this.#catalog.hasOldStoreId(segment)) return -queuedBytes;
-    return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;
+    const isMarker = false;
+    return segment.size - this.reservedBytes(isMarker) - start - usedBytes - queuedBytes;
   }
 }

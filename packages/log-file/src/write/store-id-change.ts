@@ -33,7 +33,7 @@ export function planStoreIdChange(
 ): StoreIdChange {
   const store = generateStoreId(context.random);
   const formerStoreIds = [...new Set(catalog.segments.map(({ header }) => header.store))];
-  const temp = tempFile(directory, /* file number */ 0);
+  const temp = tempFile(directory, /* name suffix */ 0);
   const bytes = encodeIdentity(createIdentity(context, store, formerStoreIds));
   return {
     directory,

@@ -2,7 +2,7 @@
  * Schedules a *sync marker* (a write without records) when the log is idle. A write starts only
  * after the previous one is synced, so a marker proves that the preceding write completed. If
  * recovery finds invalid data before a marker, the cause is therefore corruption, not a write torn
- * by a crash. The marker also records the latest truncation.
+ * by a crash. The marker also records how far the log has been truncated.
  */
 import type { Clock } from '@rsl/core';
 

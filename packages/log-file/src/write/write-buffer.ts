@@ -33,9 +33,9 @@ export class WriteBuffer {
   /** This buffer's share of `Appender.waitingBytes`, the bytes appended but not yet durable. */
   waitingBytes = 0;
   /**
-   * True if this write holds data. Recovery can tell corrupt data from a torn write only if a later
-   * write records that the data was synced. If no append follows, the log records this in an empty
-   * write, called a *sync marker*.
+   * True if this write holds data. A later write must then record that the data was synced, so that
+   * recovery can tell corruption from a torn write. If no append follows, the log makes an empty
+   * write for this purpose, called a *sync marker*.
    */
   needsSyncMarker = false;
   /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */

@@ -12,6 +12,7 @@ const { control: memory, port, durability } = workerData as WriterThreadData;
 const control = new Int32Array(memory);
 const files = createFileSystem(durability);
 const deleter = new ThrottledDeleter(() => performance.now());
+const allBytes = Infinity;
 const buffers: Uint8Array[] = [];
 const tasks: FileTask[] = [];
 let activeTaskSteps: Generator<void> | undefined;
@@ -50,7 +51,7 @@ for (;;) {
   else isIdle = waitForRequest(wakeCount, idleThresholdMs) === 'timed-out';
 }
 activeTaskSteps?.return(undefined);
-deleter.freeNow(Infinity);
+deleter.freeNow(allBytes);
 setTarget(undefined);
 port.close();
 
@@ -122,7 +123,8 @@ function* stepsOf(task: FileTask): Generator<void> {
   // `deleter` frees the space of deleted files gradually. Before a preallocation, make it free as
   // much as the new file needs, so that disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
-  if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(Infinity);
+  // A `retire` task deletes an obsolete log file, or keeps it for reuse if `spare` is set.
+  if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(allBytes);
   const isDeletion = task.kind === 'retire' && task.spare === undefined;
   if (isDeletion && !task.isUrgent) deleter.deleteFile(task.file, () => runTask(files, task));
   else yield* taskSteps(files, task);
@@ -140,7 +142,7 @@ function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boole
     const { message, code } = error as NodeJS.ErrnoException;
     failure = { message, code };
     // The cause may be a full disk or an exceeded quota, so free the deleted files' space at once.
-    deleter.freeNow(Infinity);
+    deleter.freeNow(allBytes);
   }
   if (kind === 'write' && failure === undefined) port.postMessage(writeSucceeded);
   else port.postMessage({ kind, failure } satisfies WriterResponse);

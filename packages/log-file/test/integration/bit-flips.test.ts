@@ -3,15 +3,15 @@ import fs from 'node:fs';
 import { expect, test } from 'vitest';
 import { segmentFile } from '../../src/format/directory.ts';
 import { endMarkerFiles } from '../../src/format/end-marker.ts';
-import { blockBytes, groupAlignment } from '../../src/format/record.ts';
+import { blockBytes, writeGroupAlignment } from '../../src/format/record.ts';
 import { openAndRecover, type RecoveredLog } from '../fixture.ts';
 import { createSmallLog, finalValues, metadata } from '../small-log.ts';
 
 /** The offsets in the write groups, without the zeros that pad each to a whole block. */
 function* usedOffsets(segment: Buffer): Generator<number> {
-  for (let line = blockBytes; line < segment.length; line += groupAlignment) {
-    if (segment.subarray(line, line + groupAlignment).every((byte) => byte === 0)) continue;
-    for (let at = line; at < line + groupAlignment; at += 1) yield at;
+  for (let line = blockBytes; line < segment.length; line += writeGroupAlignment) {
+    if (segment.subarray(line, line + writeGroupAlignment).every((byte) => byte === 0)) continue;
+    for (let at = line; at < line + writeGroupAlignment; at += 1) yield at;
   }
 }
 

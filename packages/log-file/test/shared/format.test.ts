@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { byteViewOf } from '@rsl/storage';
 import {
   encodeWriteGroup,
-  groupHeaderBytes,
+  writeGroupHeaderBytes,
   buildWriteGroup,
   recordHeaderBytes,
 } from '../../src/format/record.ts';
@@ -42,7 +42,7 @@ test('encodes shared-log records as the golden bytes', () => {
   };
   encodeWriteGroup(memory, 0, group, { ...header, isCarryOver: false, offset: 0 });
   const headers = Array.from({ length: 5 }, (_, i) => {
-    const offset = groupHeaderBytes + i * recordHeaderBytes;
+    const offset = writeGroupHeaderBytes + i * recordHeaderBytes;
     return Buffer.from(memory.bytes.subarray(offset, offset + recordHeaderBytes)).toString('hex');
   });
   expect(headers).toEqual([

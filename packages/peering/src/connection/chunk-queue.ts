@@ -106,7 +106,7 @@ export class ChunkQueue {
   pushNumber(type: NumberType, number: number): void {
     const bytes = envelopeBytes + numberBodyBytes;
     const slab = this.#reserve(bytes);
-    writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], 0, numberBodyBytes);
+    writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], /* channel */ 0, numberBodyBytes);
     writeU32(slab, this.#dataEnd + envelopeBytes, number);
     this.#dataEnd += bytes;
     this.#bytes += bytes;

@@ -297,8 +297,9 @@ export class Connection<Hello = Handshake> {
   tick(): void {
     if (this.#closed || this.#splitter === undefined) return;
     const { nowMs } = this.#context.time;
-    // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
-    // With TLS it does not: `writableLength` rises and falls even if the kernel's buffer has room.
+    // Our ping may be stuck behind a slow write, so a shrinking backlog also shows that the peer is
+    // up. This does not apply to TLS, where `writableLength` can fall even if the peer reads
+    // nothing.
     const unsentBytes = this.#socket.writableLength;
     const hasWriteProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
     if (hasWriteProgress) this.#liveness.recordActivity(nowMs);
@@ -306,14 +307,13 @@ export class Connection<Hello = Handshake> {
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
-      if (this.#liveness.isPingDue(nowMs))
-        this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
+      if (this.#liveness.isPingDue(nowMs)) this.#sendKeepalive(nowMs);
       return;
     }
     // Send an unsolicited pong while a frame is arriving. The peer's pings may be stuck behind that
     // frame, and without a pong the peer could conclude that we are dead.
     if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
-      this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
+      this.#sendKeepalive(nowMs);
     this.#isMidFrame = false;
     const status = this.#liveness.check(nowMs);
     if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
@@ -424,6 +424,11 @@ export class Connection<Hello = Handshake> {
     // Only the latest ping is answered, so a flood of pings uses no memory.
     this.#pendingPong = number;
     this.#scheduleFlush();
+  }
+
+  /** Sends the pending pong if there is one, or else a pong that answers no ping. */
+  #sendKeepalive(nowMs: number): void {
+    this.#sendPong(this.#pendingPong ?? this.#liveness.startKeepalive(nowMs));
   }
 
   #scheduleWrite(): void {

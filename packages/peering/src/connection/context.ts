@@ -65,11 +65,11 @@ export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
   /**
-   * 16 random hex digits that prove that `processId` belongs to this process. They are sent only on
-   * outbound connections, so nobody can learn them by connecting to this process.
+   * 16 random hex digits whose hash is `processId`. This process sends them to prove its identity,
+   * but only on connections that it dials, so nobody can learn them by connecting to it.
    */
   readonly processSecret: string;
-  /** The hash of `processSecret`, which identifies this transport until it closes. */
+  /** Identifies this transport until it closes. */
   readonly processId: string;
   /** Returns the number of groups that the transport serves. */
   readonly groupCount: () => number;

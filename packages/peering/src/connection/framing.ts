@@ -57,13 +57,15 @@ export const channelMax = 0xff_ffff;
 export const joinIdentityBytes = 20;
 /** The size of the fields before the group name in a `refused` message. See `encodeRefused`. */
 export const refusedFixedBytes = 6;
+/** The size of the reason code, which is the only required field of a `refused` message. */
+const refusedCodeBytes = 2;
 /** The longest group name, in UTF-8 bytes. */
 export const groupBytesMax = 128;
 /** The name and the minimum and maximum body length of each control message. */
 const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.join, ['join', joinIdentityBytes + 1, joinIdentityBytes + groupBytesMax]],
   [envelopeTypes.joined, ['joined', joinIdentityBytes, joinIdentityBytes]],
-  [envelopeTypes.refused, ['refused', 2, refusedFixedBytes + groupBytesMax]],
+  [envelopeTypes.refused, ['refused', refusedCodeBytes, refusedFixedBytes + groupBytesMax]],
   [envelopeTypes.opened, ['opened', 0, 0]],
   [envelopeTypes.leave, ['leave', 0, 0]],
   [envelopeTypes.guest, ['guest', 0, 0]],

@@ -1,7 +1,7 @@
 /**
  * The handshake between two processes: the dialer sends a hello, and the listener replies with a
  * welcome or a refusal. All three share one layout, whose first 12 bytes have the same format in
- * every version (see docs/reference/wire-format.md). The handshake is not specific to a group.
+ * every version (see docs/reference/wire-format.md).
  */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
@@ -31,9 +31,8 @@ export interface Handshake {
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /**
-   * 16 hex digits that identify the sender, and change when its transport restarts. A welcome or
-   * refusal carries the ID itself. A hello carries a secret instead, from which the listener
-   * computes the ID with `processIdOf`.
+   * In a welcome or refusal, the sender's ID: 16 hex digits that change when its transport restarts
+   * (not the OS PID). In a hello, the secret from which `processIdOf` computes that ID.
    */
   readonly processId: string;
 }

@@ -49,7 +49,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Returns the number for a *keepalive*, a pong that answers no ping. No ping has number 0. */
+  /** Returns the number for a *keepalive*, an unsolicited pong. Pings are numbered from 1. */
   startKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;

@@ -21,9 +21,9 @@ const windowBytesMax = 256 * MiB;
 /** How long bytes may queue in the network. */
 const queueDelayMs = 50;
 /**
- * Answers that arrive together indicate a busy process, but only if the window is at least this
- * large. In a smaller window, marks are so close that one TCP segment or TLS record can span
- * several of them.
+ * If several marks are answered at once, the sender assumes that one of the processes was busy.
+ * This does not apply to windows below this size, where one TCP segment or TLS record can span
+ * several marks.
  */
 const largeWindowBytes = 128 * KiB;
 /**
@@ -71,10 +71,7 @@ export class Pacer {
   /** The estimated round-trip time without any queueing delay. */
   #baseRoundTripMs = Infinity;
   #minWindowSinceMs = Infinity;
-  /**
-   * The start of the current measurement period, which lasts `queueDelayMs`. If 1 MiB is
-   * acknowledged within one period, the window may grow straight to 1 MiB.
-   */
+  /** The start of the current period for measuring throughput. A period lasts `queueDelayMs`. */
   #periodStartMs = -Infinity;
   #periodStartOffset = 0;
   #receivedOffset = 0;
@@ -146,8 +143,8 @@ export class Pacer {
     this.#updateBaseRoundTrip(roundTripMs, nowMs);
     // The slack is negative if the mark's bytes queued for too long.
     const slackMs = this.#baseRoundTripMs + queueDelayMs - roundTripMs;
-    // Cap the divisor when the window grows. With 50 ms of slack and a 500 ms round trip, the
-    // window then grows by 50/100 per round trip, instead of only 50/500.
+    // Let the window grow quickly even if round trips are long. With 50 ms of slack and a 500 ms
+    // round trip, it grows by 50% (50/100) per round trip instead of 10% (50/500).
     const divisorMs = slackMs > 0 ? Math.min(roundTripMs, 2 * queueDelayMs) : roundTripMs;
     // At most double the window per round trip, because a slow network may pass a short burst at
     // full speed.
@@ -158,10 +155,11 @@ export class Pacer {
     }
     // If a busy process delayed the answer, the network is not to blame, so grow the window anyway.
     const allowedBytes = mark.inFlightBytes * (wasProcessBusy ? Math.max(1.25, factor) : factor);
+    const bytesAckedInPeriod = mark.offset - this.#periodStartOffset;
     const bytes =
       factor < 1 && !wasProcessBusy
         ? Math.min(this.#windowBytes, allowedBytes)
-        : Math.max(this.#windowBytes, allowedBytes, mark.offset - this.#periodStartOffset);
+        : Math.max(this.#windowBytes, allowedBytes, bytesAckedInPeriod);
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
   }
 
@@ -171,8 +169,7 @@ export class Pacer {
     this.#minWindowSinceMs = isSmallest ? Math.min(this.#minWindowSinceMs, nowMs) : Infinity;
     if (nowMs - this.#minWindowSinceMs < routeChangeMs) return;
     // Raise the estimate only enough for the window to grow again: to 160 ms if round trips take
-    // 200 ms. Part of the 200 ms may be queueing caused by other connections. If they all took that
-    // for latency, they would keep lengthening the queue.
+    // 200 ms. Part of the 200 ms may still be queueing, caused by other connections.
     this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, roundTripMs - 0.8 * queueDelayMs);
     this.#minWindowSinceMs = Infinity;
   }

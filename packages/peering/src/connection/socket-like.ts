@@ -11,9 +11,7 @@ export interface SocketSecurity {
   readonly isEncrypted: boolean;
   /** Identifies the certificate of the other end. Undefined on a plaintext connection. */
   readonly fingerprint: string | undefined;
-  /**
-   * True if a new connection would use a different local certificate, or TLS instead of plaintext.
-   */
+  /** True if this end has changed its certificate or switched to TLS since the socket opened. */
   readonly isOutdated: boolean;
   /**
    * Checks that the other end may act as replica `id` of `group`, or as any of its replicas if `id`

@@ -12,8 +12,8 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 /** The `HandshakeHandler` of a transport between replicas. */
 export interface PeerHandler extends HandshakeHandler<Handshake> {
   /**
-   * Counts the connections from peers that no local group knows. If there are more than
-   * `keepCount`, closes one and returns true.
+   * Closes one connection from an unknown peer, if there are more than `keepCount` such
+   * connections. Returns whether it closed one.
    */
   evictConnectionIfMoreThan(keepCount: number): boolean;
 }

@@ -182,7 +182,7 @@ export class WriteScheduler {
   #queuesInWrite: SendQueue[] = [];
   /** Queues that have rejected a send, and have not called `onDrain` yet. */
   readonly #blockedQueues = new Set<SendQueue>();
-  #pendingReachedOffset: number | undefined;
+  #unansweredMarkOffset: number | undefined;
   /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
   isWriting = false;
@@ -237,7 +237,7 @@ export class WriteScheduler {
    * is kept, so a flood of marks uses no memory.
    */
   sendReached(offset: number): void {
-    this.#pendingReachedOffset = offset;
+    this.#unansweredMarkOffset = offset;
     this.scheduleFlush();
   }
 
@@ -263,9 +263,9 @@ export class WriteScheduler {
     const { nextWrite } = this;
     if (pongNumber !== undefined) nextWrite.pushNumber('pong', pongNumber);
     if (pingNumber !== undefined) nextWrite.pushNumber('ping', pingNumber);
-    if (this.#pendingReachedOffset !== undefined)
-      nextWrite.pushNumber('reached', this.#pendingReachedOffset);
-    this.#pendingReachedOffset = undefined;
+    if (this.#unansweredMarkOffset !== undefined)
+      nextWrite.pushNumber('reached', this.#unansweredMarkOffset);
+    this.#unansweredMarkOffset = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Serve the queues round-robin: deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waitingQueues) {

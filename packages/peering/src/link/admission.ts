@@ -40,8 +40,8 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0, // Only a refusal has a reason code.
-    // The process ID is the hash of `processSecret`. Anyone who connects to us learns the ID, so
-    // our hello sends the secret to prove that the ID is ours.
+    // Our process ID is public: it is the hash of `processSecret`. A hello proves that the ID is
+    // ours by carrying the secret instead. We send hellos only to peers that we dial.
     processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
@@ -103,7 +103,7 @@ export function refuseConnection(
 
 /**
  * Explains a peer's refusal in words. `reason` may be unknown to this version of the library.
- * `responder` describes a replica in the refusing process.
+ * `responder` says which replica answered at the peer's address.
  */
 export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'client-port')

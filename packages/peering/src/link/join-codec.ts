@@ -107,6 +107,6 @@ export function decodeResponder(body: Uint8Array): Responder | undefined {
 }
 
 /** Returns the reason code of a `refused` reply. */
-export function decodeRefused(body: Uint8Array): number {
+export function decodeRefusalCode(body: Uint8Array): number {
   return (body[0] ?? 0) | ((body[1] ?? 0) << 8);
 }

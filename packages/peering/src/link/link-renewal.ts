@@ -2,8 +2,8 @@
  * Reopens the links that use outdated TLS settings, such as our previous certificate. A *link* is
  * the pair of connections (`votes` and `bulk`) to another process.
  *
- * Left alone, these links would all close at once when the old CA is no longer trusted. Reopening
- * them one at a time keeps the other peers reachable.
+ * The links are reopened one at a time, so that the other peers stay reachable. If they were not
+ * reopened, replacing the CA would eventually close all of them at once.
  */
 import type { TransportContext } from '../connection/context.ts';
 import type { Link } from './link.ts';

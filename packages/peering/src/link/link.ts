@@ -34,7 +34,7 @@ import { reportJoinRefused } from './admission.ts';
 import {
   decodeJoin,
   decodeJoinIdentity,
-  decodeRefused,
+  decodeRefusalCode,
   decodeResponder,
   encodeJoin,
   encodeJoinIdentity,
@@ -58,7 +58,7 @@ export interface LinkOwner {
   onLinkClosed(link: Link, reason: string): void;
   /** Checks the peer's handshake reply on the bulk lane. Returns the reason to abort, if any. */
   checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined;
-  /** Called when the peer requests a channel. The owner must accept, refuse or hold the join. */
+  /** Called when the peer requests a channel. The owner accepts or refuses it, now or later. */
   onIncomingJoin(join: IncomingJoin): void;
 }
 
@@ -189,8 +189,8 @@ export class Link implements ConnectionOwner, ChannelLink {
     const channel = new Channel(this, join, owner, this.#replyDeadline());
     this.#channels.set(join.number, channel);
     this.#inboundByGroup.set(join.group, channel);
-    // Tell a guest that it is one before sending `joined`, so that it knows its frame size limit
-    // before it can send a frame.
+    // `setGuestDeadline` tells the peer that it is a guest. That message must precede `joined`, so
+    // that the peer knows its frame size limit before it can send a frame.
     if (owner.isAdmitted) this.updateAdmission(channel);
     else channel.setGuestDeadline(this.#replyDeadline());
     this.votesLane.sendControl('joined', join.number, encodeJoinIdentity(local, join.peer.id));
@@ -398,7 +398,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (type === 'joined') channel.owner.onJoinAccepted(channel, decodeJoinIdentity(body));
     else if (type === 'refused') {
       channel.markClosed();
-      channel.owner.onJoinRefused(channel, decodeRefused(body), decodeResponder(body));
+      channel.owner.onJoinRefused(channel, decodeRefusalCode(body), decodeResponder(body));
     } else if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
   }
 

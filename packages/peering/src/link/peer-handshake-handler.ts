@@ -21,10 +21,10 @@ export class PeerHandshakeHandler implements PeerHandler {
   /** The inbound connections, oldest first. A refused connection stays until its socket closes. */
   readonly #connections = new Set<Connection>();
 
-  readonly #observeHello: (connection: Connection) => void;
+  readonly #warnIfOtherGroup: (connection: Connection) => void;
 
-  constructor(linkManager: LinkManager, observeHello: (connection: Connection) => void) {
-    this.#observeHello = observeHello;
+  constructor(linkManager: LinkManager, warnIfOtherGroup: (connection: Connection) => void) {
+    this.#warnIfOtherGroup = warnIfOtherGroup;
     this.limits = linkManager.linkDeps.limits;
     this.#linkManager = linkManager;
   }
@@ -43,7 +43,7 @@ export class PeerHandshakeHandler implements PeerHandler {
     const reason = isFull() ? 'too-many-connections' : checkHello(hello, processId);
     this.#connections.add(connection);
     connection.onceClosed(() => this.#connections.delete(connection));
-    this.#observeHello(connection);
+    this.#warnIfOtherGroup(connection);
     if (reason === undefined) this.#linkManager.onHello(connection, hello);
     else refuseConnection(connection, hello, reason, linkDeps);
   }

@@ -35,7 +35,7 @@ export interface RemoteProcessOwner {
  *    sides then keep the link that the process with the higher ID dialed, and drop the other link.
  * 4. If a hello arrives while a link exists, the peer either dialed a second address of ours, or
  *    lost the link without our noticing. We *hold* the hello and probe the link. If the peer
- *    answers, we refuse the hello as `connected`, and the peer uses the link for that address too.
+ *    answers, we refuse the hello, and the peer uses the existing link for that address too.
  *    If the link closes or stays silent for `probeTimeoutMs`, we welcome the hello.
  */
 export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {

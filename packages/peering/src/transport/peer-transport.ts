@@ -122,25 +122,26 @@ export class PeerTransport implements Transport {
   /** Routes a join (a peer's request to use a link for one group) to that group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
+    const connection = link.votesLane;
     // Check the certificate first, so that an impostor learns nothing about our groups and cannot
     // disturb the real replica.
-    const problem = checkCertificate(link.votesLane, group, peer.id, this.#context);
+    const problem = checkCertificate(connection, group, peer.id, this.#context);
     if (problem !== undefined) return link.refuse(join, problem.reason);
     const endpoint = this.#endpoints.get(group);
-    const refusal = endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
+    const refusal = endpoint && checkJoin(peer, endpoint.local);
     if (refusal === undefined && endpoint !== undefined) {
       endpoint.onIncomingJoin(join);
       return;
     }
     const reason = refusal ?? 'no-such-group';
-    // For diagnostics, the refusal identifies a local replica, in the requested group if possible.
+    // The refusal names one of our replicas, to help the peer diagnose a wrong address.
     const local = (endpoint ?? this.#endpoints.values().next().value)?.local;
     const responder = local && {
       groupCount: this.#endpoints.size,
       group: local.group,
       id: local.id,
     };
-    reportJoinRefused({ group, ...peer }, link.votesLane.remote, reason, this.#context, responder);
+    reportJoinRefused({ group, ...peer }, connection.remote, reason, this.#context, responder);
     // Anyone who knows a group's name can try to join that group. Reveal the name of another group
     // only over an admitted link, that is, a link that a known peer already uses.
     if (link.isAdmitted || responder === undefined) return link.refuse(join, reason, responder);

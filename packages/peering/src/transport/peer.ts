@@ -45,10 +45,10 @@ export interface PeerOwner {
  *    if refused. A refusal leaves the link open, because other groups share it.
  * 2. A join is accepted if there is no channel. If both sides join at once, the replica with the
  *    lower ID withdraws its join. The other replica holds the incoming join, and accepts it only if
- *    its own join fails. They thus connect even if one has a wrong address for the other.
+ *    its own join fails, for example because it dialed a wrong address.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
- *    only one replica per group. But we refuse the join if our own join opened the channel and the
- *    peer has not restarted since: the peer must have sent its join before it received ours.
+ *    only one replica per group. The exception is a join that crossed ours in transit: if our join
+ *    opened the channel and the peer has not restarted since, we refuse the peer's join.
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We
  *    refuse the join if that link responds, and accept if the link closes or the probe times out.
@@ -145,10 +145,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#identity !== undefined;
   }
 
-  /**
-   * Why the peer is down. A dial error takes precedence: no join is sent while dialing fails, so
-   * any join error is older.
-   */
+  /** Why the peer is down: the dial error, or else the last error of a join or channel. */
   get lastError(): string | undefined {
     return this.#dialer?.lastError ?? this.#lastError;
   }
@@ -228,7 +225,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   /**
-   * Closes the channel. Queued frames are still sent, unless their `Lane` is `bulk`. The
+   * Closes the channel. Queued bulk data is dropped, but other queued frames are still sent. The
    * owner gets no more events.
    */
   close(): void {
@@ -250,8 +247,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
     const { context, local } = this.#owner;
-    // Check the certificate before joining. Otherwise a pending join to an impostor could make us
-    // hold the real replica's join (rule 2).
+    // Check the certificate first. While our join waits for an impostor's answer, we might hold the
+    // real peer's join (rule 2).
     const problem = checkCertificate(link.votesLane, local.group, this.id, context);
     if (problem !== undefined)
       return this.#scheduleRetry(`TLS verification failed: ${problem.detail}`);

@@ -12,7 +12,7 @@
 export { inspectSnapshots } from './inspect-snapshots.ts';
 export type {
   Damage,
-  InspectedCopy,
+  InspectedDownload,
   InspectedSnapshot,
   InspectSnapshotsOptions,
   SnapshotsReport,

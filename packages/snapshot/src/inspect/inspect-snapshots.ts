@@ -16,7 +16,7 @@ import {
 } from '../store/file-names.ts';
 import { ChunkOffsets } from '../store/file-format.ts';
 import type {
-  InspectedCopy,
+  InspectedDownload,
   InspectedSnapshot,
   InspectSnapshotsOptions,
   SnapshotsReport,
@@ -54,9 +54,10 @@ export async function inspectSnapshots(
     const { count: damageCount, list: damage } = inspector.damageList;
     // A quarantined snapshot is already known to be bad. Open it with a separate inspector, so that
     // read errors are not reported as new damage.
-    const [quarantined] = await new Inspector(directory, options).inspectAll(
+    const quarantineInspector = new Inspector(directory, options);
+    const [quarantined] = await quarantineInspector.inspectAll(
       names.filter(isQuarantined),
-      inspector.inspectQuarantined,
+      quarantineInspector.inspectQuarantined,
     );
     return { directory, usedBy, snapshots, copies, drafts, quarantined, damage, damageCount };
   });
@@ -149,7 +150,7 @@ class Inspector {
     };
   }
 
-  readonly inspectCopy = async (file: string, handle: OpenFile): Promise<InspectedCopy> => {
+  readonly inspectCopy = async (file: string, handle: OpenFile): Promise<InspectedDownload> => {
     const fileBytes = await handle.length();
     const summary = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
     if (!this.#verify) return { ...summary, bytes: undefined };

@@ -23,7 +23,7 @@ export interface InspectedSnapshot {
 }
 
 /** A partial download of a peer's snapshot. A later download of that snapshot resumes from it. */
-export interface InspectedCopy {
+export interface InspectedDownload {
   readonly file: string;
   readonly fileBytes: number;
   /** The slot and digest of the snapshot being downloaded. */
@@ -41,7 +41,7 @@ export interface SnapshotsReport {
   /** The committed snapshots, newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
   /** Partial downloads of peers' snapshots. */
-  readonly copies: readonly InspectedCopy[];
+  readonly copies: readonly InspectedDownload[];
   /** Unfinished saves: in progress, or cut short by a crash. Opening the store deletes them. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];
   /** The last snapshot that was quarantined, retained for diagnosis. Not counted in `damage`. */

@@ -127,8 +127,8 @@ export async function rewriteSnapshot<S>(
 }
 
 /**
- * Returns `machine` and `edit`, or undefined if the option named by `alternative` is set instead.
- * Throws unless `options` uses exactly one of these two forms.
+ * Returns `machine` and `edit`, or undefined if the caller passed the `alternative` option (`data`
+ * or `transform`). Throws unless `options` uses exactly one of these two forms.
  */
 function editOptionsOf<S>(options: object, alternative: string): EditedState<S> | undefined {
   const { edit, machine } = options as Partial<EditedState<S>>;
@@ -147,7 +147,8 @@ function editOptionsOf<S>(options: object, alternative: string): EditedState<S> 
 /** Yields a copy of each chunk, because the source may reuse its buffer. */
 async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
   const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
-  for await (const chunk of bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes) {
+  const chunks = bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes;
+  for await (const chunk of chunks) {
     if (!(chunk instanceof Uint8Array))
       throw new InvalidOptionError(option, `expected bytes (Uint8Array), got ${typeof chunk}`);
     yield new Uint8Array(chunk);

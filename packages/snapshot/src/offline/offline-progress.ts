@@ -10,7 +10,7 @@ export interface OfflineProgress {
 }
 
 /** Returns a function that reports the progress of step `kind` to `onProgress`. */
-export const reporterOf =
+export const progressReporter =
   (
     { onProgress }: { readonly onProgress?: (progress: OfflineProgress) => void },
     kind: OfflineProgress['kind'],

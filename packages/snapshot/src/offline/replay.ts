@@ -24,7 +24,7 @@ import {
   type RestoreTarget,
   type RestoredBackup,
 } from './write-initial-state.ts';
-import { type OfflineProgress, reporterOf } from './offline-progress.ts';
+import { type OfflineProgress, progressReporter } from './offline-progress.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 import { writeSnapshot } from './write-snapshot.ts';
 
@@ -59,9 +59,8 @@ export interface ReplayResult {
   /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Writes the replayed state as the initial snapshot of a new group, like `restoreBackup`. Set
-   * `target.slot` to give the snapshot a later slot number. The state machine must not have been
-   * modified since the replay.
+   * Writes the replayed state as the initial snapshot of a new group, like `restoreBackup`. The
+   * state machine must not have been modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
@@ -99,7 +98,7 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   if (next < log.firstSlot && next <= through) {
     throw new LogTruncatedError(next, log.firstSlot, through < log.firstSlot ? undefined : advice);
   }
-  const onExecuted = reporterOf(options, 'executing', through - next + 1);
+  const onExecuted = progressReporter(options, 'executing', through - next + 1);
   if (next <= through) {
     await log.read(next, through, (slot, value) => {
       offline.execute(slot, value);
@@ -108,7 +107,7 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   }
   const { executedThrough: slot, timeMs } = offline.state;
   const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, options);
-  const onWritten = reporterOf(options, 'writing');
+  const onWritten = progressReporter(options, 'writing');
   const state = { from: log.group, slot, image: () => offline.state.save(), onWritten };
   return {
     slot,
@@ -177,10 +176,10 @@ async function loadNewestSnapshot(
     }
     const { reader } = await openSnapshotFile(file);
     try {
-      await reader.verify(reporterOf(options, 'verifying', meta.bytes));
+      await reader.verify(progressReporter(options, 'verifying', meta.bytes));
       await state.load(
         meta.slot,
-        streamContent(reader, reporterOf(options, 'loading', meta.bytes)),
+        streamContent(reader, progressReporter(options, 'loading', meta.bytes)),
       );
       return meta;
     } catch (cause) {
@@ -209,7 +208,7 @@ async function saveState(
     group: log.name,
     descriptor,
     image: () => state.save(),
-    onWritten: reporterOf(options, 'writing'),
+    onWritten: progressReporter(options, 'writing'),
   });
 }
 

@@ -11,7 +11,7 @@ import {
   type RestoreTarget,
   type RestoredBackup,
 } from './write-initial-state.ts';
-import { type OfflineProgress, reporterOf } from './offline-progress.ts';
+import { type OfflineProgress, progressReporter } from './offline-progress.ts';
 import { openSnapshotFile } from './open-snapshot-file.ts';
 
 /** Options for `restoreBackup`. */
@@ -41,7 +41,7 @@ const optionNames: OptionNames<RestoreBackupOptions> = {
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
-  return restoreAndRewrite(options, undefined);
+  return restoreAndRewrite(options, /* rewrite */ undefined);
 }
 
 /** Like `restoreBackup`, but passes the state machine's data through `rewrite`, if given. */
@@ -53,7 +53,8 @@ export async function restoreAndRewrite(
   try {
     await verifyBackup(reader, options);
     const { membership, slot } = reader.meta;
-    const image = () => streamContent(reader, reporterOf(options, 'writing', reader.meta.bytes));
+    const image = () =>
+      streamContent(reader, progressReporter(options, 'writing', reader.meta.bytes));
     const state = { from: membership.group, slot, body: rewrite, image };
     return await writeInitialState(options, state);
   } finally {
@@ -82,5 +83,5 @@ async function verifyBackup(
     const problem = `the snapshot of slot ${slot} has layout ${layout}, not ${imageLayout}`;
     throw new InvalidOptionError('backup', `${problem}; restore it with the version that wrote it`);
   }
-  await reader.verify(reporterOf(options, 'verifying', reader.meta.bytes));
+  await reader.verify(progressReporter(options, 'verifying', reader.meta.bytes));
 }

@@ -43,6 +43,6 @@ export async function writeSnapshot({
 
 async function assertEmpty(directory: string): Promise<void> {
   if ((await findExistingFile(directory)) === undefined) return;
-  // The user passed this directory as the option `to`.
+  // The offline tools, such as `replay`, call their output directory `to`.
   throw new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);
 }

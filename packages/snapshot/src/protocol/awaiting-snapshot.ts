@@ -92,7 +92,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     }
   }
 
-  /** Requests a snapshot of all slots before the log. `peer` is a placeholder, and is ignored. */
+  /** Requests a snapshot that includes all slots before the log's first slot. */
   get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
     return { kind: 'snapshot-needed', neededSlot: restored.firstSlot - 1, peer: self };

@@ -27,7 +27,7 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
-  /** Limits the unanswered requests by the measured network speed, with no fixed cap. */
+  /** Limits the unanswered requests according to the measured network speed. */
   readonly #congestionWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
@@ -37,9 +37,13 @@ export class ChunkWindow {
   #answeredSequence = 0;
 
   /** The download resumes at `offset`: the bytes before it are already written. */
-  constructor(bytes: number, offset: number, sizes: { chunkBytes: number; windowChunks: number }) {
-    requires(() => offset <= bytes, 'fetch-1 a download resumes within the snapshot');
-    this.totalBytes = bytes;
+  constructor(
+    totalBytes: number,
+    offset: number,
+    sizes: { chunkBytes: number; windowChunks: number },
+  ) {
+    requires(() => offset <= totalBytes, 'fetch-1 a download resumes within the snapshot');
+    this.totalBytes = totalBytes;
     this.#chunkBytes = sizes.chunkBytes;
     this.#windowBytes = sizes.chunkBytes * sizes.windowChunks;
     this.#requested = offset;
@@ -125,7 +129,7 @@ export class ChunkWindow {
     this.#pending.delete(offset);
     this.#answeredSequence = Math.max(this.#answeredSequence, request.sequence);
     // A peer with a smaller chunk limit sends fewer bytes than requested. Record the missing bytes
-    // as an overdue request, so that `retryOverdue` asks for them.
+    // as a request that is older than all others, so that `retryOverdue` asks for them.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
     else this.#congestionWindow.acknowledge(1, nowMs); // One request is complete.

@@ -1,7 +1,8 @@
 /**
  * Detects members whose states differ. All members compute a digest of their state at the same
  * slots and broadcast it. If a quorum reports the same digest, that digest is taken as correct. The
- * *verdict* says which replica is wrong, and is `unknown` until there is such a quorum.
+ * *verdict* says who is wrong: `this-replica`, `other-replica`, or `unknown` until there is such a
+ * quorum.
  */
 import { Quorum } from '@rsl/core/internal';
 import type { Membership, ReplicaId, Slot } from '@rsl/core/protocol';
@@ -136,7 +137,7 @@ export class DivergenceDetector {
     const hasAllDigests = voters.every((id) => this.#digestAt(id, difference.slot) !== undefined);
     if (this.#isVerdictOverdue || (nowMs < this.#deadlineMs && !hasAllDigests)) return;
     this.#isVerdictOverdue = true;
-    out.sendToApplication({ kind: 'verdict-overdue' });
+    out.sendToApplication({ kind: 'divergence-unresolved' });
   }
 
   /**
@@ -148,21 +149,21 @@ export class DivergenceDetector {
    */
   #findDifference(): StateDifference | undefined {
     const quorum = new Quorum(this.#context.membership());
-    const compared = new Set<ReplicaId>();
-    let isConfirmed = false;
+    const comparedAtLaterSlot = new Set<ReplicaId>();
+    let hasQuorumAgreed = false;
     let latest: StateDifference | undefined;
     for (const local of this.#localDigests.toReversed()) {
       const { slot } = local;
       const { agreeing, differing } = this.#partition(local);
       const differingIds = differing.map(([id]) => id).sort((a, b) => a - b);
-      isConfirmed ||= quorum.isMetBy(agreeing);
-      const verdict: DivergenceVerdict = isConfirmed
+      hasQuorumAgreed ||= quorum.isMetBy(agreeing);
+      const verdict: DivergenceVerdict = hasQuorumAgreed
         ? 'other-replica'
         : verdictOf(differing, quorum);
       if (verdict === 'this-replica') return { slot, verdict, others: differingIds };
-      const others = differingIds.filter((id) => !compared.has(id));
+      const others = differingIds.filter((id) => !comparedAtLaterSlot.has(id));
       if (others.length > 0) latest ??= { slot, verdict, others };
-      for (const id of [...agreeing, ...differingIds]) compared.add(id);
+      for (const id of [...agreeing, ...differingIds]) comparedAtLaterSlot.add(id);
     }
     return latest;
   }

@@ -43,8 +43,8 @@ export class LogSizeIndex {
   }
 
   /**
-   * Returns the lowest slot S such that the slots from S to `through` fit in `bytesMax`, going by
-   * the samples. Returns 0 if all slots up to `through` fit.
+   * Estimates the lowest slot S such that the slots from S to `through` fit in `bytesMax`. Returns
+   * 0 if all slots up to `through` fit.
    */
   firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
@@ -58,7 +58,7 @@ export class LogSizeIndex {
     return this.#totalBytes - (this.#samples.findLast((other) => other.slot <= slot)?.bytes ?? 0);
   }
 
-  /** Drops the samples below slot `before`, except the last, which `bytesAfter` still needs. */
+  /** Drops the samples below slot `before`, but keeps the newest of them for `bytesAfter`. */
   truncateBefore(before: Slot): void {
     const lastIndex = this.#samples.findLastIndex(({ slot }) => slot < before);
     if (lastIndex > 0) this.#samples = this.#samples.slice(lastIndex);

@@ -22,7 +22,7 @@ export const defaultProtocolOptions = {
 
   /** The number of slots retained so that a slightly lagging follower can catch up from the log. */
   retainSlots: 10_000,
-  /** Like `retainSlots`, but in bytes of values. Whichever limit is reached first applies. */
+  /** Like `retainSlots`, but limits the slots' total size. The limit reached first applies. */
   retainBytes: 64 * MiB,
   /** The log stays replayable from this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
@@ -31,7 +31,7 @@ export const defaultProtocolOptions = {
    * more. A peer that falls further behind during its download must fetch another snapshot.
    */
   retainSlotsMax: 10_000_000,
-  /** Like `retainSlotsMax`, but in bytes of values. */
+  /** Like `retainSlotsMax`, but limits the slots' total size. */
   retainBytesMax: 4 * GiB,
 
   // ---- fetching from a peer
@@ -43,13 +43,13 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often a replica asks its peers again for snapshot offers or state digests. */
+  /** How often a replica asks its peers again for their snapshots or the hashes of their states. */
   queryIntervalMs: 1_000,
   /** How long to collect snapshot offers before choosing the source: the peer to download from. */
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /** A source that sends nothing for this long is replaced. A slow network extends the wait. */
+  /** A source that sends nothing for this long (longer on a slow network) is replaced. */
   stallMs: 5_000,
   /**
    * If no peer serves the chosen snapshot for this long, the replica gives up on that snapshot and
@@ -63,7 +63,7 @@ export const defaultProtocolOptions = {
    * a follower instead of saving one itself. 0 disables this trigger.
    */
   downloadAfterSlots: 0,
-  /** Like `downloadAfterSlots`, but in bytes of executed values. 0 disables this trigger. */
+  /** Like `downloadAfterSlots`, but measures the slots' total size. 0 disables this trigger. */
   downloadAfterBytes: 0,
 
   // ---- serving peers
@@ -88,8 +88,8 @@ export const defaultProtocolOptions = {
   // ---- comparing states
 
   /**
-   * Replicas compare digests (hashes) of their states. If the digests differ and no quorum agrees,
-   * a replica waits this long for the remaining digests before it rejects reads. The wait restarts
+   * Replicas compare digests (hashes) of their states. Suppose that two of three replicas disagree.
+   * They wait this long for the third digest, and then start to reject reads. The wait restarts
    * whenever a member reports that it is still hashing its state.
    */
   digestWaitMs: 30_000,
@@ -135,7 +135,8 @@ export function resolveProtocolOptions(
 
 /**
  * Reduces the chunk size and window to what a peer with the same limits can send. The peer drops a
- * chunk that is larger than a frame or does not fit in its send queue, which log values also use.
+ * chunk that is larger than a frame or does not fit in its send queue. A quarter of that queue is
+ * left for other messages.
  */
 export function clampToLimits(
   options: SnapshotProtocolOptions,

@@ -18,6 +18,7 @@ import { wireChunkBytesMax } from './protocol-options.ts';
 export const offeredSnapshotsMax = 16;
 /** How many recent digests of its state a replica retains and sends. */
 export const digestsMax = 4;
+const sha256Bytes = 32;
 /** The limit on a membership's JSON size. */
 const membershipBytesMax = 256 * 1024;
 
@@ -91,7 +92,7 @@ function read(kind: PeerMessage['kind'], frame: Frame): PeerMessage {
   if (kind === 'query') return readQuery(frame);
   if (kind === 'offer') return readOffer(frame);
   if (kind === 'digests') return readDigests(frame);
-  const digest = Buffer.from(fields.raw(32)).toString('hex');
+  const digest = Buffer.from(fields.raw(sha256Bytes)).toString('hex');
   if (kind === 'unavailable' || kind === 'done') return { kind, digest };
   const offset = fields.u64();
   if (kind === 'get') {
@@ -125,7 +126,7 @@ function readDigests({ fields }: Frame): DigestsMessage {
   const readDigest = (): StateDigest => ({
     slot: fields.slot(),
     layout: fields.u16(),
-    digest: Buffer.from(fields.raw(32)).toString('hex'),
+    digest: Buffer.from(fields.raw(sha256Bytes)).toString('hex'),
   });
   const digests = Array.from({ length: count }, readDigest);
   return { kind: 'digests', digests, hashingSlot, isRequest: requestFlag === 1 };
@@ -173,7 +174,7 @@ function readMeta(frame: Frame): SnapshotMeta {
   const slot = fields.slot();
   const layout = fields.u16();
   const bytes = fields.u64();
-  const digest = Buffer.from(fields.raw(32)).toString('hex');
+  const digest = Buffer.from(fields.raw(sha256Bytes)).toString('hex');
   const membership = readMembership(values.nextBytes(fields));
   if (layout === 0) throw new FrameError('invalid snapshot layout 0');
   if (membership.firstSlot > slot + 1) {

@@ -1,6 +1,6 @@
 /**
  * Downloads one snapshot from a peer (the source), and switches peers if the source fails. The
- * chunks go to the local snapshot store, through `out.toApplication`.
+ * chunks go to the local snapshot store, through `out.sendToApplication`.
  */
 import { zeroDelayLinks, TransferTimer } from '@rsl/core/internal';
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';

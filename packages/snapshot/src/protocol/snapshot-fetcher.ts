@@ -105,11 +105,11 @@ export class SnapshotFetcher {
   }
 
   /** Starts a `store` fetch of a snapshot at or after `neededSlot`, unless a fetch is running. */
-  startFetchToDisk(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
+  startStoreFetch(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
   }
 
-  cancelFetchToDisk(nowMs: number, out: SnapshotOutbox): void {
+  cancelStoreFetch(nowMs: number, out: SnapshotOutbox): void {
     if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);
   }
 
@@ -195,7 +195,9 @@ export class SnapshotFetcher {
   /** Warns the operator after every `giveUpMs` without a source. The fetch continues regardless. */
   #warnIfNoSource(nowMs: number, out: SnapshotOutbox): void {
     const { goal } = this.#target;
-    if (this.#state.kind === 'copying' && !this.#state.copy.isStuck(/* timeoutMs */ 0, nowMs)) {
+    const hasResponsiveSource =
+      this.#state.kind === 'copying' && !this.#state.copy.isStuck(/* timeoutMs */ 0, nowMs);
+    if (hasResponsiveSource) {
       this.#noSourceSinceMs = nowMs;
     }
     if (goal?.purpose !== 'install' || nowMs - this.#noSourceSinceMs < this.#options.giveUpMs)
@@ -336,7 +338,10 @@ export class SnapshotFetcher {
     this.#penalizeAndRetry(this.#installSources, nowMs, out);
   }
 
-  /** Deprioritizes the peers that served a bad snapshot, and retries with backoff. */
+  /**
+   * Deprioritizes the peers that served a bad snapshot, and retries. The backoff is 0, 1, 2, 4, …
+   * times `queryIntervalMs`, up to `giveUpMs`.
+   */
   #penalizeAndRetry(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
     for (const peer of sources) this.#sources.recordFailure(peer, badSnapshotPenalty);
     this.#failureCount += 1;

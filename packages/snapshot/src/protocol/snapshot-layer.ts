@@ -112,7 +112,7 @@ export class SnapshotLayer implements Protocol {
     this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
-      'snap-4 nothing is dispatched during a snapshot install (R8)',
+      'snap-4 no slot is sent for execution during a snapshot install (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
@@ -180,8 +180,7 @@ export class SnapshotLayer implements Protocol {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
-      // If an effect changes the membership or whether this replica leads, notify `SnapshotService`
-      // just before that effect.
+      // The application must learn of a membership or leadership change before the effect runs.
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -288,16 +287,16 @@ export class SnapshotLayer implements Protocol {
   #onFetchRequested(nowMs: number): void {
     const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
     this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
-    // Replace any earlier fetch to disk, which may be waiting for a snapshot that no peer has
-    // yet.
-    this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
-    this.#fetcher.startFetchToDisk(neededSlot, nowMs, this.#out);
+    // Download a snapshot without installing it. First cancel any earlier download of that kind,
+    // which may be waiting for a snapshot that no peer has yet.
+    this.#fetcher.cancelStoreFetch(nowMs, this.#out);
+    this.#fetcher.startStoreFetch(neededSlot, nowMs, this.#out);
   }
 
   #endRequestedFetchIfDone(outcome: FetchOutcome | undefined, nowMs: number): void {
     if (outcome === undefined) return;
     this.#requestedFetch = undefined;
-    this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
+    this.#fetcher.cancelStoreFetch(nowMs, this.#out);
     this.#out.sendToApplication({ kind: 'fetch-ended', outcome });
   }
 
@@ -347,8 +346,8 @@ export class SnapshotLayer implements Protocol {
   /**
    * Returns the first slot to retain. When space is low, the log retains fewer slots. When space is
    * critically low, the log also drops the slots kept for peers that are downloading a snapshot.
-   * Either reduction can leave the replica dependent on its newest snapshot alone, so that snapshot
-   * is verified first.
+   * Without the dropped slots, the replica may be unable to recover from an older snapshot, so the
+   * newest snapshot is verified first.
    */
   #chooseTruncationPoint(retention: RetentionState): Slot {
     const { executedThrough, firstSlot } = this.#inner.view;
@@ -390,8 +389,8 @@ export class SnapshotLayer implements Protocol {
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newestSlot < neededSlot && role === 'phase2';
     const wantedSlot = this.#requestedFetch?.neededSlot ?? (isStale ? neededSlot : undefined);
-    if (wantedSlot === undefined) this.#fetcher.cancelFetchToDisk(nowMs, this.#out);
-    else this.#fetcher.startFetchToDisk(wantedSlot, nowMs, this.#out);
+    if (wantedSlot === undefined) this.#fetcher.cancelStoreFetch(nowMs, this.#out);
+    else this.#fetcher.startStoreFetch(wantedSlot, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {

@@ -7,7 +7,7 @@
  *
  * As the room shrinks, the snapshot service is sent a `space-needed` request with a level:
  *
- * - `short`: the room has halved from its peak since the previous request.
+ * - `short`: the room is less than half of its peak. Each request resets the peak.
  * - `critical`: the room is less than half of the reserve.
  * - `full`: there is no room, so commands are refused.
  */
@@ -49,8 +49,8 @@ export class SpacePressure {
   /** The snapshot space lent to a full log, so that users can run commands that delete data. */
   #lentBytes = 0;
   /** True if a snapshot write failed for lack of space, and no snapshot has succeeded since. */
-  #wasStoreFull = false;
-  /** The digest of the snapshot that was last read back and found intact. */
+  #wasSnapshotStoreFull = false;
+  /** The digest of the last snapshot whose stored content was checked and found intact. */
   verifiedDigest: string | undefined;
 
   constructor(context: Pick<LayerContext, 'limits' | 'logUsage'>) {
@@ -91,8 +91,9 @@ export class SpacePressure {
     this.#peakRoomBytes = roomBytes;
     this.#requestedAtMs = nowMs;
     const level = this.#isFull ? 'full' : isCritical ? 'critical' : 'short';
-    // Save only if truncating the log afterwards could increase the room by a quarter. On a shared
-    // volume, each save shrinks the room, and could otherwise trigger the next save.
+    // Save only if truncating the log afterwards could increase the room by a quarter. If snapshots
+    // are on the log's volume, a save uses up room, so saves that free little could trigger each
+    // other.
     const freesEnough = unsaved.bytes + unsaved.slots * slotOverheadBytesMax >= roomBytes / 4;
     // Do not save during a download. The save would compete with it for space, and the downloaded
     // snapshot will allow the whole log to be truncated anyway.
@@ -111,7 +112,7 @@ export class SpacePressure {
    * nothing, because ordinary commands would use up the loan.
    */
   onManualSaveDone(): void {
-    this.#wasStoreFull = false;
+    this.#wasSnapshotStoreFull = false;
     if (this.#isFull) this.#lentBytes = this.#context.limits.logReserveBytes / 2;
   }
 
@@ -121,11 +122,11 @@ export class SpacePressure {
    */
   onStoreFull(): void {
     this.#lentBytes = 0;
-    this.#wasStoreFull = true;
+    this.#wasSnapshotStoreFull = true;
   }
 
   onNewSnapshot(): void {
-    this.#wasStoreFull = false;
+    this.#wasSnapshotStoreFull = false;
   }
 
   /**
@@ -139,7 +140,7 @@ export class SpacePressure {
     const canRepayLoan = this.#roomBytes > 2 * this.#lentBytes;
     if (canRepayLoan) this.#lentBytes = 0;
     const saveBytes = Math.max(0, newestBytes + unsaved.bytes - draftBytes - this.#lentBytes);
-    const extraBytes = this.#wasStoreFull ? this.#context.limits.logReserveBytes / 2 : 0;
+    const extraBytes = this.#wasSnapshotStoreFull ? this.#context.limits.logReserveBytes / 2 : 0;
     const neededBytes =
       extraBytes + (unsaved.downloadBytes > 0 ? unsaved.downloadBytes : saveBytes);
     const bytes = (1 + Math.round(neededBytes / snapshotSpaceUnitBytes)) * snapshotSpaceUnitBytes;

@@ -10,7 +10,7 @@ export interface RetentionState {
   /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
-  /** How many slots the log has room to retain before the newest snapshot. Default: no limit. */
+  /** How many already snapshotted slots the log has space to keep. Default: no limit. */
   readonly slotsThatFit?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }

@@ -46,7 +46,7 @@ export class DivergenceHandler {
   }
 
   /** Raises the alarm, because the wait for a quorum of matching digests has timed out. */
-  onVerdictOverdue(): void {
+  onDifferenceUnresolved(): void {
     this.#context.replica.setDivergence(this.#unconfirmedStateError);
   }
 

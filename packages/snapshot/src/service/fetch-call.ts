@@ -26,7 +26,7 @@ export class FetchCall {
     return result;
   }
 
-  onEnded(outcome: FetchOutcome): void {
+  onFetchEnded(outcome: FetchOutcome): void {
     if (outcome.kind === 'nothing-newer') return this.#end(undefined);
     if (outcome.kind === 'copied')
       return this.#end({ meta: outcome.meta, location: this.#store.locationOf(outcome.meta) });

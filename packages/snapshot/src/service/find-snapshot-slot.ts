@@ -1,4 +1,4 @@
-/** Finds the newest valid snapshot. Repair of a corrupt log may discard the slots it includes. */
+/** Finds the newest valid snapshot, which determines the slots that log repair may discard. */
 import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { isCorrupt } from './snapshot-loader.ts';

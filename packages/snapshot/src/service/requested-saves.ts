@@ -37,7 +37,7 @@ export class RequestedSaves {
     this.#waiting.push(save);
     if (this.#waiting.length <= this.#capacity) return undefined;
     const oldest = this.#waiting.shift() as RequestedSave;
-    void release(oldest);
+    void discardImage(oldest);
     return oldest.slot;
   }
 
@@ -49,22 +49,22 @@ export class RequestedSaves {
   }
 
   /**
-   * Removes and returns the oldest save whose membership is known. Discards any older saves. They
-   * would wait forever, because `onMembership` receives memberships in slot order.
+   * Removes and returns the oldest save whose membership is known. Discards any older saves:
+   * memberships arrive in slot order, so the ones that those saves need can no longer arrive.
    */
   take(): (RequestedSave & { readonly membership: Membership }) | undefined {
     const index = this.#waiting.findIndex(({ membership }) => membership !== undefined);
     if (index < 0) return undefined;
-    for (const older of this.#waiting.splice(0, index)) void release(older);
+    for (const older of this.#waiting.splice(0, index)) void discardImage(older);
     return this.#waiting.shift() as RequestedSave & { readonly membership: Membership };
   }
 
   async clear(): Promise<void> {
-    await Promise.all(this.#waiting.splice(0).map(release));
+    await Promise.all(this.#waiting.splice(0).map(discardImage));
   }
 }
 
-/** True if the membership began at or before `slot`, and no stop has ended it since. */
+/** True if the membership began after the last stop, and no later than the saved slot. */
 export function isInEffectAt(
   { firstSlot }: Membership,
   { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
@@ -73,6 +73,6 @@ export function isInEffectAt(
 }
 
 /** Frees a captured state that will not be saved, ignoring any error. */
-export async function release({ image }: Pick<RequestedSave, 'image'>): Promise<void> {
+export async function discardImage({ image }: Pick<RequestedSave, 'image'>): Promise<void> {
   await image.return?.().catch(() => {});
 }

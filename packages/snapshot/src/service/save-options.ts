@@ -9,7 +9,7 @@ const MiB = 1024 * 1024;
 export const defaultSaveOptions = {
   /** Saves after this many executed slots. 0 disables this trigger. */
   everySlots: 1_000_000,
-  /** Saves after this many bytes of log values have been executed. 0 disables this trigger. */
+  /** Saves after executing slots that total this many bytes. 0 disables this trigger. */
   everyBytes: 512 * MiB,
   /**
    * Saves after this much leader time: the time for which the group has had a leader, as recorded

@@ -88,9 +88,9 @@ export class SnapshotLoader {
   /** Loads a snapshot into the state machine. With 'verify', checks its integrity first. */
   async install(meta: SnapshotMeta, mode: 'skip-verify' | 'verify'): Promise<void> {
     const { catalog, clock, logger, state, reporter } = this.#context;
-    // A newer format version (`layout`) is fatal.
+    // A snapshot in a newer format (`layout`) stops the replica.
     checkLayoutIsKnown(meta);
-    // An older version makes only this snapshot unusable.
+    // A snapshot in an older format fails to load, but the caller may try another snapshot.
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {

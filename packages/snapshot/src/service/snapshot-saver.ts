@@ -17,7 +17,7 @@ import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
-import { isInEffectAt, type StateImage, release, RequestedSaves } from './requested-saves.ts';
+import { isInEffectAt, type StateImage, discardImage, RequestedSaves } from './requested-saves.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
@@ -146,6 +146,7 @@ export class SnapshotSaver {
     } catch (cause) {
       this.#onFailure(slot, toError(cause), []);
     }
+    // Just after a restart, `membership` is undefined. Use the one from the log if it applies.
     if (startupMembership !== undefined) this.#requestedSaves.onMembership(startupMembership);
   }
 
@@ -158,8 +159,8 @@ export class SnapshotSaver {
   }
 
   /**
-   * Rejects the `saveNow` calls whose save cannot start until another slot executes, for example
-   * because no slot has executed yet. With a full log, they could wait forever.
+   * Rejects the `saveNow` calls that are waiting for another slot to execute. With a full log, that
+   * may never happen.
    */
   onLogFull(): void {
     if (this.#runningSave !== undefined || this.#isSuspended) return;
@@ -238,9 +239,8 @@ export class SnapshotSaver {
 
   /**
    * The membership to store with the current state, if known. After a restart, `appliedMembership`
-   * is unknown until a new slot executes, which may never happen in an idle group. So if a caller
-   * is waiting or the log needs space, this falls back to `startupMembership`, provided that it
-   * applies to the current slot.
+   * is unknown until a new slot executes, which may never happen in an idle group. A save that
+   * cannot wait uses `startupMembership` instead.
    */
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, startupMembership, policy, state } = this.#context;
@@ -267,7 +267,7 @@ export class SnapshotSaver {
     const { clock, catalog } = this.#context;
     const { image, slot } = save;
     const existing = catalog.findBySlot(slot);
-    if (existing !== undefined && image !== undefined) void release({ image });
+    if (existing !== undefined && image !== undefined) void discardImage({ image });
     this.#isAborted = false;
     // Only a save that the state machine requested comes with an `image`.
     this.#isAutomaticSave = waiters.length === 0 && image === undefined;

@@ -47,7 +47,7 @@ const immediateKinds = [
   'space-needed',
   'verify-newest',
   'diverged',
-  'verdict-overdue', // The members' states differ, and no quorum agrees on one.
+  'divergence-unresolved', // The members' states differ, and no quorum agrees on one.
   'divergence-ended',
 ] as const;
 
@@ -57,8 +57,8 @@ const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
   (immediateKinds as readonly string[]).includes(request.kind);
 
 /**
- * The engine tracks the size of the log. During replay at startup, it is sent a report each time
- * this many bytes have been executed.
+ * During replay at startup, progress is reported to the engine at intervals of this many bytes, so
+ * that the engine can track the size of the log.
  */
 const replayReportBytes = 1024 * 1024;
 
@@ -168,6 +168,7 @@ export class SnapshotService implements ApplicationLayer {
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow().then((saved) => {
       // Notify the engine, which manages the free space if the log and snapshots share a disk.
+      // A store that never shares a disk may omit the `footprint` method.
       const mayShareDisk = this.#store.footprint !== undefined;
       if (mayShareDisk) this.#sendToEngine({ kind: 'manual-save-done' });
       return saved;
@@ -229,8 +230,8 @@ export class SnapshotService implements ApplicationLayer {
       setAlarms: (active) => replica.setAlarms(active),
     });
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
-      // Do not report the snapshots during startup. The engine would truncate the slots that they
-      // cover before the snapshots have been verified.
+      // During startup, the snapshots are not verified yet. Do not report them, because the engine
+      // would then truncate the log.
       if (!this.#isStartupLoadDone) return;
       this.#sendToEngine({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
@@ -290,7 +291,7 @@ export class SnapshotService implements ApplicationLayer {
       logger,
       reporter,
       divergenceError: () => divergence.error,
-      onSaveProgress: (bytes) => space.onDraftBytes(bytes),
+      onSaveProgress: (bytes) => space.onSaveProgress(bytes),
       onStoreFull: () => space.onStoreFull('save'),
       fail: (error) => replica.fail(error),
     });
@@ -330,8 +331,8 @@ export class SnapshotService implements ApplicationLayer {
       case 'diverged':
         divergence.onDifference(request);
         return saver.saveIfDue();
-      case 'verdict-overdue':
-        return divergence.onVerdictOverdue();
+      case 'divergence-unresolved':
+        return divergence.onDifferenceUnresolved();
       case 'divergence-ended':
         divergence.onDifferenceEnded();
         return saver.saveIfDue();
@@ -383,7 +384,7 @@ export class SnapshotService implements ApplicationLayer {
       case 'suspend-copy':
         return copyWriter.suspend();
       case 'fetch-ended': // Queued, so that the list of snapshots includes the fetched one.
-        return this.#fetchCall.onEnded(request.outcome);
+        return this.#fetchCall.onFetchEnded(request.outcome);
       case 'install':
         return this.#install(request.meta);
     }
@@ -444,8 +445,8 @@ export class SnapshotService implements ApplicationLayer {
     }
     await Promise.all([saver.suspend(), hasher.suspend()]);
     try {
-      // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
-      // snapshot may be retrying a local file that failed to load at startup, so verify that one.
+      // While the replica is awaiting a snapshot, `meta` may be a local file that failed to load at
+      // startup, so verify it. Otherwise it was copied from a peer, and verified on commit.
       await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'skip-verify');
     } catch (cause) {
       const error = toError(cause);

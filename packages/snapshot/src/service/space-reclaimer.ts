@@ -11,7 +11,7 @@ import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { isCorrupt } from './snapshot-loader.ts';
 import { verifySnapshot } from './verify-snapshot.ts';
 
-/** A *draft* is a snapshot being saved. Its size is reported in steps of at least this size. */
+/** The size of a *draft* (a snapshot being saved) is reported when it has changed by this much. */
 const draftStepBytes = 1024 * 1024;
 /** How many bytes of a draft may still be in the store's buffers rather than on disk. */
 const bufferedBytesMax = 2 * draftStepBytes;
@@ -68,7 +68,7 @@ export class SpaceReclaimer {
    * Reports the disk usage of the running save, which has written `bytes` before compression.
    * Assumes the same compression ratio as in the newest snapshot.
    */
-  onDraftBytes(bytes: number): void {
+  onSaveProgress(bytes: number): void {
     const contentBytes = this.#context.catalog.snapshots[0]?.bytes ?? 0;
     const storedBytes = this.#footprint?.newestBytes ?? 0;
     const ratio = storedBytes < contentBytes ? storedBytes / contentBytes : 1;
@@ -139,8 +139,8 @@ export class SpaceReclaimer {
 
   /**
    * Measures and reports the size of the newest snapshot. The log then leaves that much space free
-   * for the next snapshot. If space is low, older snapshots are deleted first, so that this
-   * reservation does not make the log appear full.
+   * for the next snapshot. On a nearly full disk, this could leave the log no room to grow, so
+   * older snapshots are deleted before the report.
    */
   async #measure(): Promise<void> {
     const { catalog } = this.#context;
@@ -160,6 +160,7 @@ export class SpaceReclaimer {
     return bytesFree >= snapshotCount * (this.#footprint?.newestBytes ?? 0);
   }
 
+  /** Deletes older and quarantined snapshots and, if `partialCopy` is set, a partial download. */
   async #free(options: { readonly partialCopy: boolean }): Promise<void> {
     const { catalog, mayBeDiverged } = this.#context;
     const [newest] = catalog.loadable;

@@ -1,6 +1,6 @@
 /**
- * Computes the digest of the whole state at the slots where members compare their states. It writes
- * nothing, so it does not depend on the disk, on the replica's role or on when snapshots are saved.
+ * Computes the digest of the whole state at the slots where members compare their states. This is
+ * independent of saving snapshots, and writes nothing to disk.
  */
 import type { Clock, Logger, ReplicatedState, Slot } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
@@ -20,7 +20,7 @@ export interface StateHasherContext {
   readonly respond: (response: SnapshotResponse) => void;
 }
 
-/** Reported when no slot is being hashed any more. */
+/** Reported in place of a slot when hashing ends without a digest. */
 const noSlot = 0;
 
 export class StateHasher {

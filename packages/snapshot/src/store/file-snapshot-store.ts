@@ -53,7 +53,7 @@ export function fileSnapshots(
 ): Factory<SnapshotStore> {
   const resolved = resolveStoreOptions(directory, options);
   return {
-    coreUrl, // Detects a second installed copy of `@rsl/core`.
+    coreUrl, // Lets the replica check that this package uses the same copy of `@rsl/core`.
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
   };
 }
@@ -131,8 +131,7 @@ export class FileSnapshotStore implements SnapshotStore {
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
       try {
-        // Report the file's length rather than its disk usage. Compression reduces only the disk
-        // usage, and the next snapshot may not compress as well.
+        // Use the file's length, because its disk usage may be reduced by file system compression.
         return { volume, newestBytes: await file.length() };
       } finally {
         await file.close();
@@ -257,9 +256,9 @@ export class FileSnapshotStore implements SnapshotStore {
     const filePath = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
-    const isUnthrottled = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
+    const skipsThrottling = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
     // If the file cannot be opened, it is deleted without throttling.
-    let file = isUnthrottled
+    let file = skipsThrottling
       ? undefined
       : await this.#files.open(filePath, 'write').catch(() => undefined);
     try {

@@ -19,8 +19,8 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /** The last chunk read. `#lastContent` is cleared if `read` hands that buffer to its caller. */
   #lastChunkNumber = -1;
+  /** The content of the last chunk read, unless `read` has handed that buffer to its caller. */
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
   readonly #readAheads: Promise<Uint8Array>[] = [];

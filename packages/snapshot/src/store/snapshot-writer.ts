@@ -205,9 +205,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /**
    * Keeps the valid full chunks at the start of the file, and truncates the file after them.
    *
-   * Also rewrites the data of the last two sync intervals, in case its fsync failed just before the
-   * process crashed. Such data still reads back correctly from the page cache, but no later fsync
-   * would write it to disk.
+   * Also rewrites the data of the last two sync intervals, in case an fsync failed just before the
+   * process crashed. After a failed fsync, data can look valid in the page cache but never reach
+   * the disk unless it is written again.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
@@ -216,7 +216,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
-      // Only a snapshot's last chunk may be short. With `Infinity`, no chunk counts as the last.
+      // Only full chunks are read here, so the snapshot's real size does not matter.
       const chunk = { number: this.#chunkCount, totalBytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);
       if (content === undefined) break;

@@ -10,7 +10,7 @@ const stepMs = 25;
 export class ThrottledDeleter {
   readonly #stepBytes: number;
   readonly #onError: (error: unknown) => void;
-  /** The last file enqueued. Earlier files are freed at once, so that files do not pile up. */
+  /** The last file enqueued. Only this file is throttled, so that files do not pile up. */
   #latest: OpenFile | undefined;
   #allFreed: Promise<unknown> = Promise.resolve();
 

@@ -125,10 +125,10 @@ test('reports the verdict elsewhere, once, if this replica agrees with a quorum'
 test('reports the verdict unknown if no quorum agrees', () => {
   expect(new Fixture(2).saveLocal(10, 'a').receive(2, 10, 'b').verdicts).toEqual([
     ['unknown', [2]],
-    'verdict-overdue',
+    'divergence-unresolved',
   ]);
   const three = new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b').receive(3, 10, 'c');
-  expect(three.verdicts).toEqual([['unknown', [2]], ['unknown', [2, 3]], 'verdict-overdue']);
+  expect(three.verdicts).toEqual([['unknown', [2]], ['unknown', [2, 3]], 'divergence-unresolved']);
   const five = new Fixture(5)
     .saveLocal(10, 'a')
     .receive(2, 10, 'b')
@@ -162,7 +162,7 @@ test('waits for a missing digest, for as long as its member is computing it', ()
   for (let i = 0; i < 5; i += 1) fixture.wait(900).receiveMessage(3, { hashingSlot: 10 });
   expect(fixture.sent.at(-1)).toMatchObject({ to: 3, message: { isRequest: true } });
   expect(fixture.wait(900).verdicts).toEqual([['unknown', [2]]]);
-  expect(fixture.wait(100).wait(100).verdicts.slice(1)).toEqual(['verdict-overdue']);
+  expect(fixture.wait(100).wait(100).verdicts.slice(1)).toEqual(['divergence-unresolved']);
   expect(fixture.receive(3, 10, 'a').verdicts.at(-1)).toEqual(['other-replica', [2]]);
 });
 

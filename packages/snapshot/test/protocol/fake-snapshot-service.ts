@@ -94,7 +94,7 @@ export class FakeSnapshotService {
       case 'leadership-changed':
       case 'no-source':
       case 'diverged':
-      case 'verdict-overdue':
+      case 'divergence-unresolved':
       case 'divergence-ended':
       case 'save-needed':
       case 'space-needed':

@@ -49,7 +49,7 @@ export interface ValueScanResult {
   readonly knownThrough: Slot;
 }
 
-/** Runs the first scan, which locates the values. Passes each record of the group to `visit`. */
+/** Runs the first scan, which locates the values. Passes the Paxos group's records to `visit`. */
 export async function scanValues(
   log: InspectableLog,
   { group, onProgress }: DecidedLogOptions,

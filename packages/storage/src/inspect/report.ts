@@ -39,9 +39,9 @@ export interface InspectedSegment {
   readonly groups: number;
   /**
    * Whether this file is a copy, for example from a backup.
-   * - `'files'`: it is a copy.
-   * - `'device'`: it may be a copy. Only its device number has changed, which a reboot can also
-   *   cause.
+   * - `'files'`: certainly a copy.
+   * - `'device'`: possibly a copy. The file's device number has changed, but a reboot can also
+   *   cause that.
    */
   readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
@@ -88,8 +88,8 @@ export interface InspectedStore {
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
   /**
-   * Set if records were ever lost from the end of the log: the highest slot and ballot that the
-   * lost votes could have had, as of the latest such loss.
+   * Upper bounds on the slots and ballots of the votes that were most recently lost from the end of
+   * the log. Undefined if the log has never lost its end.
    */
   readonly lostTail: VoteBounds | undefined;
   /** The latest move of this log from one log store to another, if any. */

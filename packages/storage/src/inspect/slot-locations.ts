@@ -8,7 +8,10 @@ const offsetLimit = 2 ** 40;
 
 export class SlotLocations {
   readonly #fileIds = new Map<string, number>();
-  /** Results of `#pack`, by slot. Negated for a decided record, and 0 if the slot has no record. */
+  /**
+   * The chunks, by index. Each element is one slot's location, as encoded by `#pack`: positive for
+   * a vote, negative for a decided record, and 0 if the slot has no record.
+   */
   readonly #chunks = new Map<number, Float64Array>();
 
   /**

@@ -45,19 +45,23 @@ export class StoreSummary {
   }
 
   /**
-   * Applies a vote, or a decided value if `ballot` is undefined. `relocated` means that compaction
-   * copied the record from an older segment.
+   * Applies a vote, or a decided value if `ballot` is undefined. A vote also raises the promise,
+   * unless `skipsPromise` is set. Set it for a vote that may predate the current store ID, so that
+   * the vote cannot restore a promise that `applyStoreId` has discarded.
    */
-  applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isCorrupt: boolean): void {
+  applyValue(
+    slot: Slot,
+    ballot: Ballot | undefined,
+    skipsPromise: boolean,
+    isCorrupt: boolean,
+  ): void {
     if (ballot === undefined) {
       this.#decidedCount += 1;
       this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     } else {
       this.#voteCount += 1;
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-      // A relocated vote raised the promise when it was first written. It must not bring back a
-      // promise that `applyStoreId` has discarded since then.
-      if (!relocated) this.#metadata.raisePromise(ballot);
+      if (!skipsPromise) this.#metadata.raisePromise(ballot);
     }
     if (isCorrupt) this.#losses.markLost(slot, ballot);
     else this.#recordIntact(slot, ballot);
@@ -145,7 +149,7 @@ export class StoreSummary {
       lostTail: this.lostTail,
       lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
-    // A log that was migrated from another log store keeps its old store ID and position count.
+    // If the log was migrated, report the store ID and position by which peers know the replica.
     return applyMigration(report, migration, start?.count ?? 0);
   }
 }

@@ -7,8 +7,9 @@ export interface StoreIdentity {
   readonly format: number;
   readonly group: string;
   readonly replica: ReplicaId;
+  /** The random ID under which the replica votes. */
   readonly store: StoreId;
-  /** Earlier values of `store`, which the headers of segment files may still contain. */
+  /** The log's earlier store IDs, which the headers of segment files may still contain. */
   readonly formerly: readonly StoreId[];
   /** The group that replaced this one in a disaster recovery. If set, the log cannot be opened. */
   readonly successor?: Successor;

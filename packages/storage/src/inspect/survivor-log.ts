@@ -9,8 +9,8 @@ import { TailVotes } from './tail-votes.ts';
 /** The log of a surviving member of a group that has permanently lost its majority. */
 export interface SurvivorLog extends DecidedLog {
   /**
-   * The last slot known to be decided. `decidedThrough` may be higher, because it also includes
-   * slots that are assumed to be decided only because this member voted in them.
+   * The last slot known to be decided. In the later slots, up to `decidedThrough`, the recovery
+   * assumes that this member's votes were decided.
    */
   readonly knownThrough: Slot;
   /**

@@ -36,9 +36,10 @@ export class TailVotes {
   }
 
   /**
-   * Returns the end of the unbroken run of usable values after `decidedThrough`. A vote is unusable
-   * if its slot belongs to a later configuration than its ballot. The run also ends at a stop,
-   * unless the next configuration is known.
+   * Returns the end of the unbroken run of usable values after `decidedThrough`. A vote from an
+   * outdated configuration is unusable: if configuration 2 starts at slot 10, a vote cast in
+   * configuration 1 is usable only up to slot 9. The run also ends at a stop, unless the next
+   * configuration is known.
    */
   findLastContiguousSlot(decidedThrough: Slot): Slot {
     let slot = decidedThrough;
@@ -53,6 +54,7 @@ export class TailVotes {
   #addValue({ ballot, slot, value }: InspectedValue): void {
     const hasDecidedValue = this.#values.has(slot) && this.#values.get(slot)?.ballot === undefined;
     if (hasDecidedValue && ballot !== undefined) return;
+    // `valueKindOf` ignores the checksum.
     const isStop = value !== undefined && valueKindOf({ bytes: value, checksum: 0 }) === 'stop';
     this.#values.set(slot, { ballot, isStop });
   }

@@ -37,7 +37,7 @@ export function describeInvalidity(
   nowMs: number,
 ): string | undefined {
   const { validFrom, validTo } = certificate;
-  // An unparsable date is NaN, which makes the certificate invalid in both comparisons.
+  // An unparsable date is NaN. Both checks are written so that they reject NaN.
   if (!(nowMs < expiryOf(certificate))) return `expired at ${validTo}`;
   return nowMs >= Date.parse(validFrom) ? undefined : `is not valid before ${validFrom}`;
 }

@@ -110,7 +110,7 @@ export class TlsContext {
   checkOwnIdentity(group: string, id: number): void {
     const { hasAuthorizeHook, rules } = this.#settings;
     const result = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
-    // If our settings list only other members' certificates, there is no rule to check ours by.
+    // The rules may cover only the other members. In that case, our certificate cannot be checked.
     const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
     if (result === undefined || isUnlisted === true) return;
     const isRefused = 'reason' in result;

@@ -93,7 +93,8 @@ export class TlsHandshakes {
     if (bytes === null) return void socket.destroy(); // The other end has closed.
     socket.unshift(bytes);
     if (bytes[0] === tlsFirstByte) this.#startTls(entry);
-    // Defer, because the stream cannot flow until Node notices that it has no `readable` listener.
+    // Wait until Node has processed the removal of our `readable` listener, which blocks `data`
+    // events.
     else process.nextTick(() => this.#handOffPlaintext(entry));
   }
 

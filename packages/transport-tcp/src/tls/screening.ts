@@ -13,18 +13,23 @@ function peek({ stream }: Inbound): Buffer {
   return bytes;
 }
 
+const tlsMajorVersion = 3;
+
 const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
 
 /**
  * Refuses a TLS handshake on a port without TLS. The refusal is a line of text, from which the
  * other end's OpenSSL can detect that the port uses plaintext.
  */
-export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
+export function findPlaintextPortRefusal(
+  protocol: Protocol,
+  inbound: Inbound,
+): Refusal | undefined {
   if (protocol !== 'unknown') return undefined;
-  // A TLS record starts with its type and the major version, 3. If only one byte has arrived,
+  // A TLS record starts with its type and major version. If only one byte has arrived,
   // decide by the type alone.
-  const [type, majorVersion = 3] = peek(inbound);
-  if (type !== tlsFirstByte || majorVersion !== 3) return undefined;
+  const [type, majorVersion = tlsMajorVersion] = peek(inbound);
+  if (type !== tlsFirstByte || majorVersion !== tlsMajorVersion) return undefined;
   const detail = 'it uses TLS, but this port does not; set the tls option here too';
   return { reason: 'tls-not-enabled', detail, reply: line('this RSL port does not use TLS') };
 }
@@ -33,7 +38,7 @@ export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refus
  * Checks a connection to a port with TLS, and returns a refusal if it is not allowed. `clientGroup`
  * is the group whose clients the port serves, or '' if there is none.
  */
-export function screenTlsPort(
+export function findTlsPortRefusal(
   tls: TlsContext,
   protocol: Protocol,
   inbound: Inbound,
@@ -42,7 +47,7 @@ export function screenTlsPort(
   const session = inbound.stream.security;
   if (session === undefined) throw new Error('a connection bypassed the TLS handshake');
   if (protocol === 'unknown') {
-    // If the other end refused our certificate, it sends the reason instead of an RSL handshake.
+    // If the other end refused our certificate, it sends a notice with the reason.
     const notice = session.isEncrypted ? decodeNotice(peek(inbound)) : undefined;
     if (notice !== undefined) {
       const detail = describeTlsRefusal(notice);

@@ -65,7 +65,7 @@ export function checkTlsOptionNames(options: unknown): void {
 /** Validates the options, or throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
 export function parseTlsOptions(
   options: TlsOptions,
-  user: MemberOrClient,
+  usedBy: MemberOrClient,
   nowMs: number,
 ): TlsSettings {
   checkTlsOptionNames(options);
@@ -79,7 +79,7 @@ export function parseTlsOptions(
   const isDuration = Number.isInteger(expiryWarningMs) && expiryWarningMs >= 0;
   check(isDuration, 'expiryWarningMs', 'expected an integer of at least 0');
   const settings: TlsSettings = {
-    ...parseCredentials(options, user, nowMs),
+    ...parseCredentials(options, usedBy, nowMs),
     ...parseTrust(options, nowMs),
     hasAuthorizeHook,
     mode,
@@ -96,10 +96,10 @@ export function parseTlsOptions(
 
 function parseCredentials(
   { cert, key, passphrase }: TlsOptions,
-  user: MemberOrClient,
+  usedBy: MemberOrClient,
   nowMs: number,
 ): Pick<TlsSettings, 'chain' | 'key'> {
-  if (user === 'client' && key === undefined && cert === undefined)
+  if (usedBy === 'client' && key === undefined && cert === undefined)
     return { key: undefined, chain: [] };
   const privateKey = parseKey(key, passphrase);
   const chain = parseCertificates('cert', cert);
@@ -224,6 +224,7 @@ export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: n
   // this function would return early and accept any new certificate.
   const before = checkOwnChain(previous, Math.min(nowMs, earliestExpiry(previous.chain) - 1));
   const after = checkOwnChain(next, nowMs);
+  // A result has a `reason` if peers would refuse the certificate.
   if (before === undefined || after === undefined || 'reason' in before) return;
   if ('reason' in after) {
     const advice = 'keep trusting the CA or fingerprint of every certificate in use';

@@ -57,7 +57,7 @@ test('rejects a reload after which peers would refuse this member', async () => 
   await expect(factory.reloadTls({ ca: otherAuthority.cert })).rejects.toThrow(/would refuse/);
   await expect(factory.reloadTls(other)).rejects.toThrow(/identifies member 2 .* member 1/);
   expect(factory.tlsStatus()?.fingerprint).toBe(fingerprintOf(tls));
-  await expect(tcp('127.0.0.1:0').reloadTls(tls)).rejects.toThrow(/not set at the start/);
+  await expect(tcp('127.0.0.1:0').reloadTls(tls)).rejects.toThrow(/not set at startup/);
 });
 
 test('accepts Buffers and an encrypted key, and shows neither', async () => {

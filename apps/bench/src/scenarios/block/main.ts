@@ -22,6 +22,7 @@ const catchUpTimeoutMs = 300_000;
 const commandsPerSecondMin = 10;
 
 interface GroupResult extends ProbeStats {
+  /** True if the blocked process led this group when the blocking began. */
   readonly leaderWasBlocked: boolean;
   readonly leaderChanges: number;
   /** `logAppends` and `framesSent` count what this group's leader did while it was blocked. */

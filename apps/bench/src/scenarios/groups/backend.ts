@@ -65,6 +65,7 @@ async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(
     ids.map((id): Promise<Runtime> => {
+      // This one factory serves all groups: each replica supplies its group's name.
       const logFactory = sharedFileLog(join(folder, String(id))).group();
       return openRuntime({ transport: tcp('127.0.0.1:0'), log: logFactory });
     }),

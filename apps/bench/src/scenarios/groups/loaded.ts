@@ -23,7 +23,7 @@ export interface SaturatedGroupsReport {
 
 /** Commands in flight per group. Higher values raise the throughput little or not at all. */
 const singleGroupInFlight = 64_000;
-const eachOfManyInFlight = 4_000;
+const perGroupInFlight = 4_000;
 /** Infrequent ticks save CPU time with many groups. A long timeout avoids elections under load. */
 const timings = { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 2_000 };
 const warmUpMs = 1_000;
@@ -44,14 +44,14 @@ export async function measureSaturatedGroups(
   const many: Rate[] = [];
   for (let round = 0; round < rounds; round += 1) {
     single.push(await measureRate(backend, 1, singleGroupInFlight));
-    many.push(await measureRate(backend, groups, eachOfManyInFlight));
+    many.push(await measureRate(backend, groups, perGroupInFlight));
   }
   const ratioOf = (key: keyof Rate): number =>
     roundTo(medianOf(many, key) / medianOf(single, key), 2);
   return {
     groups,
     singleGroupInFlight,
-    perGroupInFlight: eachOfManyInFlight,
+    perGroupInFlight,
     rounds,
     singleGroupPerSecond: Math.round(medianOf(single, 'perSecond')),
     manyGroupsPerSecond: Math.round(medianOf(many, 'perSecond')),

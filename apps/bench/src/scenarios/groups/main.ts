@@ -29,7 +29,7 @@ export async function run(options: Options): Promise<Verdict> {
   const loaded = await runInChild([largeYoungSpaceFlag], ({ rpc }) => rpc.loaded(options));
   const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
-    // Exceeding a memory limit counts as a failure, unlike missing a speed target.
+    // Using too much memory fails the run. Missing a speed target only marks it as slow.
     isCorrect: idle.residentBytes <= residentBytesMax,
     isFast:
       idle.cpuPercent < cpuPercentMax && idle.wakeMs.p50 <= wakeMsMax && loaded.ratio >= ratioMin,
@@ -54,8 +54,8 @@ async function runInChild<T>(
 export const childFunctions = {
   idle: ({ groups, backend, seconds }: Options) =>
     withBackend(backend, (opened) => measureIdle(opened, groups, seconds)),
-  loaded: ({ loaded, backend, rounds }: Options) =>
-    withBackend(backend, (opened) => measureSaturatedGroups(opened, loaded, rounds)),
+  loaded: ({ loaded: groupCount, backend, rounds }: Options) =>
+    withBackend(backend, (opened) => measureSaturatedGroups(opened, groupCount, rounds)),
 };
 
 async function withBackend<T>(

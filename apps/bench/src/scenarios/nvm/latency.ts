@@ -10,6 +10,8 @@ export interface AppendLatency {
 }
 
 const warmUpAppendsMax = 2_000;
+const slotsPerTruncation = 100;
+const retainedSlots = 10;
 
 /** Appends one vote at a time, and truncates the log periodically so that it does not fill. */
 export async function measureAppendLatency(
@@ -29,7 +31,7 @@ export async function measureAppendLatency(
     const startMs = performance.now();
     await append(log, records);
     if (slot > warmUpAppends) timesNs.push((performance.now() - startMs) * 1e6);
-    if (slot % 100 === 0) log.truncate(slot - 10);
+    if (slot % slotsPerTruncation === 0) log.truncate(slot - retainedSlots);
   }
   await log.close();
   timesNs.sort((a, b) => a - b);

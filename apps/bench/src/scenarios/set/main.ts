@@ -14,7 +14,7 @@ import {
 
 const pipelineDepth = 64;
 const pipelineArgs = ['-P', String(pipelineDepth)];
-/** The number of INCRs to send. redis-benchmark sends only full pipelines. */
+/** A multiple of `pipelineDepth`, because redis-benchmark sends only full pipelines. */
 const incrCount = 1_000 * pipelineDepth;
 const perSecondMin = 200_000;
 /** The minimum throughput of rsl-server relative to redis-server. */

@@ -68,17 +68,17 @@ export class LargeStateMachine implements StateMachine {
     const loadEntry = (bytes: Buffer, pos: number): void => {
       this.#store.patch(bytes.readUInt32LE(pos), bytes.subarray(pos + keyBytes, pos + entryBytes));
     };
-    // The first entry of a chunk may have started in an earlier chunk.
-    const firstEntry = Buffer.alloc(entryBytes);
+    // Assembles an entry that may be split across chunks.
+    const splitEntry = Buffer.alloc(entryBytes);
     let filledBytes = 0;
     for await (const chunk of chunks) {
       const bytes = bufferOf(chunk);
-      let pos = bytes.copy(firstEntry, filledBytes);
+      let pos = bytes.copy(splitEntry, filledBytes);
       filledBytes += pos;
       if (filledBytes < entryBytes) continue;
-      loadEntry(firstEntry, 0);
+      loadEntry(splitEntry, 0);
       for (; pos + entryBytes <= bytes.length; pos += entryBytes) loadEntry(bytes, pos);
-      filledBytes = bytes.copy(firstEntry, 0, pos);
+      filledBytes = bytes.copy(splitEntry, 0, pos);
     }
   }
 

@@ -53,7 +53,8 @@ function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   return Array.from({ length: commandPoolSize }, () => {
     // A linear congruential generator, so that every run picks the same keys.
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-    return encodePatch((state >>> 4) % keys, commandBytes);
+    const key = (state >>> 4) % keys; // The lowest bits are the least random.
+    return encodePatch(key, commandBytes);
   });
 }
 

@@ -46,7 +46,7 @@ const lagSlotsMax = 200;
 /** How often to check the follower's progress. More frequent polling would slow it down. */
 const pollIntervalMs = 50;
 
-/** Runs the scenario in a child process, so that it gets the V8 flags that `ChildRpc` sets. */
+/** Runs the scenario in a child process, which starts with a larger heap to avoid frequent GC. */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {
@@ -168,7 +168,7 @@ async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapsh
   let transferMs = 0;
   const hasCaughtUp = async (): Promise<boolean> => {
     const status = await follower.rpc.status();
-    // The first loaded value marks the end of the transfer.
+    // The follower starts loading values only after the transfer has ended.
     if (status.valueCount > 0) transferMs ||= performance.now() - startMs;
     if (status.valueCount < keys) return false;
     const source = await survivor(await faults).rpc.status();

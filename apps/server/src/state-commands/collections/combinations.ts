@@ -12,7 +12,7 @@ import { parseDouble } from '../parsing/floats.ts';
 import { requireInteger, setOf } from '../values.ts';
 import { type Combination, combine, type Operation } from './algebra.ts';
 import { estimateStore, store } from './changes.ts';
-import { tryChargeForEstimating, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
+import { tryChargeSteps, type Planner, scoreReplyBytes, stepsTo } from './plan.ts';
 import { createSortedEntry, writeMembers } from './ranges.ts';
 
 interface CommandForm {
@@ -132,7 +132,8 @@ export function planCombination(
     if (operation !== 'diff') combination.operands.sort((a, b) => a.members.size - b.members.size);
     return {
       estimate(work) {
-        if (type === 'zset') tryChargeForEstimating(work, args.count * stepsPerArgument);
+        // Charge for parsing. Only the sorted-set commands can have a weight to parse for each key.
+        if (type === 'zset') tryChargeSteps(work, args.count * stepsPerArgument);
         estimate(work, combination, form);
       },
       execute(reply) {
@@ -154,7 +155,7 @@ export function planCombination(
 }
 
 function createSetEntry(key: string, items: readonly { member: string }[]): Entry {
-  const entry = new Entry(key, new SetValue(), 0);
+  const entry = new Entry(key, new SetValue(), /* generation */ 0);
   for (const { member } of items) entry.addMember(member);
   return entry;
 }

@@ -1,6 +1,7 @@
 /**
  * Commands that list the items of a hash, set or sorted set, all at once or with a cursor. Each
- * command returns a plan with two methods: `estimate` computes the cost, and `execute` replies.
+ * command returns a plan with two methods: `estimate` computes the cost in steps (units of work),
+ * and `execute` replies.
  */
 import { globSteps, matchesGlob } from '../../glob.ts';
 import type { ReplySink } from '../../resp/reply-sink.ts';
@@ -11,13 +12,7 @@ import type { Work } from '../../state/work.ts';
 import { formatDouble } from '../parsing/floats.ts';
 import { parseScanCursor, parseScanOptions } from '../parsing/scan-options.ts';
 import { collectionOf } from '../values.ts';
-import {
-  tryChargeForEstimating,
-  type Planner,
-  replyOnly,
-  scoreReplyBytes,
-  stepsTo,
-} from './plan.ts';
+import { tryChargeSteps, type Planner, replyOnly, scoreReplyBytes, stepsTo } from './plan.ts';
 
 /** A collection with more text than this is scanned in pages, even if it has few items. */
 const smallTextBytesMax = 16 * 1024;
@@ -53,7 +48,7 @@ export const planListAll =
     const items = collectionOf(keyspace.find(args.text(0)), Type) ?? new Type();
     return {
       estimate(work) {
-        if (!tryChargeForEstimating(work, items.size)) return;
+        if (!tryChargeSteps(work, items.size)) return;
         for (let i = 0; i < items.size; i++) work.addString(textAt(items, i));
       },
       execute(reply) {
@@ -83,7 +78,7 @@ export const planScan =
     const first = isSmall ? 0 : Math.max(0, end - count);
     return {
       estimate(work) {
-        if (!tryChargeForEstimating(work, stepsPerScannedItem * (end - first))) return;
+        if (!tryChargeSteps(work, stepsPerScannedItem * (end - first))) return;
         let nameBytes = 0;
         for (let i = first; i < end; i++) {
           nameBytes += items.nameAt(i).length;

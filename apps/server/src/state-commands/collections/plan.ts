@@ -49,7 +49,7 @@ export const replyOnly = (execute: Plan['execute']): Plan => ({ estimate() {}, e
  * Call this before an estimate loops over items, with the cost of that loop. Returns false if the
  * cost puts the command over its work limit. The estimate must then skip the loop.
  */
-export function tryChargeForEstimating(work: Work, steps: number): boolean {
+export function tryChargeSteps(work: Work, steps: number): boolean {
   work.itemSteps += steps;
   if (work.stepsLeft < 0) return false;
   work.estimationSteps += steps; // These steps are charged even if the command is later refused.

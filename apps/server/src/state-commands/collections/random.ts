@@ -11,7 +11,7 @@ import { formatDouble } from '../parsing/floats.ts';
 import { collectionOf, requireInteger, setOf } from '../values.ts';
 import { removeItems } from './changes.ts';
 import { estimateValue, positionsFrom } from './listing.ts';
-import { tryChargeForEstimating, type Planner, replyOnly, stepsTo } from './plan.ts';
+import { tryChargeSteps, type Planner, replyOnly, stepsTo } from './plan.ts';
 
 const int64Max = 2n ** 63n - 1n;
 
@@ -19,7 +19,7 @@ const int64Max = 2n ** 63n - 1n;
  * Picks up to `count` distinct positions below `size`. If `count` is negative, picks `-count`
  * positions, which may repeat.
  */
-function draw(random: ReplicatedRandom, size: number, count: number): number[] {
+function pickPositions(random: ReplicatedRandom, size: number, count: number): number[] {
   if (count >= size) return positionsFrom(0, size);
   if (count < 0) return positionsFrom(0, -count).map(() => random.below(size));
   // A partial Fisher-Yates shuffle. Only swapped positions are stored, instead of a whole array.
@@ -51,7 +51,7 @@ function parseCount(args: Args, withValuesKeyword: string | undefined): number {
   return Number(count);
 }
 
-export const planRandom =
+export const planRandomPick =
   (Type: new () => Collection, withValuesKeyword?: string): Planner =>
   (keyspace, args) => {
     const count = parseCount(args, withValuesKeyword);
@@ -62,15 +62,17 @@ export const planRandom =
     return {
       estimate(work) {
         const pickCount = count < 0 ? -count : Math.min(count, items.size);
-        if (!tryChargeForEstimating(work, pickCount * stepsTo.pickRandom)) return;
+        const isWithinWorkLimit = tryChargeSteps(work, pickCount * stepsTo.pickRandom);
+        if (!isWithinWorkLimit) return;
         // A copy of the generator predicts the choices of `execute` without changing the state.
-        for (const position of draw(keyspace.random.copy(), items.size, count)) {
+        for (const position of pickPositions(keyspace.random.copy(), items.size, count)) {
           work.addString(items.nameAt(position));
           if (hasValues) estimateValue(work, items, position);
         }
       },
       execute(reply) {
-        const positions = draw(keyspace.random, items.size, count);
+        const positions = pickPositions(keyspace.random, items.size, count);
+        // RESP2 lists names and values in one flat array. RESP3 nests each pair.
         if (hasCount) reply.array(positions.length * (hasValues && reply.version === 2 ? 2 : 1));
         for (const position of positions) {
           if (hasValues && reply.version === 3) reply.array(2);
@@ -90,10 +92,12 @@ export const planRandomPop: Planner = (keyspace, args) => {
   const members = setOf(keyspace.find(key));
   if (members === undefined) return replyOnly((reply) => (hasCount ? reply.set(0) : reply.null()));
   const choose = (random: ReplicatedRandom): string[] =>
-    draw(random, members.size, count).map((position) => members.nameAt(position));
+    pickPositions(random, members.size, count).map((position) => members.nameAt(position));
   return {
     estimate(work) {
-      if (!tryChargeForEstimating(work, Math.min(count, members.size) * stepsTo.pickRandom)) return;
+      const pickCount = Math.min(count, members.size);
+      const isWithinWorkLimit = tryChargeSteps(work, pickCount * stepsTo.pickRandom);
+      if (!isWithinWorkLimit) return;
       for (const member of choose(keyspace.random.copy())) {
         work.addString(member);
         work.itemSteps += stepsTo.changeHashTable + Math.floor(member.length / bytesPerStep);

@@ -19,7 +19,10 @@ type Side = 'min' | 'max';
 /** Resolves one end of a range to a rank: inclusive for the minimum, exclusive for the maximum. */
 type Bound = (members: SortedSet) => number;
 
-/** Whether a bound lies just after its value, like both bounds of (3, 7], or just before it. */
+/**
+ * Whether the range starts or ends just after the bound's value, rather than just before it. For
+ * example, 3 < x ≤ 7 starts just after 3 and ends just after 7.
+ */
 const liesAfterValue = (side: Side, isExclusive: boolean): boolean =>
   side === 'min' ? isExclusive : !isExclusive;
 
@@ -31,8 +34,8 @@ function parseRank(text: string, side: Side): Bound {
 
 function parseScore(text: string, side: Side): Bound {
   const isExclusive = text.startsWith('(');
-  // A bound may be empty (meaning 0), start with spaces, or overflow a double. Anything after a NUL
-  // is ignored.
+  // As in Redis, a bound may be empty (meaning 0), start with spaces, or overflow a double.
+  // Anything after a NUL is ignored.
   const [digits = ''] = text.slice(isExclusive ? 1 : 0).split('\0', 1);
   const trimmed = digits === '' ? '0' : digits.replace(/^[ \t-\r]+/, '');
   const score = parseDouble(trimmed) ?? (/^[\d.e+-]+$/i.test(trimmed) ? Number(trimmed) : NaN);

@@ -11,7 +11,7 @@ import { formatDouble } from '../parsing/floats.ts';
 import { requireInteger, sortedSetOf } from '../values.ts';
 import { estimateStore, removeAll, removeItems, store } from './changes.ts';
 import { estimateScore } from './listing.ts';
-import { tryChargeForEstimating, type Planner, stepsTo } from './plan.ts';
+import { tryChargeSteps, type Planner, stepsTo } from './plan.ts';
 import { parseRange, type RangeKind, type Ranks, searchSteps } from './range-bounds.ts';
 
 /** A range of the sorted set `members`: `count` items, starting at rank `first`. */
@@ -65,13 +65,12 @@ function select(keyspace: Keyspace, args: Args, keyIndex: 0 | 1, implied: Implie
     isReversed && kind !== 'rank' ? parseRange(kind, to, from) : parseRange(kind, from, to);
   const members = sortedSetOf(keyspace.find(args.text(keyIndex))) ?? noMembers;
   let { count, first } = findRanks(members);
-  // Apply LIMIT. In a reversed range, the offset and the ranks count from the highest item: of the
-  // ranks 0 to 9, `LIMIT 2 3` selects 2 to 4, or 5 to 7 if reversed.
   if (kind !== 'rank') {
+    // Apply LIMIT. Of the ranks 0 to 9, `LIMIT 2 3` selects 2 to 4, or 5 to 7 if reversed.
     const remaining = offset < 0 ? 0 : Math.max(0, count - offset);
     count = limit < 0 ? remaining : Math.min(limit, remaining);
     first += isReversed ? remaining - count : offset;
-  } else if (isReversed) first = members.size - first - count;
+  } else if (isReversed) first = members.size - first - count; // Count from the highest item.
   return { members, first, count, kind, isReversed, withScores };
 }
 
@@ -83,7 +82,7 @@ export const itemsOf = ({ count, first, members }: Selection): ScoredMember[] =>
  * exceeds the work limit.
  */
 export const itemsForEstimate = (work: Work, selection: Selection): ScoredMember[] =>
-  tryChargeForEstimating(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
+  tryChargeSteps(work, selection.count * stepsTo.walkTree) ? itemsOf(selection) : [];
 
 const textBytesOf = (items: readonly ScoredMember[]): number =>
   items.reduce((sum, { member }) => sum + member.length, 0);

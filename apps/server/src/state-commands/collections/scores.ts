@@ -72,7 +72,8 @@ export const addScores =
       changed++;
       if (old === undefined) added++;
     }
-    if (changed > 0) finishChange(keyspace, entry, isIncrement ? 'zincr' : 'zadd');
+    const keyspaceEvent = isIncrement ? 'zincr' : 'zadd';
+    if (changed > 0) finishChange(keyspace, entry, keyspaceEvent);
     if (isIncrement) writeScore(reply, score);
     else reply.integer(options.has('CH') ? changed : added);
   };

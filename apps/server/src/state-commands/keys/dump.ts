@@ -52,7 +52,8 @@ export function dump(keyspace: Keyspace, args: Args, reply: ReplySink): void {
 }
 
 export function encodePayload(type: string, strings: readonly string[]): string {
-  const headerBytes = signature.length + 1 + type.length + varintLength(strings.length);
+  const typeBytes = 1 + type.length; // A one-byte length, then the name.
+  const headerBytes = signature.length + typeBytes + varintLength(strings.length);
   const end = strings.reduce((sum, { length }) => sum + varintLength(length) + length, headerBytes);
   const bytes = Buffer.alloc(end + checksumBytes);
   let offset = bytes.write(signature, 'latin1');
@@ -105,7 +106,8 @@ function readPayload<T>(args: Args, read: (type: string, count: number, cursor: 
   try {
     const cursor = new Cursor().reset(bytes, signature.length, end);
     const [type, count] = [cursor.readString(), cursor.readVarint()];
-    if (count === 0 || count > end - cursor.offset) throw new CommandError(badDataMessage);
+    const countMax = end - cursor.offset; // Each string takes at least one byte.
+    if (count === 0 || count > countMax) throw new CommandError(badDataMessage);
     return read(type, count, cursor);
   } catch (error) {
     throw error instanceof MalformedError ? new CommandError(badDataMessage) : error;

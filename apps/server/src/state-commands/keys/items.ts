@@ -61,10 +61,11 @@ const collectionTypes = new Map(
 );
 
 const stringValueSteps = 3;
-const hashedBytesPerStep = 32;
+const textBytesPerStep = 32;
 
 export function typeOf({ value }: ReadonlyEntry): string {
   if (typeof value === 'string') return 'string';
+  // Among the collections, only a list has a `length`.
   return 'length' in value ? 'list' : value.type;
 }
 
@@ -97,7 +98,7 @@ export function estimateCreationSteps(
   textBytes: number,
 ): number {
   const { itemSteps = stringValueSteps, stringsPerItem = 1 } = collectionTypes.get(type) ?? {};
-  return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / hashedBytesPerStep);
+  return Math.ceil((stringCount / stringsPerItem) * itemSteps + textBytes / textBytesPerStep);
 }
 
 /** The memory that the items take, apart from their text. */

@@ -21,7 +21,9 @@ const pageStepsMax = 200_000;
 const stepsPerKey = 3;
 const randomDrawsMax = 100;
 
-/** The entries from index `start` to just before `end`. `start` is the next cursor. */
+/**
+ * The entries in the range [`start`, `end`). SCAN moves downwards, so `start` is its next cursor.
+ */
 interface Page extends Pick<ScanOptions, 'pattern' | 'type'> {
   readonly start: number;
   readonly end: number;

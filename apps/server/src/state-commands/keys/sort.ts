@@ -60,6 +60,7 @@ function parseRequest(keyspace: Keyspace, args: Args, kind: 'read' | 'write'): S
     const option = args.text(i).toUpperCase();
     if (option === 'ASC' || option === 'DESC') request.isDescending = option === 'DESC';
     else if (option === 'ALPHA') request.isAlpha = true;
+    // The remaining options take an argument, so advance to it.
     else if (++i === args.count) throw new CommandError(syntaxError);
     else if (option === 'GET') request.getPatterns.push(args.text(i));
     else if (option === 'STORE' && kind === 'write') request.destination = args.text(i);
@@ -89,7 +90,7 @@ function completeRequest(request: SortRequest): SortRequest {
 function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): void {
   const { source, byPattern, getPatterns } = request;
   if (source === undefined) return;
-  const size = stringCountOf(source);
+  const size = stringCountOf(source); // For a sorted set, this includes the scores.
   const comparisonsPerItem = request.shouldSort ? 32 - Math.clz32(size) : 0; // About log2(size).
   let lookupSteps = 0;
   for (const { length } of [byPattern, ...getPatterns]) {
@@ -98,7 +99,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   }
   work.itemSteps += lookupSteps + size * comparisonsPerItem;
   if (work.stepsLeft < 0) return;
-  // The estimate itself performs the lookups below, to find the sizes of the values.
+  // Finding the sizes of the values takes the same lookups as sorting, so count them again.
   work.estimationSteps += lookupSteps;
   const items = itemsOf(source);
   // An upper bound on the size of the values that `pattern` yields for any `itemCount` items.
@@ -113,7 +114,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   work.itemSteps += Math.floor((bytesMaxOf(byPattern, size) * comparisonsPerItem) / bytesPerStep);
   const count = Math.min(request.count, items.length);
   for (const pattern of getPatterns) {
-    // Add 1, because a write with zero `growthBytes` would skip the out-of-memory check.
+    // Add 1 so that `growthBytes` is never 0, which would skip the out-of-memory check.
     const bytes =
       withHeapOverhead(bytesMaxOf(pattern, count)) + count * memoryModel.listItemBytes + 1;
     if (request.destination === undefined) work.replyBytes += bytes;
@@ -167,7 +168,7 @@ function sortItems(keyspace: Keyspace, items: readonly string[], request: SortRe
 
 const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Parses a numeric weight. It may be empty (zero), start with whitespace, or end at a NUL. */
+/** Parses a numeric weight. Ignores leading whitespace and anything after a NUL. '' is 0. */
 function parseWeight(weight: string): number {
   const [text = ''] = weight.split('\0', 1);
   const value = text === '' ? 0 : parseDouble(text.replace(/^[ \t-\r]+/, ''));

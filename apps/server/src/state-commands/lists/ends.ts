@@ -129,7 +129,8 @@ export function move(keyspace: Keyspace, request: MoveRequest, reply: ReplySink)
   const current = findFirstExisting(keyspace, request.keys);
   if (current === undefined || listOf(current) === undefined) return reply.null();
   const isRotation = current.key === request.destination;
-  const destination = openForPush(keyspace, request.destination, isRotation ? 0 : 1);
+  const newItems = isRotation ? 0 : 1;
+  const destination = openForPush(keyspace, request.destination, newItems);
   const source = isRotation ? destination : keyspace.makeWritable(current);
   const item = source.popItem(request.end);
   destination.pushItem(request.destinationEnd, item);

@@ -27,7 +27,10 @@ export function findFirstExisting(
   return undefined;
 }
 
-/** Parses `numkeys key... LEFT|RIGHT [COUNT count]`, starting at argument `first`. */
+/**
+ * Parses `numkeys key... LEFT|RIGHT [COUNT count]`, starting at argument `first`. The sorted set
+ * commands pass MIN and MAX as the keywords, in place of LEFT and RIGHT.
+ */
 export function parseMultiPop(
   args: Args,
   first: number,

@@ -59,9 +59,9 @@ function estimateSearch(items: ReadonlyList, search: Search, work: Work): number
     work.itemSteps += steps;
     return indexes;
   }
-  // The search ran out of budget, so its real cost is unknown. Assume a full scan, but no more than
-  // `workLimits.stepsMax`. Above that limit, the client would be told that the command is too
-  // costly, even though a retry might succeed.
+  // The search ran out of budget, so its real cost is unknown. Assume a full scan, but cap that
+  // guess at `workLimits.stepsMax`. A higher guess would reject the command as too costly ever to
+  // run, although the next item might be a match.
   const itemCount = Math.min(items.length, search.itemsMax ?? Infinity);
   const fullScanSteps = itemCount * (1 + Math.floor(search.item.length / comparedBytesPerStep));
   work.itemSteps += Math.max(steps, Math.min(fullScanSteps, workLimits.stepsMax - work.steps));

@@ -1,7 +1,8 @@
 /**
- * Converts the time arguments of commands to expiry times on the clock `Keyspace.timeMs`, which
- * never goes back. If an operator sets the group's time back by 5 s, this clock runs 5 s ahead of
- * the group's time from then on, and `timeOffsetMs` is 5,000.
+ * Converts the time arguments of commands to expiry times on the keyspace's clock, `timeMs`.
+ *
+ * That clock is Unix time plus `timeOffsetMs`. The offset keeps the clock from going back: if an
+ * operator sets the group's time back by 5 s, the offset grows by 5,000.
  */
 import { formatInvalidExpiry } from '../../state/error-messages.ts';
 import type { Integer } from '../../state/integers.ts';
@@ -15,7 +16,7 @@ export const timeFormats = ['EX', 'PX', 'EXAT', 'PXAT'] as const;
 export type TimeFormat = (typeof timeFormats)[number];
 
 /** Documents how the commands that set an expiry differ from Redis. */
-export const expiryCapDifference =
+export const expiryLimitNote =
   'An expiry time after 2^53 − 1 ms (in about 285,000 years) is reduced to that time.';
 
 /**

@@ -15,7 +15,7 @@ interface Finite {
 /** A parsed long double. Infinity needs no sign, because `addLongDoubles` rejects it anyway. */
 export type LongDouble = Finite | 'infinite';
 
-/** Each format holds multiples of 2^`exponentMin` with a magnitude below 2^`exponentMax`. */
+/** The smallest positive number is 2^`exponentMin`, and 2^`exponentMax` overflows. */
 const longDouble = { bits: 64, exponentMin: -16_445, exponentMax: 16_384 };
 const double = { bits: 53, exponentMin: -1_074, exponentMax: 1_024 };
 type Format = typeof double;
@@ -91,10 +91,11 @@ function parseExactly(text: string, format: Format): LongDouble | undefined {
   if (whole === undefined) return undefined;
   const digits = BigInt((hex ? '0x' : '') + whole + fraction) * (text.startsWith('-') ? -1n : 1n);
   if (digits === 0n) return { significand: 0n, exponent: 0 };
-  const exponent = Number(power) - fraction.length * (hex ? 4 : 1);
+  const exponentPerDigit = hex ? 4 : 1; // A hex digit is a factor of 2^4, a decimal digit of 10^1.
+  const exponent = Number(power) - fraction.length * exponentPerDigit;
   // Reject a huge exponent early, because the number would be slow to compute. It is certain to be
   // out of range: all nonzero long doubles lie between 1e-5000 and 1e5000 in magnitude.
-  if (Math.abs(exponent) > (5_000 + text.length) * (hex ? 4 : 1)) return undefined;
+  if (Math.abs(exponent) > (5_000 + text.length) * exponentPerDigit) return undefined;
   // 10^n = 5^n × 2^n, and `round` applies the power of two.
   const powerOfFive = hex ? 1n : 5n ** BigInt(Math.abs(exponent));
   const value =
@@ -124,7 +125,7 @@ function divideAndRound(dividend: bigint, divisor: bigint, scale: number): bigin
   const top = dividend << BigInt(Math.max(0, scale));
   const bottom = divisor << BigInt(Math.max(0, -scale));
   const quotient = top / bottom;
-  // Adding the quotient's low bit rounds an exact half up only if the quotient is odd.
+  // The low bit breaks a tie: 3.5 (odd quotient) rounds up to 4, and 2.5 (even) down to 2.
   return 2n * (top % bottom) + (quotient & 1n) > bottom ? quotient + 1n : quotient;
 }
 
@@ -144,10 +145,11 @@ function magnitudeOf({ significand, exponent }: Finite): number {
 function roundTo17Digits(value: number): string {
   const tie = /^(.*[02468])5e(.+)/.exec(value.toExponential(17));
   const decimals = 17 - Number(tie?.[2]);
-  // The 18th digit may be a 5 only because of rounding. In a true tie, such as 1000000000000000.25,
-  // no digits follow the 5. That is the case if value × 2^decimals is an integer. The limit of 31
-  // keeps the shift from overflowing; a true tie has at most 25 decimals.
-  const isExact = decimals > 0 && decimals < 31 && Number.isInteger(value * (1 << decimals));
+  // A true tie, such as 1000000000000000.25, has no digits after the 5. Check for that, because
+  // `toExponential` may have rounded some away. A double has at most n decimals if value × 2^n is
+  // an integer.
+  const canShift = decimals > 0 && decimals < 31; // A true tie has at most 25 decimals.
+  const isExact = canShift && Number.isInteger(value * (1 << decimals));
   return tie !== null && isExact ? `${tie[1]}e${tie[2]}` : value.toExponential(16);
 }
 

@@ -23,7 +23,7 @@ export function parseScanCursor(text: string): number {
 
 /** Parses the options that follow the cursor. Only a scan of the keyspace accepts TYPE. */
 export function parseScanOptions(args: Args, scope: 'keyspace' | 'collection'): ScanOptions {
-  const cursorIndex = scope === 'keyspace' ? 0 : 1;
+  const cursorIndex = scope === 'keyspace' ? 0 : 1; // A collection's key precedes the cursor.
   const options: ScanOptions = { count: 10, pattern: undefined, type: undefined };
   for (let i = cursorIndex + 1; i < args.count; i += 2) {
     if (i + 1 === args.count) throw new CommandError(syntaxError);

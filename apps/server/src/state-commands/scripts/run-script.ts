@@ -38,8 +38,9 @@ const compileOnly = '';
 
 /** Throws CommandError if the script does not compile. */
 export function checkScript(keyspace: Keyspace, source: string): void {
-  const calls = new ScriptCalls(keyspace, () => undefined, []);
-  const result = runAndCharge(keyspace, [parseSource(source).body, compileOnly], 0, calls);
+  const calls = new ScriptCalls(keyspace, /* findCommand */ () => undefined, /* flags */ []);
+  const words = [parseSource(source).body, compileOnly];
+  const result = runAndCharge(keyspace, words, /* keyCount */ 0, calls);
   if (result instanceof ScriptAbort) throw abortError(result);
 }
 
@@ -63,7 +64,7 @@ export function runScript(keyspace: Keyspace, request: ScriptRequest, reply: Rep
   // `result` has the form [type name, value, type name, value, ...]. Its total length is about the
   // size of the encoded reply.
   for (const item of result) scripts.unchargedReplyBytes += item.length;
-  const [kind, text = '', , line] = result;
+  const [kind, text = '', , line] = result; // For example, ['thrownText', 'oops', 'line', '3'].
   if (kind === 'thrownText' || kind === 'thrownReply') {
     const code = kind === 'thrownReply' || text === calls.lastError ? '' : 'ERR ';
     return reply.error(`${code}${toLine(text)} script: ${sha}, on @user_script:${line}.`);

@@ -74,7 +74,8 @@ export class ScriptCalls implements ScriptHost {
     if (command === undefined || command.version > this.#keyspace.groupVersion) {
       throw new CommandError('ERR Unknown Redis command called from script');
     }
-    if (!matchesArity(command, args.count + 1)) {
+    const countWithName = args.count + 1;
+    if (!matchesArity(command, countWithName)) {
       throw new CommandError('ERR Wrong number of args calling Redis command from script');
     }
     // Refuse admin commands even for an admin, because the log does not record the caller's role.

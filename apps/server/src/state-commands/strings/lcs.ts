@@ -76,6 +76,7 @@ function findMatches(a: string, b: string): Match[] {
   // 16 bits are enough. A subsequence is no longer than the shorter string, and the limit on a
   // command's work keeps that string far below 2¹⁶ bytes.
   const lengths = new Uint16Array((a.length + 1) * width);
+  // The length of the LCS of the first `i` bytes of `a` and the first `j` bytes of `b`.
   const lengthOf = (i: number, j: number): number => lengths[i * width + j] as number;
   for (let i = 1; i <= a.length; i++) {
     const byte = a.charCodeAt(i - 1);

@@ -17,10 +17,7 @@ export const indexKeyOf = (name: string): string =>
 /** A Map below this size needs no tombstones (see `NameIndex`), because V8 rebuilds it often. */
 const tombstoneMapSizeMin = 1_024;
 const tombstoneOverheadBytes = 200;
-/**
- * Tombstones are cleaned up once they exceed this many bytes per key in the Map. That is about 2%
- * of the estimated memory of a key and its value.
- */
+/** Tombstones are cleaned up once they exceed this many bytes per key in the Map. */
 const tombstoneBudgetPerKey = 4;
 
 /**
@@ -36,9 +33,10 @@ export class NameIndex<Value = number> {
   /** The keys that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
   #overflow: SnapshotMap<string, Value> | undefined;
   /**
-   * The keys deleted since the last cleanup, and their estimated size. When a key reuses its
-   * tombstone, the Map and the caller may hold two copies of the same string. `keys` records the
-   * caller's copy, so that the cleanup can free the Map's copy.
+   * The keys deleted since the last cleanup, and their estimated size.
+   *
+   * If "a" is deleted and added again, `#primary` keeps the old string "a" while the caller holds a
+   * new copy. `keys` maps each key to its newest copy, so that the cleanup can free the old one.
    */
   #tombstones: { readonly keys: Map<string, string>; bytes: number } | undefined;
 

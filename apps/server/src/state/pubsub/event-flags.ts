@@ -3,7 +3,7 @@
 /** The letter for each bit, lowest first. Snapshots store the bits, so never change the order. */
 const letters = 'g$lshzxetdnKEm';
 const bitOf = (letter: string): number => 1 << letters.indexOf(letter);
-/** The bits that the shorthand `A` sets: those of all `letters` before `n`. */
+/** In the setting, `A` is short for `g$lshzxetd`. */
 const shorthandFlags = bitOf('n') - 1;
 
 export const eventClassFlags = {

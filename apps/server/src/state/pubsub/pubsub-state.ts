@@ -48,7 +48,7 @@ export class PubSubState {
     if (this.eventFlags !== 0) records.push([recordKinds.eventFlags, this.eventFlags]);
     for (const [member, { token, sequence, expireAtMs, counts }] of this.counts.registrations) {
       const record = [recordKinds.registration, member, token, sequence, expireAtMs, counts.size];
-      for (const [id, count] of counts) record.push(id, count);
+      for (const [topicId, count] of counts) record.push(topicId, count);
       records.push(record);
     }
     return records;
@@ -67,9 +67,9 @@ export class PubSubState {
     registration.sequence = cursor.readVarint();
     registration.expireAtMs = cursor.readVarint();
     for (let remaining = cursor.readVarint(); remaining > 0; remaining--) {
-      const id = cursor.readString();
-      if (!isTopicId(id)) throw new MalformedError('unknown kind of subscription in snapshot');
-      this.counts.setCount(registration, id, cursor.readVarint());
+      const topicId = cursor.readString();
+      if (!isTopicId(topicId)) throw new MalformedError('unknown kind of subscription in snapshot');
+      this.counts.setCount(registration, topicId, cursor.readVarint());
     }
   }
 }

@@ -26,7 +26,7 @@ export const subscriptionLimits = {
    * refused.
    */
   matchStepsPerSlot: 200_000,
-  /** A message that is matched within this many steps is not charged to the budget. */
+  /** Matching a message against the patterns is free if it takes at most this many steps. */
   freeMatchStepsMax: 16,
   /** A registration is dropped after this much replicated time without an update. */
   lifetimeMs: 15_000,

@@ -11,11 +11,9 @@ import { workLimits, WorkMeter } from '../work.ts';
 export const scriptLimits = {
   /** The work limit of one script, or of all scripts in a transaction together. */
   stepsMax: 400_000,
-  /**
-   * A run of at most this many steps is *cheap*. Cheap runs are counted separately, and delay other
-   * scripts only once their recent total would exceed `cheapBurstStepsMax`.
-   */
+  /** A run of at most this many steps is *cheap*. */
   cheapStepsMax: 10_000,
+  /** Cheap runs delay other scripts only once their recent steps would exceed this total. */
   cheapBurstStepsMax: 1_000_000,
   sourceBytesMax: 1024 * 1024,
   /** The limits of each of the two script caches: one for SCRIPT LOAD and one for EVAL. */
@@ -24,9 +22,11 @@ export const scriptLimits = {
 } as const;
 
 /**
- * The highest meter reading at which a script may start, by the cost of the script's previous run
- * (`unknown` if it has not run). Costly scripts alone cannot block the other kinds: one that starts
- * at 300,000 and uses all 400,000 steps leaves the meter at 700,000.
+ * The highest meter reading at which a script may start. It depends on whether the script's
+ * previous run was `costly` or `cheap`, or is `unknown` because the script has not run yet.
+ *
+ * Costly scripts can raise the meter to 700,000 at most (300,000 plus `stepsMax`), so the other two
+ * kinds can still start.
  */
 const startThresholds = { costly: 300_000, unknown: 750_000, cheap: 1_200_000 } as const;
 const recordKinds = { meter: 16, script: 17 } as const;
@@ -61,7 +61,7 @@ class ScriptCache {
 export class ScriptState {
   /** The steps that the current command or transaction may still spend on scripts. */
   stepsLeft = 0;
-  /** Bytes of script replies that have not yet been counted toward the limit on reply bytes. */
+  /** The size of the script replies since the last check of the `replyBytesMax` limit. */
   unchargedReplyBytes = 0;
   readonly #meter = new WorkMeter();
   #loadCache = new ScriptCache();

@@ -23,13 +23,13 @@ export class RemovedKeys {
     const hash = hashOf(key);
     this.#newer.set(hash, Math.max(version, this.#newer.get(hash) ?? 0));
     if (this.#newer.size < rememberedKeysMin) return;
-    for (const forgotten of this.#older.values()) this.addUnknownKeys(forgotten);
+    for (const oldVersion of this.#older.values()) this.assumeAllRemovedUpTo(oldVersion);
     this.#older = this.#newer;
     this.#newer = new Map();
   }
 
   /** Records that keys with versions up to `versionMax` were removed, but not which keys. */
-  addUnknownKeys(versionMax: number): void {
+  assumeAllRemovedUpTo(versionMax: number): void {
     this.#forgottenVersionMax = Math.max(this.#forgottenVersionMax, versionMax);
   }
 
@@ -42,7 +42,7 @@ export class RemovedKeys {
 
   /** Returns the numbers that `load` reads, or none if no key was ever removed. */
   save(): number[] {
-    if (this.#forgottenVersionMax + this.#older.size + this.#newer.size === 0) return [];
+    if (this.#forgottenVersionMax === 0 && this.#older.size + this.#newer.size === 0) return [];
     const numbers = [this.#forgottenVersionMax];
     for (const versions of [this.#older, this.#newer]) {
       numbers.push(versions.size);
@@ -67,8 +67,9 @@ export class RemovedKeys {
  */
 function hashOf(key: string): number {
   let hash = 0x811c9dc5;
+  const tailStart = key.length - hashedBytesPerEnd;
   for (let i = 0; i < key.length; i++) {
-    if (i === hashedBytesPerEnd) i = Math.max(i, key.length - hashedBytesPerEnd);
+    if (i === hashedBytesPerEnd) i = Math.max(i, tailStart); // Skip the middle of the key.
     hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
   }
   return hash & 0x7fffffff;

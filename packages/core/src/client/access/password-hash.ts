@@ -6,7 +6,7 @@ import { checkOptionNames } from '../../suggest.ts';
 import { runScrypt } from './scrypt-thread.ts';
 
 export interface PasswordHash {
-  /** The base-2 logarithm of scrypt's N. A check uses 2^cost KiB of memory. */
+  /** The base-2 logarithm of scrypt's N. Hashing a password uses 2^cost KiB of memory. */
   readonly cost: number;
   readonly salt: Uint8Array;
   readonly key: Uint8Array;
@@ -61,7 +61,8 @@ export async function matchesHash(password: Uint8Array, hash: PasswordHash): Pro
 }
 
 function deriveKey(password: Uint8Array, salt: Uint8Array, cost: number): Promise<Uint8Array> {
-  const options = { N: 2 ** cost, r: 8, p: 1, maxmem: 2 * 1024 * 2 ** cost };
+  const neededBytes = 1024 * 2 ** cost;
+  const options = { N: 2 ** cost, r: 8, p: 1, maxmem: 2 * neededBytes };
   return runScrypt({ password, salt, keyBytes, options });
 }
 

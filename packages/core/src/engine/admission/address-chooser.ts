@@ -9,7 +9,7 @@ import type { Addresses, Member, ReplicaId } from '../../paxos/membership.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { PeerAddress } from '../../ports/transport.ts';
 
-/** How long to try each address. The time doubles once both have failed, for slow handshakes. */
+/** How long to try each address. After both fail, the time doubles to allow a slow handshake. */
 const attemptMsMin = 1_000;
 const attemptMsMax = 8_000;
 
@@ -98,7 +98,7 @@ export class AddressChooser {
     choice.switchAtMs = nowMs + choice.attemptMs;
     if (choice.hasWarned) return;
     choice.hasWarned = true;
-    // Users of @rsl/node set `peers` through its `members` option.
+    // The message also mentions `members`, the option of @rsl/node that sets `peers`.
     this.#logger.warn(
       { event: 'address', peer: id, stored, listed: choice.listed },
       `member ${id} is not at its stored address; also trying the one in \`peers\` or \`members\``,

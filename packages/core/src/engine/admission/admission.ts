@@ -103,8 +103,8 @@ export class Admission {
 
   /**
    * Returns the classes of a peer. A disconnected member still counts as a member, so that the
-   * engine tries to send to it. Without a failed send, the transport would not emit `drain` when
-   * the member reconnects.
+   * engine tries to send to it. That send fails, which makes the transport emit `drain` when the
+   * member reconnects.
    */
   peerClassesOf(id: ReplicaId): ReadonlySet<PeerClass> {
     const connection = this.#connections.get(id);
@@ -128,8 +128,11 @@ export class Admission {
     return this.#receivedRefusals.reasonOf(peer);
   }
 
-  /** True if an untrusted peer has recently sent a frame from an unknown configuration. */
-  get isClaimedByUnknownGroup(): boolean {
+  /**
+   * True if an untrusted peer has recently claimed that the group already has a configuration that
+   * this replica does not know.
+   */
+  get mayGroupAlreadyExist(): boolean {
     return this.#claim !== undefined;
   }
 
@@ -143,6 +146,7 @@ export class Admission {
     this.#reclassify();
   }
 
+  /** Sets the non-members that have access because they are joining or leaving the group. */
   setExtraPeers(peers: readonly ExtraPeer[]): void {
     this.#tracker.setExtraPeers(peers);
     this.#reclassify();
@@ -254,7 +258,7 @@ export class Admission {
   #refuse(from: ReplicaId, classes: ReadonlySet<PeerClass>, { group }: Envelope): void {
     if (isAllowed(logReaderClasses, classes) || !this.#connections.has(from)) return;
     const { membership, latestNumber } = this.#tracker;
-    let reason: RefusalReason = latestNumber === 1 ? 'not-first-member' : 'not-member';
+    let reason: RefusalReason = latestNumber === 1 ? 'not-initial-member' : 'not-member';
     if (classes.has('former')) reason = 'removed';
     if (membership.number === 0) {
       if (classes.has('seed')) return; // The seed is waiting for the group, like this replica.
@@ -360,9 +364,9 @@ export class Admission {
     const hasLeader = view?.isVoter === true && view.leader !== undefined;
     if (hasLeader || this.#quorum.isMetBy(new Set(membersInContact))) {
       this.#outOfContactSinceMs = undefined;
-      // Stop trusting the current members as seeds. Otherwise a member that is removed later would
-      // still be trusted, just because `peers` lists it.
-      if (view?.leader !== undefined) tracker.supersedeSeeds();
+      // The group is reachable, so its members are no longer needed as seeds. A member that
+      // remained a seed would still be trusted after its removal from the group.
+      if (view?.leader !== undefined) tracker.excludeMembersFromSeeds();
     } else this.#outOfContactSinceMs ??= nowMs;
     const outOfContactMs = nowMs - (this.#outOfContactSinceMs ?? Infinity);
     const isCutOff = outOfContactMs >= this.#options.timings.electionTimeoutMsMin;

@@ -17,32 +17,32 @@ import {
 } from '../../paxos/peer-class.ts';
 
 const members: PeerClasses = ['member'];
-/** Peers that may forward commands. Excludes joining peers, because joining can still fail. */
+/** Peers that may forward commands. */
 const writers: PeerClasses = ['member', 'new-store', 'leaving'];
 const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
 
-const fromMembers: MessageAccess = { from: members, to: readers };
+const membersToReaders: MessageAccess = { from: members, to: readers };
 const valueExchangers: PeerClasses = [...readers, 'predecessor', 'former'];
 
 export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, MessageAccess>> = {
   // Consensus.
-  '1a': fromMembers,
-  '1b': fromMembers,
+  '1a': membersToReaders,
+  '1b': membersToReaders,
   // A 2a goes only to members. A non-member cannot vote, so it would discard the value and then
   // have to request it again.
   '2a': { from: members, to: members },
-  '2b': fromMembers,
-  nack: fromMembers,
-  heartbeat: fromMembers,
-  'heartbeat-reply': fromMembers,
-  decided: fromMembers,
-  'pre-vote': fromMembers,
-  'pre-vote-granted': fromMembers,
-  'timeout-now': fromMembers,
+  '2b': membersToReaders,
+  nack: membersToReaders,
+  heartbeat: membersToReaders,
+  'heartbeat-reply': membersToReaders,
+  decided: membersToReaders,
+  'pre-vote': membersToReaders,
+  'pre-vote-granted': membersToReaders,
+  'timeout-now': membersToReaders,
   'transfer-request': { from: members, to: members },
   'transfer-reply': { from: members, to: members },
-  'lease-grant': fromMembers,
+  'lease-grant': membersToReaders,
 
   // Catch-up. With a former member, only the slots up to its removal are exchanged.
   'learn-request': { from: [...readers, 'former'], to: sources },
@@ -51,12 +51,12 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   // Subscriptions, reads and forwarded commands.
   subscribe: { from: readers, to: members },
   'read-request': { from: readers, to: members },
-  'read-reply': fromMembers,
+  'read-reply': membersToReaders,
   forward: { from: writers, to: members },
   'forward-ack': { from: members, to: writers },
 
   // Pausing and resuming heartbeats in an idle group.
-  quiesce: fromMembers,
+  quiesce: membersToReaders,
   'quiesce-ack': { from: members, to: members },
   wake: { from: readers, to: members },
 

@@ -14,11 +14,11 @@ const loggedRefusalsMax = 32;
 /** A refusal expires after this long. A replica that is still refused keeps receiving new ones. */
 const refusalTtlMs = 10_000;
 
-const membersAddHint = 'members.add (rsl-server: members add)';
+const membersAddHint = 'members.add or `rsl-server members add`';
 
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
   // The group is still in its first configuration, and the peer is not a member of it.
-  'not-first-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
+  'not-initial-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
   'not-member': `it is not a member; to admit it, add it with ${membersAddHint}`,
   'other-group':
     'it claims to be in another group with the same name; check the addresses and data of both',

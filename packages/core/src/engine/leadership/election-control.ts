@@ -30,8 +30,8 @@ export class ElectionControl {
   #oldestAppend: { readonly id: number; readonly seenAtMs: number } | undefined;
   #isLogStalled = false;
   /** The resolve function of the pending `awaitTakeoverRequest` call, if there is one. */
-  #notifyOfHandover: (() => void) | undefined;
-  #heldHandover: { readonly input: Input; readonly untilMs: number } | undefined;
+  #notifyOfRequest: (() => void) | undefined;
+  #heldRequest: { readonly input: Input; readonly untilMs: number } | undefined;
 
   constructor(context: ElectionControlContext, state: ElectionState, groupCommit: GroupCommit) {
     this.#context = context;
@@ -43,10 +43,7 @@ export class ElectionControl {
     return canLead(this.#state.policy, this.#context.self.id);
   }
 
-  /**
-   * Queues the policy for the protocol, and resolves once the protocol has processed it. Call the
-   * engine's `wake` first, which schedules that processing.
-   */
+  /** Queues the policy for the protocol, and resolves once the protocol has processed it. */
   setPolicy(policy: ElectionPolicy): Promise<void> {
     const { logger, pushInput } = this.#context;
     this.#state.policy = policy;
@@ -65,14 +62,14 @@ export class ElectionControl {
   }
 
   /**
-   * Releases any held request to take over as leader, and resolves when the next one arrives. The
-   * application calls this in a loop, and polls its `canLead` hook between calls, so that the
-   * protocol handles each request with an up-to-date policy.
+   * Resolves when the leader next asks this replica to take over. The request is held back while
+   * the application polls its `canLead` hook and updates the policy. The application then calls
+   * this method again, which releases the request to the protocol.
    */
   awaitTakeoverRequest(): Promise<void> {
-    this.#releaseHandover();
+    this.#releaseRequest();
     return new Promise((resolve) => {
-      this.#notifyOfHandover = resolve;
+      this.#notifyOfRequest = resolve;
     });
   }
 
@@ -80,21 +77,21 @@ export class ElectionControl {
    * Holds a `timeout-now` (a leader's request to take over) while the application polls `canLead`.
    * Returns true if `input` is held, in which case the caller must not queue it.
    */
-  tryHoldHandoverRequest(input: Input & { kind: 'message' }): boolean {
-    const notify = this.#notifyOfHandover;
+  tryHoldTakeoverRequest(input: Input & { kind: 'message' }): boolean {
+    const notify = this.#notifyOfRequest;
     if (input.message.kind !== 'timeout-now') return false;
-    if (notify === undefined && this.#heldHandover === undefined) return false;
+    if (notify === undefined && this.#heldRequest === undefined) return false;
     const untilMs = this.#context.clock.nowMs() + this.#state.timings.heartbeatMs;
     // A repeated request replaces the held one, but keeps the original deadline.
-    this.#heldHandover = { untilMs, ...this.#heldHandover, input };
-    this.#notifyOfHandover = undefined;
+    this.#heldRequest = { untilMs, ...this.#heldRequest, input };
+    this.#notifyOfRequest = undefined;
     notify?.();
     return true;
   }
 
   onTick(nowMs: number): void {
     // Stop waiting if the `canLead` hook is slow or its thread is blocked. Its last answer applies.
-    if (nowMs >= (this.#heldHandover?.untilMs ?? Infinity)) this.#releaseHandover();
+    if (nowMs >= (this.#heldRequest?.untilMs ?? Infinity)) this.#releaseRequest();
     const id = this.#groupCommit.oldestPendingAppend;
     if (id !== this.#oldestAppend?.id)
       this.#oldestAppend = id === undefined ? undefined : { id, seenAtMs: nowMs };
@@ -113,8 +110,8 @@ export class ElectionControl {
     this.#context.logger.warn({ slot }, message);
   }
 
-  #releaseHandover(): void {
-    if (this.#heldHandover !== undefined) this.#context.pushInput(this.#heldHandover.input);
-    this.#heldHandover = undefined;
+  #releaseRequest(): void {
+    if (this.#heldRequest !== undefined) this.#context.pushInput(this.#heldRequest.input);
+    this.#heldRequest = undefined;
   }
 }

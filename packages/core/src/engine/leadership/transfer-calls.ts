@@ -73,12 +73,12 @@ export class TransferCalls {
   }
 
   /** Resolves once another replica leads, or once it is clear that none will take over soon. */
-  handOver(): Promise<TransferOutcome> {
+  transferBeforeClose(): Promise<TransferOutcome> {
     const timeoutMs = Math.min(closeMsMax, 2 * this.#timings.electionTimeoutMsMin);
     return (this.#handover ??= this.#add(closeCallId, 'close', undefined, timeoutMs));
   }
 
-  /** Stops repeating the call's request. An attempt that the leader has begun may still succeed. */
+  /** Ends the call as if it had timed out. A transfer that has already begun may still succeed. */
   cancel(id: number): void {
     this.#settle(id, { failure: 'timeout' });
   }
@@ -162,7 +162,8 @@ export class TransferCalls {
   /** True if a quorum is connected, and this replica leads, campaigns or has begun a handover. */
   #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
     const isCandidateOrLeader = role === 'phase1' || role === 'phase2';
-    if (askedAtMs === -Infinity && !isCandidateOrLeader) return false;
+    const hasBegunHandover = askedAtMs !== -Infinity;
+    if (!hasBegunHandover && !isCandidateOrLeader) return false;
     const connected = [this.#context.self, ...this.#context.connectedAuthorizedPeers()];
     return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
   }

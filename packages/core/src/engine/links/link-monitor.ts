@@ -83,10 +83,7 @@ export class LinkMonitor implements LinkView {
     else this.#links.delete(peer);
   }
 
-  /**
-   * Records that the peer is responsive, and can be expected to echo probes. Called for Paxos
-   * messages, forwarded commands, and messages of plug-ins such as snapshots.
-   */
+  /** Records that a message has arrived from the peer, so the peer is not silent. */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
     if (link === undefined) return;
@@ -138,7 +135,7 @@ export class LinkMonitor implements LinkView {
   /** Queues the echo until `flush`, so that it is sent after the replies to earlier messages. */
   #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
     this.#hasMessagesDue = true;
-    // Every probe is echoed with its own route. An `inbound` probe also gets a `votes` echo.
+    // An `inbound` probe meets both conditions, because it is echoed on both lanes.
     if (route !== 'outbound') link.timestampToEchoMs = sentAtMs;
     if (route !== 'votes') link[route].timestampToEchoMs = sentAtMs;
   }

@@ -46,10 +46,10 @@ export class Compatibility {
   update({ members }: Membership): void {
     const peers = members.filter(({ id }) => id !== this.#self);
     const voters = peers.filter(({ role }) => role === 'voter');
-    const lowest = (among: typeof peers, of: (capabilities: Capabilities) => number): number =>
+    const lowest = (others: typeof peers, pick: (capabilities: Capabilities) => number): number =>
       Math.min(
-        of(this.#local),
-        ...among.map(({ id }) => of(this.#statuses.get(id)?.reply ?? this.#local)),
+        pick(this.#local),
+        ...others.map(({ id }) => pick(this.#statuses.get(id)?.reply ?? this.#local)),
       );
     this.#lowest = {
       protocolVersion: lowest(voters, ({ supported }) => supported.protocolVersion),
@@ -95,8 +95,10 @@ export class Compatibility {
 
   /**
    * Returns an error message if this replica lacks a layer that all other voters have, provided
-   * that those voters form a quorum. This is checked only once per start. Otherwise, during a
-   * rolling restart that adds a layer, the last replica to be restarted would fail the check.
+   * that those voters form a quorum.
+   *
+   * The check runs only once per start, so that a rolling restart can add a layer. When replicas 1
+   * and 2 have restarted with the layer, replica 3 must keep running without it until its turn.
    */
   #findMissingLayerProblem(membership: Membership): string | undefined {
     const quorum = new Quorum(membership);

@@ -46,8 +46,8 @@ interface Peer {
 export class DivergenceDetector {
   readonly #self: ReplicaId;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** The value of `local.from` at the last comparison. */
-  #localFrom: Slot = 0;
+  /** Where this replica's checksum history started at the last comparison. */
+  #localHistoryStart: Slot = 0;
   /** A difference with no quorum on either side. Kept even if the member restarts or leaves. */
   #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
 
@@ -108,9 +108,9 @@ export class DivergenceDetector {
   }
 
   #compareAll(local: ChecksumHistory): void {
-    if (local.from !== this.#localFrom) {
+    if (local.from !== this.#localHistoryStart) {
       // Discard the earlier results, because a snapshot has replaced the local state.
-      this.#localFrom = local.from;
+      this.#localHistoryStart = local.from;
       this.#unresolved = undefined;
       for (const peer of this.#peers.values()) Object.assign(peer, notYetCompared);
     }

@@ -63,8 +63,8 @@ export class DivergenceRecord {
     // through slot 40 still has their old effects.
     const isRebuilt = this.#restoredThrough <= after;
     if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // For a rebuilt state, it does not matter where the matching checksums begin. The peers may no
-    // longer have checksums for the suspect slots.
+    // The peers may no longer have checksums for the suspect slots. For a rebuilt state, matching
+    // checksums of later slots are enough, so `Infinity` lets the match begin at any slot.
     if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
   }
 

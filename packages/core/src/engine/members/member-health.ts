@@ -17,12 +17,12 @@ export interface HealthSources {
 
 export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHealth {
   const { endpoint, nowMs, reported, view } = sources;
-  const follower = view.followers?.get(id);
+  const follower = view.followers?.get(id); // Undefined for the leader itself.
   const { acceptedThrough = 0, sentThrough = 0 } = follower ?? {};
   const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
     atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
   const failures = follower && endpoint?.connectionFailures?.(id);
-  // `payload` is the application-defined number that a member sends with every vote.
+  // Every vote carries a `payload`, a number that the application defines.
   const hasVoted = follower?.payload !== undefined;
   // Report no outstanding slots for an observer, because it acknowledges no proposals.
   const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');

@@ -369,8 +369,9 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId, userData } = this.#options;
     const { checksums, executedThrough, settings } = application.progress;
-    // A joining peer may have ignored our request because it had no configuration yet. Its first
-    // request shows that it has one now. Ask again at once, before an incompatible peer can stop.
+    // A joining peer ignores status requests until it has a configuration. Its first request shows
+    // that it has one now, so repeat ours at once. If the peer is incompatible, it will soon shut
+    // down, and could not answer a later request.
     const poll = this.#polls.get(from);
     if (poll?.hasPeerAsked === false) {
       poll.hasPeerAsked = true;
@@ -448,19 +449,14 @@ export class MemberMonitor implements GroupView {
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
-  /**
-   * Raises an alarm about a frame from another group with the same name. Both replicas raise it,
-   * because each sends status requests to the other.
-   */
+  /** Raises an alarm about a frame from another group with the same name. */
   onOtherGroup(from: ReplicaId, group: GroupId): void {
     if (group === noGroup || this.#otherGroups.has(from)) return;
     this.#otherGroups.set(from, group);
     this.#updateAlarms();
   }
 
-  /**
-   * True if some member has this replica ID. Unlike `isMember`, ignores the ID of the peer's log.
-   */
+  /** True if this replica ID is in the membership, even if that replica has since lost its log. */
   #hasMemberId(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }

@@ -45,8 +45,8 @@ export interface ClockReport {
 const wallMsMax = 8.64e15;
 
 /**
- * Reads the wall clock. If its value is invalid, returns the monotonic time instead, so that the
- * clock is treated like one that is decades behind.
+ * Reads the wall clock. If its value is invalid, returns the monotonic time instead. That small
+ * number looks like a date in 1970, so the clock is treated like any other wrong clock.
  */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();

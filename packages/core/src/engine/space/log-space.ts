@@ -101,8 +101,9 @@ export class LogSpace {
     const info = this.#context.log.info();
     this.usage = info;
     this.#growth?.check(info);
-    if (this.#disk.update(this.appends.rejection === undefined ? info.bytesFree : 0))
-      this.#notifyProtocol();
+    const isWriteWaitingForSpace = this.appends.rejection !== undefined;
+    const hasLowStatusChanged = this.#disk.update(isWriteWaitingForSpace ? 0 : info.bytesFree);
+    if (hasLowStatusChanged) this.#notifyProtocol();
     if (this.isLow) {
       if (this.#lowAtMs === undefined) this.#members.setSpaceAlarm(this.#createAlarm());
       this.#lowAtMs = nowMs;

@@ -34,9 +34,9 @@ const largeBurstCalls = 128;
  */
 const bundleBytesMax = alwaysFitsBytes;
 
-/** A replica, as the bundler uses it. The methods declared here are not part of the public API. */
-export interface BundleTarget
-  extends Pick<Replica<Invocation, unknown>, 'limits' | 'propose' | 'proposeMany'> {
+/** A replica, as the bundler uses it. The last two methods are not part of the public API. */
+export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
+  propose(call: unknown): Promise<unknown>;
   /** Returns how many more commands the replica would accept now, and how large one may be. */
   proposalRoom(): { readonly commands: number; readonly bytes: number };
   /** Calls `flush` once, before the replica accepts any other command. */

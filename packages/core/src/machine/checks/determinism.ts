@@ -45,14 +45,14 @@ function currentPatches(): Patch[] {
     [globalThis, 'Date', date],
     [Date.prototype, 'constructor', date],
   ];
-  const add = (object: object | undefined, name: string, key: string, advice: string): void => {
+  const add = (object: object | undefined, label: string, key: string, advice: string): void => {
     const original: unknown = object === undefined ? undefined : Reflect.get(object, key);
     if (object === undefined || typeof original !== 'function') return;
     const owner = Object.hasOwn(object, key) ? object : (Object.getPrototypeOf(object) as object);
     patches.push([
       owner,
       key,
-      replacementOf(original, (f) => guard(f, `${name}.${key}()`, advice)),
+      replacementOf(original, (f) => guard(f, `${label}.${key}()`, advice)),
     ]);
   };
   add(Math, 'Math', 'random', randomAdvice);

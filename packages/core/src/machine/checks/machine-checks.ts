@@ -13,9 +13,9 @@ import { StateWatch } from './state-watch.ts';
 
 /**
  * To detect changes, the state's *entries* (properties and collection items) are copied before each
- * call to the machine. A budget keeps this cheap: each call earns 128 entries. While the budget is
- * positive, a call may spend up to 50,000. Otherwise it copies only 128, unless it is the handler's
- * first call.
+ * call to the machine. A budget, which grows by 128 entries per call, keeps this cheap:
+ * - On a handler's first call, and while the budget is positive, up to 50,000 entries are copied.
+ * - On any other call, up to 128 are copied.
  */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
@@ -44,9 +44,9 @@ export class MachineChecks {
   readonly #calledNames = new Set<string>();
   #entryBudget = entryBudgetMax;
   #saveBudgetBytes = saveBudgetBytesMax;
-  /** A save whose output is discarded. It advances between slots, to find unsupported values. */
+  /** A save that only looks for unsupported values. It runs a little further after each slot. */
   #trialSave: Generator<Uint8Array, void, void> | undefined;
-  #isWakeChecked = false;
+  #hasCheckedWakeAtMs = false;
 
   constructor(
     definition: AnyDefinition,
@@ -96,8 +96,8 @@ export class MachineChecks {
 
   /** Runs `wakeAtMs`. A leader calls it often, so only the first call after a slot is checked. */
   runWakeAtMs<T>(state: object, read: () => T): T {
-    if (this.#isWakeChecked) return read();
-    this.#isWakeChecked = true;
+    if (this.#hasCheckedWakeAtMs) return read();
+    this.#hasCheckedWakeAtMs = true;
     return this.runReader('wakeAtMs', state, () => runDeterministically('wakeAtMs', read));
   }
 
@@ -127,7 +127,7 @@ export class MachineChecks {
   }
 
   onSlotEnded(state: object, commandCount: number): void {
-    this.#isWakeChecked = false;
+    this.#hasCheckedWakeAtMs = false;
     if (!this.#isPlainData || this.#warned.has('trial-save')) return;
     const newBudget = this.#saveBudgetBytes + saveBytesPerSlot + commandCount * saveBytesPerCommand;
     this.#saveBudgetBytes = Math.min(newBudget, saveBudgetBytesMax);
@@ -147,7 +147,7 @@ export class MachineChecks {
   }
 
   onLoaded(): void {
-    this.#isWakeChecked = false;
+    this.#hasCheckedWakeAtMs = false;
     this.#endTrialSave();
   }
 

@@ -61,16 +61,17 @@ function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
 }
 
 /**
- * Returns the path of a getter whose value differs between the live state (`pair.object`) and the
- * restored state (`pair.other`). Such a getter reads data from outside the object's fields.
+ * Returns the path of a getter whose value differs between the live state and the restored copy.
+ * Such a getter reads data from outside the object's fields.
  */
 function findDifferingGetter(pairs: readonly Pair[]): string | undefined {
   const namesByPrototype = new Map<object | null, string[]>();
   const readings = pairs.flatMap((pair) => {
-    const prototype = Reflect.getPrototypeOf(pair.other);
-    const names = namesByPrototype.get(prototype) ?? getterNamesOf(pair.other);
+    const copy = pair.other;
+    const prototype = Reflect.getPrototypeOf(copy);
+    const names = namesByPrototype.get(prototype) ?? getterNamesOf(copy);
     namesByPrototype.set(prototype, names);
-    return names.map((name) => ({ pair, name, restored: callGetter(pair.other, name) }));
+    return names.map((name) => ({ pair, name, restored: callGetter(copy, name) }));
   });
   const [root] = pairs;
   if (root === undefined || readings.length === 0) return undefined;

@@ -17,7 +17,7 @@ export interface AdoptionStep {
   readonly adoption: Adoption;
   readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
   readonly quorumSize: number;
-  /** The slot up to which the promises show that every slot is decided. */
+  /** The highest slot that any acceptor has truncated from its log or dispatched. */
   readonly knownDecidedThrough: Slot;
   /** The last slot that the candidate has dispatched (passed to its state machine). */
   readonly dispatchedThrough: Slot;

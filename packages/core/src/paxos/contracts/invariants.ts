@@ -107,8 +107,8 @@ export const stateInvariants = {
     holds: ({ proposer }) =>
       // The barrier is `base - 1` if phase 1 found nothing to propose again.
       proposer.barrier >= proposer.base - 1 &&
-      // Adoption is partial if phase 1 reported a slot as decided but omitted its value. The
-      // leader's proposals then stop before that slot.
+      // The proposals may end before the barrier if phase 1 reported a slot as decided but omitted
+      // its value.
       (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
   'I10 nothing is dispatched after a stop': {

@@ -31,7 +31,7 @@ export const leadClauses = {
   'lead-4 the barrier is the last inherited slot (Q1)': (leader) => {
     const lastProposed = leader.nextSlot - 1;
     if (leader.stopProposed) return leader.barrier === lastProposed;
-    // If phase 1 reported slots through 9 but values only through 6, `reportedThrough` is 9.
+    // `reportedThrough` is set if an acceptor reported decided slots beyond the adopted values.
     return leader.barrier === (leader.adoption.reportedThrough ?? lastProposed);
   },
   'lead-5 all adopted values are in flight (P4)': ({ adoption, inFlight, nextSlot }) =>

@@ -107,7 +107,7 @@ const broken = {
   '1a-12 each 1b carries the current firstSlot and decidedThrough (R7)': step({
     effects: [reply({ firstSlot: 9 })],
   }),
-  '1a-13 exactly one 1b is sent, starting at fromSlot and non-empty if possible (P4)': step({
+  '1a-13 exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': step({
     effects: [reply({ fromSlot: 2 })],
   }),
   '1a-14 nextSlot is the first known slot that the 1b omits, if any (P4)': reporting([

@@ -34,8 +34,8 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
   const individualSlots = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
-  // The backlog holds decided slots whose values are only in the log. Each of its ranges gets one
-  // report, at the range's first slot.
+  // The backlog holds ranges of decided slots whose values are in the log but not in memory. Each
+  // range gets one report: slots 10 to 20 are reported once, under slot 10.
   const ranges = before.backlog?.ranges.filter(({ through }) => through >= first) ?? [];
   return [...individualSlots, ...ranges.map(({ from }) => Math.max(from, first))].sort(
     (a, b) => a - b,
@@ -144,7 +144,7 @@ export const on1aClauses = {
           firstSlot === before.firstSlot && decidedThrough === before.dispatchedThrough,
       ),
   },
-  '1a-13 exactly one 1b is sent, starting at fromSlot and non-empty if possible (P4)': {
+  '1a-13 exactly one 1b is sent; it starts at fromSlot, and has a report if any is due (P4)': {
     when: isAtOrAbovePromise,
     holds: (step) => {
       const [promise, ...more] = promisesIn(step.effects);

@@ -63,9 +63,9 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** True if each slot from `base` to `through` is decided or has a vote in `ballot`. */
-function canAcknowledge(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
-  for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
+/** True if each slot from `first` to `last` is decided or has a vote in `ballot`. */
+function canAcknowledge(state: AcceptorState, ballot: Ballot, first: Slot, last: Slot): boolean {
+  for (let slot = Math.max(first, state.dispatchedThrough + 1); slot <= last; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
     if (!voted && !isDecidedIn(state, slot)) return false;

@@ -141,8 +141,8 @@ export const stepClauses = {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
       const { executor, proposer } = step.after;
-      // A 2a carries a base too. For a lagging follower, the leader may raise that base, but only
-      // past slots that it has dispatched.
+      // The `base` in a 2a is the first slot in which the leader needs the receiver's vote. It may
+      // exceed the leader's own base only if the leader has dispatched the slots in between.
       const baseMax = Math.max(proposer.base, executor.dispatchedThrough + 1);
       return sent(step, '2a').every(
         ({ ballot, base, slot }) =>
@@ -164,13 +164,11 @@ export const stepClauses = {
     when: (step) => emitted(step, 'serve').length > 0,
     // `backlog` holds ranges of slots that are decided but not yet dispatched.
     holds: (step) =>
-      emitted(step, 'serve').every(
-        ({ fromSlot, through }) =>
-          fromSlot >= step.after.acceptor.firstSlot &&
-          through <=
-            (step.after.learner.backlog.endOfRangeAt(fromSlot) ??
-              step.after.executor.dispatchedThrough),
-      ),
+      emitted(step, 'serve').every(({ fromSlot, through }) => {
+        const { acceptor, executor, learner } = step.after;
+        const lastDecided = learner.backlog.endOfRangeAt(fromSlot) ?? executor.dispatchedThrough;
+        return fromSlot >= acceptor.firstSlot && through <= lastDecided;
+      }),
   },
   'step-13 only executed slots are truncated': {
     when: (step) => emitted(step, 'truncate-log').length > 0,

@@ -12,11 +12,12 @@ export interface Adoption {
   /** The values that some acceptor reported as already decided. */
   readonly decided: ReadonlyMap<Slot, Value>;
   /**
-   * The highest slot that any acceptor reported. Earlier leaders decided nothing after it.
+   * Set only if the adoption is *partial*: `values` stops before the highest slot that any acceptor
+   * reported. Holds that highest slot. Earlier leaders decided nothing after it.
    *
-   * Set only if the adoption is *partial*, which means that `values` ends before this slot. For
-   * example, if `base` is 8 and an acceptor reports slots 12-15 as decided but omits their values,
-   * `values` holds only slots 8-11. The leader must then propose nothing else in this ballot.
+   * For example, `base` is 8, and an acceptor reports slots 12-15 as decided without sending their
+   * values. Then `values` holds slots 8-11, and this field is 15. The leader must run phase 1 again
+   * before it proposes anything else.
    */
   readonly reportedThrough?: Slot;
 }

@@ -73,14 +73,17 @@ export class Candidacy {
     return true;
   }
 
-  /** Returns the values to propose, or undefined until every slot has a quorum of promises. */
+  /**
+   * Returns the values to propose, or undefined until every slot has a quorum of promises.
+   * `dispatchedThrough` is the last slot passed to the local state machine.
+   */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     return this.#phase1.tryAdopt(dispatchedThrough);
   }
 
   #requestNextPart(to: ReplicaId, out: Outbox): void {
     const nextSlot = this.#phase1.nextSlotOf(to);
-    // Send through `persist` with no records: a 1a must wait until earlier writes are durable.
+    // `persist` writes nothing here. It only delays the 1a until earlier writes are durable.
     if (nextSlot !== undefined) out.persist([], [{ to, message: this.#create1a(nextSlot) }]);
   }
 

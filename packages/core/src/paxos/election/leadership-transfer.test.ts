@@ -30,7 +30,7 @@ function createFixture(
   const leader = {
     ballot: ownBallot,
     base: 6,
-    learnStalledMs: (nowMs: number) => nowMs - learnedAtMs,
+    msSinceLearned: (nowMs: number) => nowMs - learnedAtMs,
     localLogStalledMs: (nowMs: number) => nowMs - ownSinceMs,
     transferCandidates: () => [...followers],
     progressOf: (id: ReplicaId) => void targets.push(id),

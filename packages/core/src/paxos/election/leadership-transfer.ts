@@ -53,7 +53,7 @@ export class LeadershipTransfer {
   #backoffMs: number;
   #attemptedAtMs = -Infinity;
   #running: RunningTransfer | undefined;
-  /** When proposals last resumed after a failed attempt in this ballot. */
+  /** When the leader last resumed proposing after a failed transfer. Reset for each ballot. */
   #resumedAtMs = -Infinity;
   /** True if the leader must propose nothing more in this ballot. */
   #isBallotEnded = false;
@@ -205,15 +205,15 @@ export class LeadershipTransfer {
     const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
     const missingSlots = this.#proposer.base - 1 - this.#attemptContext.learner.dispatchedThrough;
     const isFarBehind = missingSlots > this.#settings.limits.voteAheadSlotsMax;
-    const cannotLearn = isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
+    const cannotLearn = isFarBehind || this.#proposer.msSinceLearned(nowMs) > this.#stallMsMax;
     const cannotProgress = isLogStalled || isDiskFull || cannotLearn;
-    if (!cannotProgress && !skewed.includes(this.#proposer.ballot.proposer)) return;
+    const isOwnClockSkewed = skewed.includes(this.#proposer.ballot.proposer);
+    if (!cannotProgress && !isOwnClockSkewed) return;
     if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;
     // If this leader cannot learn the slots below `base`, its successor must already have them.
     const executedThroughMin = cannotLearn ? this.#proposer.base - 1 : 0;
     const candidates = this.#rankCandidates(executedThroughMin, nowMs);
-    // Choose a successor with a skewed clock only if this leader cannot make progress. That is
-    // acceptable, because a leader with a skewed clock uses the quorum's time.
+    // Choose a successor with a skewed clock only if this leader cannot make progress.
     const nextLeader =
       candidates.find((id) => !skewed.includes(id)) ?? (cannotProgress ? candidates[0] : undefined);
     if (nextLeader === undefined) return;

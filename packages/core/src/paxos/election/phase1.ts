@@ -61,7 +61,7 @@ export class Phase1 {
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
     const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
     this.#promises.set(from, promise);
-    // `push(...reports)` could overflow the stack, as the candidate's own 1b has no size limit.
+    // Use a loop, because `push(...reports)` would overflow the stack on a very long list.
     for (const report of message.reports) promise.reports.push(report);
     promise.nextSlot = message.nextSlot;
     // Slots below an acceptor's `firstSlot` or up to its `decidedThrough` are decided, and its 1b
@@ -89,7 +89,7 @@ export class Phase1 {
     if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
     // A `logged` report gives a range of decided slots without their values, so the leader must not
     // propose in that range. For example, if `#base` is 5 and slots 4-7 and 12-15 are logged, the
-    // leader adopts values only for slots 8-11.
+    // leader adopts values only for slots 8-11. It must campaign again to get past slot 15.
     const logged = new SlotRanges();
     let reportedThrough = 0;
     for (const report of this.#allReports()) {

@@ -131,6 +131,7 @@ export class PriorityTracker {
   }
 
   #updatePrioritiesAndExclusions(nowMs: number): void {
+    // `reads` tracks the replies to all heartbeats, not only those sent for reads.
     for (const [id, history] of this.#histories) {
       const progress = this.#proposer.progressOf(id);
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);

@@ -70,16 +70,16 @@ export class Succession {
   }
 
   /**
-   * Tells a successor to campaign at once, so that this stalled leader does not win the next
-   * election. A regular transfer would not work, because it waits until all proposals are decided.
-   * The caller must step down immediately, which also ends the lease.
+   * Tells a successor to campaign at once, before this stalled leader can be elected again. A
+   * regular transfer would not work, because it waits until all proposals are decided. The caller
+   * must step down immediately, which also ends the lease.
    */
   #abandonTerm(nowMs: number, out: Outbox): void {
     const { proposer, willingness } = this.#roles;
     const demotedUntilMs = this.#stallDetector.onSteppedDown(nowMs);
     willingness.demote(demotedUntilMs); // Until then, this replica ranks last as a candidate.
     const [successor] = this.#transfer.willingVoters(nowMs);
-    const stalledSlot = proposer.oldestUndecided?.[0] ?? 0;
+    const stalledSlot = proposer.oldestUndecided?.[0] ?? 0; // The pair is [slot, value].
     out.add({ kind: 'stalled', slot: stalledSlot });
     if (successor) out.send(successor.id, { kind: 'timeout-now', ballot: proposer.ballot });
   }

@@ -1,5 +1,6 @@
 /**
- * One attempt by a leader to hand over to another voter. The attempt has three stages:
+ * One attempt by a leader to hand over to another voter. In this file, the *candidates* are the
+ * followers that the leader may choose from. The attempt has three stages:
  *
  * 1. Probe. The leader keeps proposing until a candidate has answered a new heartbeat and has all
  *    slots that were decided when the attempt began. That candidate becomes the target. A dead or
@@ -33,7 +34,7 @@ export interface TransferAttemptContext {
    * election policy forbids voting for it.
    */
   isWilling(follower: FollowerProgress): boolean;
-  /** False while the member may still be bound by a lease that it granted before a restart. */
+  /** False if the member may have just restarted, and must still honor a leader's lease. */
   canCampaign(id: ReplicaId, nowMs: number): boolean;
   /** Sorts followers by how well they would lead, best first. */
   readonly rank: (

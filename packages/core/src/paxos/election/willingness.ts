@@ -27,10 +27,7 @@ export class Willingness {
   /** The last executed slot, and the time of the tick that first saw it executed. */
   #progress = { executedThrough: 0, atMs: -Infinity };
   isLogStalled = false;
-  /**
-   * True during shutdown. The replica is then never the target of a leadership transfer, but it
-   * finishes any campaign that it has begun.
-   */
+  /** True during shutdown, so that no leader transfers leadership to this replica. */
   isClosing = false;
 
   constructor(settings: PaxosSettings, executor: Executor, learner: Learner) {
@@ -62,7 +59,7 @@ export class Willingness {
     this.#demotedUntilMs = untilMs;
   }
 
-  /** Returns this replica's fitness to lead, or undefined if that equals `defaultEligibility`. */
+  /** Returns the eligibility to send in a heartbeat reply, or undefined if it is the default. */
   eligibility(nowMs: number): Eligibility | undefined {
     const { isLogStalled } = this;
     const canLead = this.canLead && !this.isClosing;
@@ -75,8 +72,8 @@ export class Willingness {
    * Returns how long to wait after the election timeout, so that better candidates campaign first.
    * Call this on every tick.
    *
-   * Returns `Infinity` while the replica is behind and still executing slots. This cannot last
-   * forever, because a group without a leader decides no further slots.
+   * Returns `Infinity` while the replica is behind but catching up. That wait always ends, because
+   * no new slots are decided without a leader.
    */
   campaignDelayMs(hasSkewedClock: boolean, nowMs: number): number {
     const { electionTimeoutMsMin } = this.#timings;

@@ -57,8 +57,8 @@ export class CatchUpScheduler {
       if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;
       this.#preferred = undefined;
     }
-    // Any pending request has timed out by now. The grace period does not delay its retry, unless a
-    // different slot is now missing and a leader may still send that slot's 2a.
+    // Any pending request has timed out by now, and is normally retried immediately. But if a
+    // different slot is now missing, give the leader time to send that slot's 2a.
     const graceApplies =
       pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
     if (graceApplies && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
@@ -79,8 +79,8 @@ export class CatchUpScheduler {
   #choose(sources: readonly ReplicaId[]): ReplicaId {
     if (sources.every((id) => this.#asked.has(id))) this.#asked.clear();
     const unasked = sources.filter((id) => !this.#asked.has(id));
-    const active = unasked.filter((id) => !this.#links.isSilent(id));
-    return active.find((id) => id === this.#preferred) ?? active[0] ?? (unasked[0] as ReplicaId);
+    const alive = unasked.filter((id) => !this.#links.isSilent(id));
+    return alive.find((id) => id === this.#preferred) ?? alive[0] ?? (unasked[0] as ReplicaId);
   }
 
   /** Records a reply. Returns true if it answers the pending request and contains values. */

@@ -15,8 +15,8 @@ export const subscriptionMs = 1_000;
 const renewalMs = subscriptionMs / 4;
 
 /**
- * After a tick with no decisions, this many decisions are announced to all followers immediately.
- * Under light load, there may be no further 2a to carry them.
+ * When the group has been idle for a tick, its next decisions, up to this many, are announced to
+ * all followers immediately. Under light load, there may be no further 2a to carry them.
  */
 const immediateNoticesMax = 8;
 
@@ -53,7 +53,7 @@ export class NoticeSchedule {
 }
 
 /** Sends a follower's `subscribe` messages. */
-export class NoticeSubscription {
+export class DecisionSubscription {
   #ballot = zeroBallot;
   #sentAtMs = -Infinity;
 

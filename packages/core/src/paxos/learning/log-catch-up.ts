@@ -72,7 +72,8 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
-    // A leader restarts phase 1 if its own catch-up stalls. A slow network must not trigger that.
+    // A leader restarts phase 1 if its own catch-up stalls. Time that replies spend in transit does
+    // not count as a stall.
     this.#context.proposer.onLearningDelayed(this.#scheduler.takeTransitMs(), nowMs);
   }
 
@@ -82,7 +83,8 @@ export class LogCatchUp {
 
   /**
    * Called while the disk is full. If the backlog is waiting for a missing slot, asks for a
-   * snapshot, which supplies that slot without using log space.
+   * snapshot, which supplies that slot without using log space. The effect's `peer` is the replica
+   * that cannot supply the slot, which here is this replica.
    */
   onDiskFull(out: Outbox): void {
     const { backlog, dispatchedThrough } = this.#context.learner;
@@ -210,7 +212,7 @@ export class LogCatchUp {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // A leader learns the slots that it proposed (from `base` on) by counting votes instead.
+    // A leader proposes the slots from `proposer.base` on, and learns them by counting votes.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     if (executor.isPaused || this.#readBacklog(fromSlot, nowMs, out)) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));

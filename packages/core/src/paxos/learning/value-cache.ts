@@ -8,7 +8,7 @@ import type { Value } from '../value.ts';
  * cache holds at most 4,096 values.
  */
 const assumedBytesPerValue = 256;
-const valuesAlwaysAllowed = 1_024;
+const lowestCountLimit = 1_024;
 
 export class ValueCache {
   readonly #values = new Map<Slot, Value>();
@@ -22,7 +22,7 @@ export class ValueCache {
     this.#firstSlot = nextSlot;
     this.#nextSlot = nextSlot;
     this.#bytesMax = bytesMax;
-    this.#valuesMax = Math.max(valuesAlwaysAllowed, bytesMax / assumedBytesPerValue);
+    this.#valuesMax = Math.max(lowestCountLimit, bytesMax / assumedBytesPerValue);
   }
 
   get bytes(): number {

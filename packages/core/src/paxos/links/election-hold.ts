@@ -72,10 +72,10 @@ export class ElectionHold {
    * True if this leader is in contact with a quorum, counting voters whose links are congested.
    * Always false after `congestionTimeoutsMax` election timeouts without replies from a quorum.
    */
-  hasQuorumContact(nowMs: number): boolean {
+  hasQuorumCountingCongested(nowMs: number): boolean {
     const { self, timings } = this.#settings;
     const { electionTimeoutMsMin } = timings;
-    const contactTracker = this.#proposer.reads;
+    const contactTracker = this.#proposer.reads; // It records when each peer last replied.
     if (!this.#proposer.hasQuorum(congestionTimeoutsMax * electionTimeoutMsMin, nowMs))
       return false;
     const isInContact = (id: ReplicaId): boolean =>

@@ -16,7 +16,7 @@ export interface LinkView {
    * True if a message may still be in transit. `outbound` asks about the message that this replica
    * sent at `sentAtMs`. `inbound` asks about the peer's immediate reply to that message.
    *
-   * Calling this method makes the replica probe the peer, so call it only for a late message.
+   * As a side effect, the replica pings the peer, so call this method only for a late message.
    */
   isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean;
   /** True if the peer has shown no sign of life for about an election timeout. */

@@ -22,10 +22,7 @@ export class TransferTimer {
     this.#direction = direction;
   }
 
-  /**
-   * Starts or restarts the timer. `sentAtMs` is when the message was sent. If the exact time is
-   * unknown, pass a later time, never an earlier one.
-   */
+  /** Starts or restarts the timer. The message must have been sent at or before `sentAtMs`. */
   start(nowMs: number, sentAtMs = nowMs): void {
     this.#startMs = nowMs;
     this.#sentAtMs = sentAtMs;
@@ -41,8 +38,8 @@ export class TransferTimer {
     if (pastHalfMs < 0) return false;
     if (peer === undefined || !this.#links.isInTransit(peer, this.#direction, this.#sentAtMs))
       return nowMs - this.#startMs >= timeoutMs;
-    // Pause by moving the start time forward. Skip this the first time, because `isInTransit`
-    // probes the peer, and may be true only because that probe is still unanswered.
+    // The first call of `isInTransit` may only have started a probe of the link. Pause from the
+    // second call on, by moving the start time forward.
     if (this.#wasInTransit) {
       this.#startMs += pastHalfMs;
       this.pausedMs += pastHalfMs;

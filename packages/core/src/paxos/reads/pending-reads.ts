@@ -25,7 +25,10 @@ export class PendingReads {
   #answered: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
   #lastRequestNumber: number;
 
-  /** `initialNumber` is random, so that a reply to a request from before a restart is ignored. */
+  /**
+   * Requests are numbered upward from the random `initialNumber`, so that a reply from before a
+   * restart does not match a new request.
+   */
   constructor(replyTimeoutMs: number, initialNumber: number) {
     this.#replyTimeoutMs = replyTimeoutMs;
     this.#lastRequestNumber = initialNumber;

@@ -88,7 +88,6 @@ export class ReadIndex {
     // Earlier leaders may have decided slots up to `barrier`, the last slot adopted in phase 1.
     const { barrier, reads } = this.#proposer; // `reads` is undefined unless this replica leads.
     if (reads?.isIdle === true) return false;
-    // The target includes every slot that has been passed to the state machine.
     const target = Math.max(this.#executor.dispatchedThrough, barrier);
     const hasRecovered = this.#executor.executedThrough >= barrier;
     if (hasRecovered && reads?.lease.isHeld(nowMs)) {
@@ -101,7 +100,7 @@ export class ReadIndex {
     ensures(
       () => (round?.readIndex ?? Infinity) >= barrier,
       'read-4 a read’s target is not below the leader’s barrier (Q1)',
-      () => round !== undefined,
+      /* when */ () => round !== undefined,
     );
     for (const { from, number } of round?.requests ?? []) {
       this.#reply(from, number, round?.readIndex, out);

@@ -46,7 +46,7 @@ export function checkBounds(usage: ResourceUsage): void {
     ],
     // The limit applies to each of a peer's two send queues.
     ['2 * sendQueueBytesMax', longestQueueBytes, 2 * limits.sendQueueBytesMax],
-    // The engine checks this limit once per event loop pass, so one pass may overshoot it.
+    // The engine checks this limit only once per event loop pass, so allow two frames of excess.
     ['logQueueBytesMax', waitingBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
   ];
   for (const [name, used, max] of bounds) {

@@ -27,7 +27,7 @@ export class CheckerSet {
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
   readonly #durability = new DurabilityChecker(this.decisions);
-  /** A fault can alter decided values to make a replica diverge. These are their new checksums. */
+  /** The checksums of the decided values that a fault has altered to make a replica diverge. */
   readonly alteredChecksums = new Set<number>();
   /** Called once per configuration, with the first process that persists it. */
   onNewConfiguration: (process: SimProcess) => void = () => {};

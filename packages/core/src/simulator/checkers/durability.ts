@@ -35,7 +35,7 @@ interface Highest2b {
 
 export class DurabilityChecker {
   readonly #decisions: DecisionChecker;
-  /** For each ballot, every `base` that its leader has sent. See `#onBase`. */
+  /** For each ballot, every `base` (first slot to vote in) that its leader has sent. */
   readonly #bases = new Map<string, Set<Slot>>();
   readonly #highest2bs = new Map<number, Highest2b>();
   /** The lease duration that each ballot's heartbeats request. */
@@ -166,12 +166,12 @@ export class DurabilityChecker {
     ) {
       const stored = disk.values.get(slot);
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
-      const isLearned = stored !== undefined && stored.ballot === undefined;
+      const hasDecidedValue = stored !== undefined && stored.ballot === undefined;
       const isDecided = this.#decisions.decidedChecksumOf(slot) !== undefined;
       // Treat a truncated slot as stored: it was durable in a snapshot, even if a fault has since
       // destroyed that snapshot.
       const wasStored = stored !== undefined || slot < disk.firstSlot;
-      check(hasVoted || isLearned || (isDecided && wasStored), () => {
+      check(hasVoted || hasDecidedValue || (isDecided && wasStored), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
         return `${action} through slot ${through}, but has no durable vote for ${slot}`;
       });

@@ -53,8 +53,8 @@ export interface RemainingOperations<Input, Output> {
 /** Options for `checkLinearizability`. */
 export interface LinearizabilityOptions<Input> {
   /**
-   * Returns the name of the object, such as a key, that an input acts on. Each object is checked
-   * separately.
+   * Returns the name of the object that an input acts on, such as a key in a key-value store. Each
+   * object is checked separately.
    */
   readonly objectOf?: (input: Input) => string;
   /** The verdict is `unknown` after this many `step` calls on one object. Default: 2,000,000. */
@@ -229,7 +229,7 @@ class Search<State, Input, Output> {
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const knownMoves: Move<State>[] = [];
-    for (const [index, operation] of this.#nextKnown()) {
+    for (const [index, operation] of this.#knownCandidates()) {
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
       if (!ok) continue;
@@ -248,7 +248,7 @@ class Search<State, Input, Output> {
    * Yields the operations with a known output that may come next. An operation may come next if no
    * remaining operation ended before it started.
    */
-  *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
+  *#knownCandidates(): Generator<readonly [number, Operation<Input, Output>]> {
     let earliestEndMs = Number.POSITIVE_INFINITY;
     for (const [index, operation] of this.#known.entries()) {
       if (operation.startMs > earliestEndMs) return;
@@ -258,11 +258,11 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Yields the moves for operations of unknown outcome. A move comes first if it explains the
-   * output of an operation that may come next.
+   * Yields the moves for operations of unknown outcome, the most promising first. For example, if a
+   * read that may come next returned 1, a timed-out `x = 1` is tried before a timed-out `x = 2`.
    */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
-    const known = [...this.#nextKnown()].map(([, operation]) => operation);
+    const known = [...this.#knownCandidates()].map(([, operation]) => operation);
     const earliestEndMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
     const triedInputs = new Set<unknown>();
     const useful: Move<State>[] = [];
@@ -326,7 +326,7 @@ class Search<State, Input, Output> {
     this.#furthest = {
       linearized: moves.flatMap((move) => this.#listOf(move).all[move.index] ?? []),
       state: path.at(-1)?.state ?? this.#model.initial,
-      impossible: [...this.#nextKnown()].map(([, operation]) => operation),
+      impossible: [...this.#knownCandidates()].map(([, operation]) => operation),
     };
   }
 }

@@ -25,7 +25,7 @@ export class MonotonicityChecker {
     const { self } = status;
     const previous = this.#previous;
     // Check that only executed slots are truncated. A replica that lost its snapshots is exempt,
-    // because it restarts at slot 0 with a truncated log.
+    // because it restarts with nothing executed, while its log is still truncated.
     const isInactive = ['non-voter', 'waiting', 'stopped'].includes(status.state);
     const isAwaitingSnapshot = status.executedThrough === 0 && isInactive;
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {

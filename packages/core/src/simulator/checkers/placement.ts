@@ -50,7 +50,8 @@ export class PlacementChecker {
  */
 function isOriginalLastCommand({ ballot, value }: Vote): boolean {
   const { bytes } = value;
-  if (valueKindOf(value) !== 'batch' || bytes.length === batchHeaderBytes) return false;
+  const hasNoCommands = bytes.length === batchHeaderBytes;
+  if (valueKindOf(value) !== 'batch' || hasNoCommands) return false;
   if (placementOf(bytes.subarray(batchHeaderBytes)) !== 'last') return false;
   return sameBallot(ballot, new ByteReader(bytes, batchBallotOffset).ballot());
 }

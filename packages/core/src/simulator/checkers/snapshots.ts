@@ -117,7 +117,7 @@ export class SnapshotChecker {
     check(before <= covered + 1, () => {
       return `replica ${id} truncated its log below ${before}, but its snapshot ends at ${covered}`;
     });
-    ensureIntactSnapshot(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
+    undoFatalCorruption(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
   }
 
   #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
@@ -129,19 +129,19 @@ export class SnapshotChecker {
     // A gap is acceptable only if every removed snapshot was already corrupt.
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
       const log = `its log starts at ${disk.firstSlot}`;
-      return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log}`;
+      return `replica ${id} removed the snapshots at ${slots.join()}, but ${log} (${reason})`;
     });
     const intact = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
-    ensureIntactSnapshot(process, intact, disk.firstSlot);
+    undoFatalCorruption(process, intact, disk.firstSlot);
   }
 }
 
 /**
- * Undoes the injected corruption of the latest snapshot if no intact snapshot covers the truncated
- * slots. The replica could otherwise lose its state. Does nothing if that loss is intended, as with
+ * Repairs the latest snapshot if no intact snapshot covers the truncated slots, so that injected
+ * corruption does not destroy the replica's state. Does nothing if that loss is intended, as with
  * the `snapshotLoss` fault.
  */
-function ensureIntactSnapshot(
+function undoFatalCorruption(
   { snapshotDisk }: SimProcess,
   intact: readonly Slot[],
   firstSlot: Slot,

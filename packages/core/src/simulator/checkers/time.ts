@@ -13,7 +13,10 @@ export class TimeChecker {
   /** Replicated time in the last slot that any replica has executed. */
   timeMs = 0;
   isResetRequested = false;
-  /** Returns the highest time that a replica's wall clock has shown, plus a tolerance. */
+  /**
+   * Returns the highest time that a replica's wall clock has shown, plus a tolerance. The default
+   * disables the comparison with wall clocks; `clock-faults.ts` replaces it.
+   */
   wallClockPeakMsOf: (id: ReplicaId) => number = () => Infinity;
 
   /** Called once per slot, in order, with the quorum of that slot's configuration. */

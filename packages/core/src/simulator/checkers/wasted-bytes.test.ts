@@ -41,5 +41,5 @@ test.each([
   checker.start(() => 0);
   for (let i = 1; i <= 10; i += 1) for (const to of [2, 3]) checker.onFrame(1, to, first(i));
   for (let i = 1; i <= 7; i += 1) checker.onFrame(1, 2, again(i));
-  expect(() => checker.onFrame(1, 2, again(8))).toThrow(/1800 bytes of values, of which 1000/);
+  expect(() => checker.onFrame(1, 2, again(8))).toThrow(/only 1000 of 1800 bytes/);
 });

@@ -19,7 +19,9 @@ interface LinkUsage {
 const sentToDistinctRatioMax = 1.5;
 /** Extra frames allowed beyond the ratio. A sender may resend before it notices a slow link. */
 const extraResendsMax = 2;
-/** The offsets of two fields in a frame's *head*, the part before the values. */
+/** The offsets of fields in a frame's *head*, the part before the values. */
+const channelOffset = 2;
+const kindOffset = 3;
 const headChecksumOffset = 4;
 const headLengthOffset = 24;
 
@@ -28,7 +30,7 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals over all links for the whole run. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
-  /** How many frames each link's receiver had dropped when the link last exceeded the limit. */
+  /** For each link, the last value of `droppedFramesOf` that was read for its receiver. */
   readonly #lastDropCounts = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
@@ -91,7 +93,7 @@ export class WastedBytesChecker {
       return void this.#links.delete(name);
     }
     const problem = `only ${distinctBytes} of ${sentBytes} bytes of values are distinct`;
-    const last = `the last frame has channel ${bytes[2]} and kind ${bytes[3]}`;
+    const last = `the last frame has channel ${bytes[channelOffset]} and kind ${bytes[kindOffset]}`;
     throw new CheckFailedError('liveness', `needless resends on link ${name}: ${problem}; ${last}`);
   }
 

@@ -28,18 +28,19 @@ export class ClockFaults {
     const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
     const readingAgeMsMax = 10 * intervalMs; // A leader ignores older readings of peers' clocks.
     const allowedSkewMs = timings.clockSkewMsMax;
-    const undetectedJumpMs = timings.clockSkewMsMax;
+    const undetectedJumpMs = timings.clockSkewMsMax; // A replica notices only larger clock jumps.
     const marginMs = 2;
     this.#toleranceMs = readingAgeMsMax + allowedSkewMs + undetectedJumpMs + marginMs;
     checker.wallClockPeakMsOf = (id) =>
-      (context.allProcesses[id - 1]?.machineClock.highestWallMs ?? 0) + this.#toleranceMs;
+      (context.allProcesses[id - 1]?.hostClock.highestWallMs ?? 0) + this.#toleranceMs;
   }
 
   tick(): void {
     const context = this.#context;
     const random = this.#random;
     if (!context.shouldInject('wrongClock', random)) return;
-    const errorMs = random.pick([-1, 1, 1]) * 365 * dayMs * (1 + random.nextInt(20));
+    const direction = random.pick([-1, 1, 1]); // Ahead twice as often as behind.
+    const errorMs = direction * 365 * dayMs * (1 + random.nextInt(20));
     // Sometimes simulate a faulty time server, which affects most of the machines at once.
     const isWidespread = random.chance(20);
     const victims = isWidespread
@@ -50,7 +51,7 @@ export class ClockFaults {
       context.recordFault('wrongClock', victim.id);
       this.#setClockError(victim, errorMs);
       context.world.schedule(forMs, () => {
-        if (victim.machineClock.wallErrorMs === errorMs) this.#setClockError(victim, 0);
+        if (victim.hostClock.wallErrorMs === errorMs) this.#setClockError(victim, 0);
       });
     }
   }
@@ -65,7 +66,7 @@ export class ClockFaults {
    */
   async recover(runUntil: RunUntil): Promise<void> {
     const checker = this.#checker;
-    const wallTimesMs = this.#context.processes.map(({ machineClock }) => machineClock.wallMs());
+    const wallTimesMs = this.#context.processes.map(({ hostClock }) => hostClock.wallMs());
     const targetMs = Math.min(...wallTimesMs) - this.#toleranceMs;
     await runUntil('replicated time to advance', () => checker.timeMs >= targetMs);
     if (checker.timeMs > Math.max(...wallTimesMs) + dayMs) await this.#resetTime(runUntil);
@@ -91,13 +92,13 @@ export class ClockFaults {
     });
     this.timeResets += 1;
     // Forget the wrong readings, so that the checker bounds time by the corrected clocks.
-    for (const { machineClock } of this.#context.allProcesses)
-      machineClock.highestWallMs = machineClock.wallMs();
+    for (const { hostClock } of this.#context.allProcesses)
+      hostClock.highestWallMs = hostClock.wallMs();
   }
 
   /** Removes all drift and offsets, since `resetTime` needs clocks that agree. Returns the time. */
   #synchronize(): number {
-    const clocks = this.#context.allProcesses.map(({ machineClock }) => machineClock);
+    const clocks = this.#context.allProcesses.map(({ hostClock }) => hostClock);
     const wallMs = Math.max(...clocks.map((clock) => clock.wallMs()));
     for (const clock of clocks) {
       clock.rate = 1;
@@ -109,16 +110,17 @@ export class ClockFaults {
   /**
    * Makes the machine's wall clock wrong by `errorMs`.
    *
-   * A replica with leases uses its wall clock to detect that its machine was suspended, and setting
-   * the clock back could hide a suspension. In runs with leases and suspensions (the `clockJump`
-   * fault), setting the clock back therefore also crashes the process.
+   * A replica with leases uses its wall clock to detect that its machine was suspended. Setting the
+   * clock back could hide a suspension, and the replica would then trust an expired lease. To avoid
+   * that, this method also crashes the process if the run has both leases and suspensions (the
+   * `clockJump` fault).
    */
   #setClockError(process: SimProcess, errorMs: number): void {
     const { clocks, faultProfile } = this.#context;
-    const { machineClock } = process;
+    const { hostClock } = process;
     const mustDetectSuspension = clocks.lease !== undefined && faultProfile.clockJump > 0;
-    const isSetBack = errorMs < machineClock.wallErrorMs;
+    const isSetBack = errorMs < hostClock.wallErrorMs;
     if (mustDetectSuspension && isSetBack) this.#context.crash(process, restartDelayMs);
-    machineClock.wallErrorMs = errorMs;
+    hostClock.wallErrorMs = errorMs;
   }
 }

@@ -99,7 +99,7 @@ export class DiskFaults {
     this.#context.recordFault('lowDiskSpace', victim.id);
     const bytesFree = random.nextInt(random.pick([1, 100_000, 300_000_000]));
     const durationMs = 100 + random.nextInt(5_000);
-    if (victim.snapshotDisk.isUsed && this.#capacityRandom.chance(60))
+    if (victim.snapshotDisk.wasOpened && this.#capacityRandom.chance(60))
       return this.#limitCapacity(victim, durationMs);
     disk.bytesFree = bytesFree;
     world.schedule(durationMs, () => {
@@ -196,8 +196,8 @@ export class DiskFaults {
   }
 
   /**
-   * Restores one replica's disks from a backup. Call this only after a fault-free period, because
-   * peers detect the rollback only if they have recorded a log position later than the backup's.
+   * Restores one replica's disks from a backup. Call this only after a fault-free period: to detect
+   * the rollback, peers must have learned that the replica's log grew after the backup.
    */
   rollBackStore(): SimProcess | undefined {
     const { lossBudget, processes, random } = this.#context;

@@ -25,7 +25,7 @@ export interface DivergenceFaultsOptions {
   readonly statusIntervalMs: number;
   readonly isMember: (process: SimProcess) => boolean;
   /** Runs `workload` once against a replica. */
-  readonly takeTurn: (process: SimProcess, workload: Workload) => void;
+  readonly runWorkload: (process: SimProcess, workload: Workload) => void;
   readonly advance: (forMs: number) => Promise<void>;
   readonly runUntil: RunUntil;
   readonly endFaults: () => void;
@@ -46,8 +46,8 @@ export interface DivergenceCounts {
   readonly refusing: number;
 }
 
-/** The number of status intervals within which replicas must detect divergence after faults end. */
-const detectionIntervalsMax = 16;
+/** The time allowed to catch up, and then again to detect divergence, in status intervals. */
+const waitIntervals = 8;
 
 const deviationKeyOf = (deviation: Deviation | undefined): string =>
   deviation === undefined ? '' : `${deviation.source} ${deviation.slot}`;
@@ -134,12 +134,12 @@ export class DivergenceFaults {
     }
     endFaults();
     // Give the replicas time to restart and to execute the slots that they have missed.
-    await advance((detectionIntervalsMax / 2) * statusIntervalMs);
+    await advance(waitIntervals * statusIntervalMs);
     const findDivergentPair = (): string | undefined => this.#findDivergentPair();
     await runUntil(
       'the divergence to be detected',
       () => !findDivergentPair(),
-      (detectionIntervalsMax / 2) * statusIntervalMs,
+      waitIntervals * statusIntervalMs,
     );
     check(
       findDivergentPair() === undefined,
@@ -168,21 +168,24 @@ export class DivergenceFaults {
     const origin = this.#random.pick(running);
     const ids = victims.map(({ id }) => id);
     const command = encodeInstruction({ kind, victims: ids, origin: origin.id });
-    this.#options.takeTurn(origin, async (turn) => void (await turn.propose(command)));
+    this.#options.runWorkload(origin, async (turn) => void (await turn.propose(command)));
   }
 
   /** Crashes the victims and alters a decided value in their logs, keeping its checksum valid. */
   async #changeDecidedValue(victims: readonly SimProcess[]): Promise<void> {
-    const { checkers, faultContext, runUntil, takeTurn } = this.#options;
+    const { checkers, faultContext, runUntil, runWorkload } = this.#options;
     const command = encodeInstruction({ kind: 'value', copy: 0 });
-    takeTurn(this.#random.pick(this.#members), async (turn) => void (await turn.propose(command)));
+    runWorkload(
+      this.#random.pick(this.#members),
+      async (turn) => void (await turn.propose(command)),
+    );
     await runUntil('a decision', () => victims.every((v) => findDecided(v.disk, command)), 1_000);
     for (const victim of victims) {
       const downMs = 20;
       faultContext.crash(victim, downMs);
       const stored = findDecided(victim.disk, command);
       if (stored === undefined) continue;
-      // Give each victim a different command of the same length, by replacing the digit 0.
+      // Give each victim its own version of the command. A single digit keeps the length the same.
       const digit = 1 + ((victim.id - 1) % 9);
       const changed = encodeInstruction({ kind: 'value', copy: digit });
       const bytes = Buffer.from(stored.value.bytes);
@@ -201,6 +204,7 @@ export class DivergenceFaults {
     const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
     for (const a of serving) {
       const deviation = injectedDeviationOf(a.stateMachine);
+      // Find a replica that has executed the slot in which `a` deviated, with a different outcome.
       const b = serving.find(
         ({ recorder, stateMachine }) =>
           (recorder?.slot ?? 0) >= (deviation?.slot ?? Infinity) &&
@@ -229,7 +233,8 @@ export class DivergenceFaults {
       .filter((process) => !this.#needsDisputedSnapshot(process))
       .map(({ id }) => id)
       .filter((id) => faultContext.lossBudget.isIntact(id));
-    if (safetyOnly || !decisions.quorumAt(Infinity).isMetBy(new Set(correct))) return;
+    const latestSlot = Infinity;
+    if (safetyOnly || !decisions.quorumAt(latestSlot).isMetBy(new Set(correct))) return;
     const target = outcomes.acknowledged + 5;
     await runUntil('the correct replicas to continue', () => outcomes.acknowledged >= target);
   }

@@ -4,7 +4,7 @@
  * - vetoes, which forbid a replica to lead;
  * - evictions, in which replicas withhold their votes from one member so that it cannot lead;
  * - changes of priorities and election timeouts;
- * - the loss of a leader's 2a or 2b messages, while its heartbeats still arrive.
+ * - the loss of 2a messages from a leader or 2b messages to it, while its heartbeats still arrive.
  *
  * Also checks that the frames sent by replicas respect the vetoes and evictions.
  */
@@ -40,7 +40,9 @@ export class ElectionFaults {
   readonly #onFailure: (error: unknown) => void;
   readonly #vetoes = new Map<SimProcess, Refusal>();
   readonly #evictions = new Map<SimProcess, Refusal>();
-  /** Maps each process whose `canLead` hook returns false to its `startCount` at the veto. */
+  /**
+   * The processes whose `canLead` hook returns false, with their `startCount` when the veto began.
+   */
   readonly #hookVetoes = new Map<SimProcess, number>();
   readonly #changedTimeouts = new Set<SimProcess>();
   #messageLoss: { id: ReplicaId; lost: '2a' | '2b'; untilMs: number } | undefined;
@@ -103,8 +105,8 @@ export class ElectionFaults {
       const isSupport = hasKind(frame, 'heartbeat-reply') || hasKind(frame, 'pre-vote-granted');
       check(!isSupport, () => `replica ${id} supported ${to} while it withheld its votes`);
     }
-    // The `canLead` hook is polled, so a running replica notices its veto late. A replica that
-    // started during the veto must respect it from the start, so check only that case.
+    // A running replica polls the `canLead` hook, and so notices a new veto late. Check a veto from
+    // the hook only if the replica has restarted since the veto began.
     const isVetoedSinceStart = (this.#hookVetoes.get(sender) ?? Infinity) < startCount;
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;

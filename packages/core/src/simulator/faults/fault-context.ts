@@ -82,7 +82,8 @@ export class FaultContext {
   /** Picks a random process. Favors leaders, whose failures are the most likely to expose bugs. */
   pickVictim(): SimProcess {
     const leaders = this.leaders();
-    if (leaders.length > 0 && this.random.chance(50)) return this.random.pick(leaders);
+    if (leaders.length > 0 && this.random.chance(/* percent */ 50))
+      return this.random.pick(leaders);
     return this.random.pick(this.processes);
   }
 

@@ -54,7 +54,7 @@ export const faultKinds = {
   forgery: 'an outsider or a removed member sends forged and replayed messages of every kind',
   leadershipTransfer: 'a replica calls transferLeadership or campaign',
   gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
-  exclusiveCommand: "a client asks that its command get its own slot, or be the leader's last",
+  exclusiveCommand: 'a command requests its own slot, or the last slot of the current ballot',
   veto: 'one replica, or every replica, is barred from leading for a while',
   eviction: 'some replicas withhold their votes from a member for a while',
   priorityChange: "a replica's priority changes",
@@ -119,17 +119,16 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Add crashes if only the following kinds are enabled. On their own, they may cause too few fault
-  // events for a useful run.
-  const insufficientKinds = [
+  // These kinds may cause few fault events or none. If no other kind is enabled, add crashes.
+  const infrequentKinds = [
     frameFaultKinds,
     dataLossKinds,
     snapshotFaultKinds,
     membershipKinds,
   ].flat();
-  insufficientKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
+  infrequentKinds.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
   const hasFrequentEvents = kinds.some(
-    (kind) => profile[kind] > 0 && !insufficientKinds.includes(kind),
+    (kind) => profile[kind] > 0 && !infrequentKinds.includes(kind),
   );
   return hasFrequentEvents ? profile : { ...profile, crash: 2 };
 }

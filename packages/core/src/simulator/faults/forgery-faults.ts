@@ -107,8 +107,7 @@ export class ForgeryFaults {
     this.#attack = attack;
     endpoint.knownPeers = [{ id: victim.local.id, addresses: {} }];
     endpoint.link(victim);
-    // A removed member is allowed to report on its own storage (`store-version`), so replaying that
-    // message in its name would not be an attack on the other members. Skip it.
+    // Do not replay `store-version` as a removed member, which is allowed to send that message.
     const skippedCode = attacker === stranger ? -1 : codeOf(engineMessageKinds['store-version']);
     const replayed = [...this.#recordedFrames].filter(([code]) => code !== skippedCode);
     for (const frame of [...this.#forge(attack, nextSlot), ...replayed.map(([, bytes]) => bytes)])
@@ -185,7 +184,9 @@ function checkFrameToStranger(from: ReplicaId, bytes: Uint8Array): void {
   const kind = readEngineMessage(frame)?.kind;
   check(
     (kind === 'discover' || kind === 'not-admitted') && frame.group === noGroup,
-    () => `replica ${from} sent ${frame.channel}/${frame.kind} of ${frame.group} to a stranger`,
+    () =>
+      `replica ${from} sent frame ${frame.channel}/${frame.kind} to a stranger, ` +
+      `with group ID ${frame.group}`,
   );
 }
 

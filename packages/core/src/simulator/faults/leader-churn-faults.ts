@@ -30,8 +30,7 @@ export class LeaderChurnFaults {
   }
 
   /**
-   * Advances the fault. It is called more often than the other injectors' `tick`, so that it can
-   * crash a successor just after the election.
+   * Starts or continues the fault. Call this often, to crash a successor soon after its election.
    */
   tick(): void {
     const { isFaultPhase, faultProfile, random, world } = this.#context;

@@ -16,7 +16,7 @@ test('a member whose store was lost counts as lost even though it has a new disk
     configurations: (): Membership[] => [],
     possibleNextMembers: () => [],
     nowMs: () => 0,
-    isUnlimited: false,
+    allowsMajorityLoss: false,
   });
   budget.recordLoss(1);
   stores.set(1, 'new 1');
@@ -39,7 +39,7 @@ test('allows no further loss after a delayed change adds a lost store', () => {
     configurations: () => configurations,
     possibleNextMembers: () => [],
     nowMs: () => 0,
-    isUnlimited: false,
+    allowsMajorityLoss: false,
   });
   budget.enable();
   budget.recordLoss(4);
@@ -57,7 +57,7 @@ test('protects the voters of a stop that has a vote and may still be decided', (
     configurations: () => [{ group: 'g', number: 1, firstSlot: 1, members, previous: [] }],
     possibleNextMembers: () => [[1, 3].map(member)],
     nowMs: () => 0,
-    isUnlimited: false,
+    allowsMajorityLoss: false,
   });
   budget.enable();
   expect([1, 2, 3].filter((id) => budget.canLose(id))).toEqual([2]);

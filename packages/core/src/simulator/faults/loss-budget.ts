@@ -1,6 +1,6 @@
 /**
- * Limits the faults that destroy durable data. In each configuration that is still needed, only a
- * minority may lose data, so that the simulator can require the group to keep making progress.
+ * Limits the faults that destroy durable data. Only a minority of a configuration's voters may lose
+ * data, so that the simulator can require the group to keep making progress.
  */
 import {
   type Member,
@@ -18,7 +18,7 @@ export interface LossBudgetOptions {
   readonly possibleNextMembers: () => readonly (readonly Member[])[];
   readonly nowMs: () => number;
   /** Lets a majority lose data, for simulations that check only safety. */
-  readonly isUnlimited: boolean;
+  readonly allowsMajorityLoss: boolean;
 }
 
 /** How long the leader may take to notice that a replica has lost its data. */
@@ -60,7 +60,7 @@ export class LossBudget {
   canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
     const lost = keys.filter((key) => this.#lostStores.has(key));
-    return this.#options.isUnlimited || lost.length <= Math.floor((keys.length - 1) / 2);
+    return this.#options.allowsMajorityLoss || lost.length <= Math.floor((keys.length - 1) / 2);
   }
 
   /** Returns true if the replica's current store is a voter in the latest configuration. */
@@ -95,16 +95,16 @@ export class LossBudget {
   canLose(id: ReplicaId): boolean {
     if (!this.#isEnabled || this.#isChanging) return false;
     // A wiped replica may become a voter again at any time, so its new store must stay intact.
-    if (this.isWiped(id) && !this.#options.isUnlimited) return false;
+    if (this.isWiped(id) && !this.#options.allowsMajorityLoss) return false;
     const key = this.#currentKeyOf(id);
-    const { configurations, isUnlimited, possibleNextMembers } = this.#options;
+    const { configurations, allowsMajorityLoss, possibleNextMembers } = this.#options;
     const needed = [...configurations()].filter(
       ({ number }) => number >= this.#oldestNeededConfiguration,
     );
     return [...needed.map(({ members }) => members), ...possibleNextMembers()].every((members) => {
       const voters = members.filter(({ role }) => role === 'voter').map(storeKeyOf);
       const otherLosses = voters.filter((voter) => voter !== key && this.#lostStores.has(voter));
-      const tolerated = isUnlimited ? voters.length : Math.floor((voters.length - 1) / 2);
+      const tolerated = allowsMajorityLoss ? voters.length : Math.floor((voters.length - 1) / 2);
       return !voters.includes(key) || otherLosses.length < tolerated;
     });
   }

@@ -36,12 +36,9 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/**
- * `onNewConfiguration` destroys a replica with a chance of 20%, 40% or 60% if the fault profile's
- * `replicaLoss` is 1, 2 or 3.
- */
-const immediateLossPercent = 20;
-/** The delay before a replica is destroyed: just long enough to announce a new configuration. */
+/** The chance that `onNewConfiguration` destroys a replica, per level of `replicaLoss` (0 to 3). */
+const lossPercentPerLevel = 20;
+/** How long `onNewConfiguration` lets a replica announce the configuration before destroying it. */
 const announceMs = 0.15;
 
 export class MembershipFaults {
@@ -90,7 +87,7 @@ export class MembershipFaults {
    */
   onNewConfiguration(process: SimProcess): void {
     const { faultContext, activeProcesses } = this.#options;
-    const percent = faultContext.faultProfile.replicaLoss * immediateLossPercent;
+    const percent = faultContext.faultProfile.replicaLoss * lossPercentPerLevel;
     if (!faultContext.isFaultPhase || !this.#lossRandom.chance(percent)) return;
     faultContext.world.schedule(announceMs, () => {
       if (faultContext.isFaultPhase && activeProcesses.includes(process))
@@ -110,8 +107,8 @@ export class MembershipFaults {
     const removingConfiguration = configurations.find(({ number }) => number === configuration);
     if (removingConfiguration === undefined || isMemberOf(removingConfiguration)) return false;
     if (this.isMember(process)) {
-      // The replica was added after `configuration`. It can have been removed only if it was also
-      // a member before.
+      // The replica is a member now. Its retirement is valid only if it was a member, was removed
+      // by `configuration`, and was then added again.
       return configurations.some((m) => m.number < configuration && isMemberOf(m));
     }
     this.#retire(process);
@@ -211,7 +208,7 @@ export class MembershipFaults {
     const { allProcesses, activeProcesses } = this.#options;
     const process = allProcesses.find((p) => p.id === id);
     if (process === undefined || activeProcesses.includes(process)) return;
-    // The disks may be wiped only if no current or pending configuration contains the store.
+    // Wipe the disks only if the replica is not a member, and no pending change could add it.
     const canWipe =
       !this.isMember(process) && this.#options.faultContext.world.nowMs > this.#pendingUntilMs;
     if (this.#retired.delete(process) && canWipe && this.#random.chance(70))

@@ -9,7 +9,10 @@ const frameFaultPercent = {
   delay: [0, 1, 4, 20],
 } as const;
 
-/** The wire codes of messages that wait for the log to be durable: 1a, 1b, 2b and lease-grant. */
+/**
+ * Messages that wait for the log to be durable, by wire code: 1 is 1a, 2 is 1b, 4 is 2b, and 12 is
+ * lease-grant.
+ */
 const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 /** Returns a key for one direction between two replicas. */

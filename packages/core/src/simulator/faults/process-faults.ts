@@ -2,6 +2,8 @@
 import type { CrashPoint, SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
+const allProcessesId = 0;
+
 export class ProcessFaults {
   readonly #context: FaultContext;
 
@@ -14,7 +16,7 @@ export class ProcessFaults {
     const { random, processes } = context;
     if (context.shouldInject('crash')) this.#crash(context.pickVictim());
     if (context.shouldInject('powerLoss')) {
-      context.recordFault('powerLoss', 0);
+      context.recordFault('powerLoss', allProcessesId);
       for (const process of processes) context.crash(process, 20 + random.nextInt(500));
     }
     if (context.shouldInject('restart')) this.#restart(context.pickVictim());
@@ -26,7 +28,7 @@ export class ProcessFaults {
     if (context.shouldInject('clockRate')) {
       const victim = context.pickVictim();
       context.recordFault('clockRate', victim.id);
-      victim.machineClock.rate = random.pick(context.clocks.changedRates);
+      victim.hostClock.rate = random.pick(context.clocks.changedRates);
     }
     if (context.shouldInject('clockJump')) this.#jumpClock(context.pickVictim());
   }
@@ -64,21 +66,20 @@ export class ProcessFaults {
   }
 
   /**
-   * Makes the victim's monotonic clock or wall clock jump. If leases are enabled:
-   *
-   * - Leases assume that the monotonic clock never jumps, so the machine is suspended instead.
-   * - A paused or suspended victim is skipped. A replica detects a suspension from its wall clock,
-   *   and setting that clock back could hide the suspension.
+   * Makes the victim's monotonic clock or wall clock jump. Leases assume that the monotonic clock
+   * never jumps, so with leases, a suspension of the machine replaces that jump.
    */
   #jumpClock(victim: SimProcess): void {
     const { clocks, random } = this.#context;
-    const { id, machineClock, blockedMs } = victim;
+    const { id, hostClock, blockedMs } = victim;
     const hasLeases = clocks.lease !== undefined;
+    // Skip a victim that may be suspended. It will detect the suspension from its wall clock, so
+    // that clock must not be set back.
     if (hasLeases && blockedMs > 0) return;
     this.#context.recordFault('clockJump', id);
     if (random.chance(50)) {
       if (hasLeases) return victim.suspend(random.nextInt(random.pick([30, 1_000, 10_000])));
-      machineClock.jump(random.nextInt(random.pick([100, 2_000, 60_000])));
-    } else machineClock.wallOffsetMs = random.nextInt(7_200_000) - 3_600_000;
+      hostClock.jump(random.nextInt(random.pick([100, 2_000, 60_000])));
+    } else hostClock.wallOffsetMs = random.nextInt(7_200_000) - 3_600_000;
   }
 }

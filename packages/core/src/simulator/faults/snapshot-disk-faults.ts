@@ -10,7 +10,7 @@ import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** The chances of a slow operation and of a crash during a commit, by fault intensity (0 to 3). */
+/** The chances of a slow operation and of a crash while saving, by fault intensity (0 to 3). */
 const slowOperationPercent = [0, 2, 8, 25] as const;
 const crashPercent = [0, 1, 2, 5] as const;
 /** A snapshot is corrupted by flipping one bit, at a random index below this limit. */
@@ -38,7 +38,7 @@ export class SnapshotDiskFaults {
     for (const [kind, inject] of faults) {
       if (!this.#context.shouldInject(kind, this.#random)) continue;
       const victim = this.#pickVictim();
-      if (victim.snapshotDisk.isUsed) inject(victim);
+      if (victim.snapshotDisk.wasOpened) inject(victim);
     }
     const { faultProfile, processes } = this.#context;
     for (const process of processes) {
@@ -71,7 +71,8 @@ export class SnapshotDiskFaults {
   #maybeCrashDuringCommit(process: SimProcess): void {
     const { startCount } = process;
     if (!this.#random.chance(crashPercent[this.#context.faultProfile.crashMidSave])) return;
-    this.#schedule(this.#random.nextInt(100) / 100, () => {
+    const delayMs = this.#random.nextInt(100) / 100;
+    this.#schedule(delayMs, () => {
       if (process.startCount !== startCount || !process.isUp) return;
       this.#context.recordFault('crashMidSave', process.id);
       const downMs = 1 + this.#random.nextInt(1_000);

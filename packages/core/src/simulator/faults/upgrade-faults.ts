@@ -79,13 +79,13 @@ export class UpgradeFaults {
   async recover(runUntil: RunUntil): Promise<void> {
     const { processes } = this.#context;
     const { decisions, versions } = this.#checkers;
-    const blocksFurtherUpgrade = (voter: SimProcess | undefined): boolean =>
+    const supportsNoNewerVersion = (voter: SimProcess | undefined): boolean =>
       (voter?.stateMachine?.version ?? 1) <= versions.version;
     await runUntil("the group's version to rise", () =>
       decisions
-        .quorumAt(Infinity)
+        .quorumAt(Infinity) // The latest configuration.
         .voters.map((id) => processes.find((process) => process.id === id))
-        .some(blocksFurtherUpgrade),
+        .some(supportsNoNewerVersion),
     );
   }
 
@@ -107,8 +107,12 @@ export class UpgradeFaults {
         context.recordFault(kind, victim.id);
         change(victim);
         if (this.#random.chance(30)) void victim.close();
-        else context.crash(victim, 20 + this.#random.nextInt(this.#random.pick([300, 3_000])));
+        else context.crash(victim, this.#pickDowntimeMs());
       });
     }
+  }
+
+  #pickDowntimeMs(): number {
+    return 20 + this.#random.nextInt(this.#random.pick([300, 3_000]));
   }
 }

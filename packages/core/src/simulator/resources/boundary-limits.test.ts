@@ -4,7 +4,7 @@ import { sealValue } from '../../codec/checksum.ts';
 import { highestLimits } from '../../limits.ts';
 import { SeededRandom } from '../../testing/seeded-random.ts';
 import { exceededLogBound } from '../checkers/bounds.ts';
-import { logBoundsAt, randomBoundaryLimits } from './boundary-limits.ts';
+import { scaledLogBounds, randomBoundaryLimits } from './boundary-limits.ts';
 
 const scale = 4_096;
 const sizes = { commandBytesMax: highestLimits.commandBytesMax / scale, scale };
@@ -25,7 +25,7 @@ test('a scaled log takes 8 of the largest commands at once, and 16 in all, like 
       { length: count },
       () => ({ kind: 'decided', slot: 1, value }) as const,
     );
-    return exceededLogBound(records, waitingCount * sizes.commandBytesMax, logBoundsAt(scale));
+    return exceededLogBound(records, waitingCount * sizes.commandBytesMax, scaledLogBounds(scale));
   };
   expect(append(8, 8)).toBeUndefined();
   expect(append(9, 0)).toMatch(/an append of 36864 bytes/);

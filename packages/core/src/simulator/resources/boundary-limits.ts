@@ -32,8 +32,7 @@ const groupSizes: readonly GroupSizes[] = [
   // Just enough for the commands that the simulator itself proposes.
   { commandBytesMax: 128, scale: 1 },
   { commandBytesMax: 1_000, scale: 1 },
-  // A smaller command fits in the space reserved for frame headers, so it might not reveal a frame
-  // size limit that is too low.
+  // Larger than the spare room in a frame, to expose a frame size limit that is too low.
   { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
   scaledSizes(4 * KiB, defaultPrimaryLimits.commandBytesMax),
   scaledSizes(4 * KiB, highestLimits.commandBytesMax / 4),
@@ -44,7 +43,7 @@ const groupSizes: readonly GroupSizes[] = [
 export const randomGroupSizes = (random: SeededRandom): GroupSizes => random.pick(groupSizes);
 
 /** Returns the default bounds of `fileLog`, `sharedFileLog` and `nvmLog`, in simulated bytes. */
-export const logBoundsAt = (scale: number): LogBounds => ({
+export const scaledLogBounds = (scale: number): LogBounds => ({
   appendBytesMax: (128 * MiB) / scale,
   waitingBytesMax: (256 * MiB) / scale,
 });
@@ -65,6 +64,7 @@ export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): L
     batchCommandsMax: pick('batchCommandsMax', 1, 2),
     slotsInFlightMax: pick('slotsInFlightMax', 1, 2),
     pendingCommandsMax: pick('pendingCommandsMax', 1, 16),
+    // Listing the maximum again makes it twice as likely.
     pendingBytesMax: pick('pendingBytesMax', commandBytesMax, highestLimits.pendingBytesMax),
     pendingReadsMax: pick('pendingReadsMax', 1),
     cacheBytesMax: pick('cacheBytesMax', 1, commandBytesMax),

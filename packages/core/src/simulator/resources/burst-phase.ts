@@ -80,10 +80,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = false;
 }
 
-/**
- * True if replica `id` was never the only voter, and the group would still have a quorum of
- * undamaged replicas without it.
- */
+/** True if replica `id` can be stopped without leaving the group short of a quorum. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.wasEverOnlyVoter(id);
 

@@ -10,7 +10,7 @@ import type { FaultProfile } from '../faults/fault-profile.ts';
 import { randomLimits } from '../random-config.ts';
 import {
   type GroupSizes,
-  logBoundsAt,
+  scaledLogBounds,
   randomBoundaryLimits,
   randomGroupSizes,
 } from './boundary-limits.ts';
@@ -64,7 +64,7 @@ export class ResourcePlan {
     this.finiteBandwidth =
       options.finiteBandwidth ?? (hasDefaultMachineAndWorkload && defaultsToFiniteBandwidth);
     this.sizes = boundaryLimits ? randomGroupSizes(random) : undefined;
-    this.logBounds = logBoundsAt(this.sizes?.scale ?? 1);
+    this.logBounds = scaledLogBounds(this.sizes?.scale ?? 1);
     this.#overrides = options.limits;
   }
 
@@ -77,7 +77,7 @@ export class ResourcePlan {
   }
 
   /** Returns the limits for one replica. */
-  randomLimits(random: SeededRandom): Partial<Limits> {
+  pickLimits(random: SeededRandom): Partial<Limits> {
     const { sizes } = this;
     if (sizes !== undefined) return { ...randomBoundaryLimits(random, sizes), ...this.#overrides };
     const drawn = randomLimits(random);

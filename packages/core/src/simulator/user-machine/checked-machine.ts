@@ -136,7 +136,7 @@ export class CheckedMachine implements StateMachine, InstanceUnderTest {
     this.isRestored = true;
     this.#stateVersion = version;
     this.#lastStep = undefined;
-    // Guess the snapshot's slot, only to label the findings of the check below.
+    // If the check below fails, report the last slot after which a replica had this state.
     this.#slot = this.#checker.slotOf(loaded) ?? 0;
     this.#reportErrors(() => {
       if (failure !== undefined) throw failure;

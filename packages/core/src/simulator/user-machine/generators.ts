@@ -1,4 +1,7 @@
-/** Calls the user's generators of commands and queries, and encodes what they return. */
+/**
+ * Calls the user's generators of commands and queries, and encodes what they return. A failure is
+ * thrown as a `Finding`: an error that the simulation reports to the user.
+ */
 import { InvalidArgumentError } from '../../errors/errors.ts';
 import { defaultLimits } from '../../limits.ts';
 import type { MachineInstance } from '../../machine/define-machine.ts';
@@ -53,10 +56,7 @@ const unsendableFinding = (call: Invocation, cause: unknown): Finding =>
     cause,
   });
 
-/**
- * Generates commands until one passes schema validation, and returns its encoding. On failure,
- * throws a `Finding`: an error that the simulation reports to the user.
- */
+/** Generates commands until one passes schema validation, and returns its encoding. */
 export function generateCommand(
   generator: Generate,
   random: SeededRandom,

@@ -64,10 +64,11 @@ export class MachineChecker {
   /** The steps in execution order, keyed by slot and by the step's number within that slot. */
   readonly #records = new Map<string, StepRecord>();
   /**
-   * The remaining budget for comparing states. It starts high, so that early slots are compared.
+   * States are compared only while this is positive. Each slot adds `comparedBytesPerSlot`, and
+   * each compared slot subtracts the size of the state.
    */
   #comparisonBudgetBytes = 64 * comparedBytesPerSlot;
-  /** Warnings from the machine's development checks. They do not fail the run. */
+  /** The messages that the machine has passed to `onWarning`. They do not fail the run. */
   readonly warnings = new Set<string>();
   queryCount = 0;
 
@@ -189,7 +190,7 @@ export class MachineChecker {
     when: string,
     before?: SavedState,
   ): void {
-    // The name `invariant` is reserved for development-only assertions, so use another name.
+    // Renamed to avoid confusion with the library's own `invariant()` assertion.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const prefix = `The invariant failed on replica ${replica} ${when}`;

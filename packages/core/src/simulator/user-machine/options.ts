@@ -110,7 +110,8 @@ export function checkOptions(machine: AnyMachine, options: AnyOptions): void {
   checkOptionNames(options, optionNames);
   for (const name of ['command', 'query', 'invariant'] as const) {
     const type = typeof options[name];
-    if (type !== 'function' && (type !== 'undefined' || name === 'command'))
+    const mustBeFunction = name === 'command' || type !== 'undefined';
+    if (mustBeFunction && type !== 'function')
       throw new InvalidOptionError(name, `expected a function, got ${type}`);
   }
   const { durationMs, faults = {}, replicas } = options;

@@ -140,8 +140,8 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     replicas,
     faultPhaseMs: 3_000,
     safetyOnly: false,
-    // The numbers are intensities, from 0 (off) to 3. `wrongClock` is off because it moves the
-    // machine's time by years, which stalls a machine that has a periodic timer.
+    // The numbers are intensities, from 0 (off) to 3. `wrongClock` is off because it moves time by
+    // years, and a periodic timer would stall the run.
     faults: faults === 'none' ? faults : { crash: 2, isolate: 3, wrongClock: 0, ...faults },
     limits: {
       batchCommandsMax,

@@ -122,7 +122,10 @@ export function showResult({ codec }: MachineInstance, bytes: Uint8Array): strin
   }
 }
 
-/** Throws a `Finding` if decoding `result` throws an RslError. Other exceptions are ignored. */
+/**
+ * Throws a `Finding` if decoding `result` throws an RslError. An ApplicationError is a valid
+ * result.
+ */
 export function checkResult(instance: MachineInstance, call: Uint8Array, result: Uint8Array): void {
   try {
     instance.codec.decodeResult(result);
