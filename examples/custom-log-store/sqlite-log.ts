@@ -112,7 +112,7 @@ class SqliteLogStore implements LogStore {
 
   info(): LogInfo {
     const { file, firstSlot, position, store } = this.#header;
-    const copyStatus = file === this.#table.fileId() ? 'no' : 'files';
+    const copyStatus = file === this.#table.fileId() ? 'original' : 'copied';
     const state = { store, created: this.#created, firstSlot, lastSlot: this.#lastSlot, position };
     return { ...state, ...this.#table.diskUsage(), copyStatus, damaged: new Map(), mode: 'SQLite' };
   }

@@ -213,7 +213,7 @@ test.each([
   while (reply === 'RESET') reply = await client.reply();
   expect(reply).toEqual(errorLike(/^ERR Protocol error: .* before authentication$/));
   await client.waitForClose();
-  expect(lines).toMatchObject([{ event: 'guest-closed' }]);
+  expect(lines).toMatchObject([{ event: 'unauthenticated-client-closed' }]);
 });
 
 test('a client that does not authenticate in time is disconnected', async () => {

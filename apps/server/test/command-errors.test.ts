@@ -104,7 +104,12 @@ test('reads that waited for a slow client fail if the replica has diverged meanw
   // Three of these replies fill the output buffer.
   const value = 'x'.repeat(400_000);
   await client.call('SET', 'a', value);
-  const error = new DivergedError({ slot: 1, of: 'outcomes', verdict: 'unknown', others: [2] });
+  const error = new DivergedError({
+    slot: 1,
+    subject: 'outcomes',
+    verdict: 'unknown',
+    others: [2],
+  });
   vi.spyOn(server.replica, 'barrier').mockResolvedValueOnce(1).mockRejectedValue(error);
   const gets = Array.from({ length: 5 }, () => encodeRequest('GET', 'a'));
   client.send(Buffer.concat([...gets, encodeRequest('PING')]));

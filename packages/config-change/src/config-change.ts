@@ -2,7 +2,7 @@
 import { InvalidOptionError } from '@rsl/core';
 import { checkOptionNames, type OptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
-  coreUrl,
+  coreModuleUrl,
   type ApplicationLayer,
   type EngineLayer,
   type Layer,
@@ -94,7 +94,7 @@ export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
 
 /** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */
 export const configChangeWorkerEntry = (options: ChangeEngineOptions): Factory<EngineLayer> => ({
-  coreUrl,
+  coreModuleUrl,
   open: async () => createChangeEngineLayer(options),
 });
 

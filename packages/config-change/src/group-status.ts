@@ -40,5 +40,5 @@ function toGroupMember(
   const member = { id, role, store, addresses };
   if (id === self) return { ...member, through: executedThrough, silentMs: 0 };
   const silentMs = peer && Math.round(peer.lastContactAgeMs + viewAgeMs);
-  return { ...member, through: peer?.through ?? 0, silentMs };
+  return { ...member, through: peer?.availableThrough ?? 0, silentMs };
 }

@@ -13,11 +13,11 @@ export const changeLayerName = 'config-change';
 /** Identifies a call of the `change` API within one replica. */
 export type ChangeRequestId = number;
 
-/** The sender is in configuration `number` and has every slot up to `through`. */
+/** The sender is in configuration `number` and has every slot up to `availableThrough`. */
 export interface ReplicaPosition {
   readonly number: number;
   readonly store: StoreId; // The random ID of the sender's durable store.
-  readonly through: Slot;
+  readonly availableThrough: Slot;
 }
 
 /** The leader's reply to a `change`. The requesting replica passes it to its `ChangeService`. */
@@ -55,10 +55,10 @@ export type ConfigMessage =
    */
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /**
-   * The sender can serve slots up to `through`. `ballot` is the leader's ballot. If no leader is
-   * known, `ballot.proposer` is 0.
+   * The sender can serve slots up to `availableThrough`. `ballot` is the leader's ballot. If no
+   * leader is known, `ballot.proposer` is 0.
    */
-  | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
+  | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly availableThrough: Slot }
   /**
    * Tells a removed member that its log is no longer needed: all members of configuration `number`
    * have the slots of earlier configurations.
@@ -91,7 +91,7 @@ export interface GroupView {
 export interface PeerStatus {
   readonly id: ReplicaId;
   readonly store: StoreId | undefined;
-  readonly through: Slot; // The peer has every slot up to this one.
+  readonly availableThrough: Slot; // The peer has every slot up to this one.
   readonly lastContactAgeMs: number; // As of the time when the `GroupView` was built.
 }
 

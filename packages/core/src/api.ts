@@ -217,9 +217,9 @@ export interface PeerReport {
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
 export interface Alarm {
   /**
-   * - `diverged`: `member` differs from a quorum in its results or state. If no quorum agrees
-   *   on one state, a replica raises this alarm about itself, and rejects reads and new commands
-   *   with RSL_DIVERGED.
+   * - `diverged`: `member` differs from a quorum in its results or state. If replicas differ and
+   *   no quorum agrees on one state, a replica raises this alarm about itself, and rejects reads
+   *   and new commands with RSL_DIVERGED.
    * - `clock-skew`: `member` and a quorum disagree on the time by more than `clockSkewMsMax`.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time (the time that the state
    *   machine sees) follows one of the slower clocks.
@@ -231,7 +231,7 @@ export interface Alarm {
    *   members have changed, update `peers`.
    * - `log-full`: this replica's log has less free space than `logReserveBytes`.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
-   * - `snapshot-space`: the snapshot store has no room for `alarmFreeSnapshots` more snapshots.
+   * - `snapshot-space`: the snapshot store has no room for `alarmHeadroomSnapshots` more snapshots.
    */
   readonly kind:
     | 'diverged'
@@ -680,8 +680,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array>
   readonly ended: AbortSignal;
   /**
    * Closes the replica, and rejects new calls at once. A leader first transfers leadership, which
-   * takes a few round trips. It waits at most two election timeouts or one second, whichever is
-   * shorter. The replica then fails pending calls, flushes the log, and closes the log and
+   * takes a few round trips. It waits up to two election timeouts, and never more than one
+   * second. The replica then fails pending calls, flushes the log, and closes the log and
    * transport. Idempotent, but a second call with `transfer: false` stops waiting for the transfer.
    */
   close(options?: CloseOptions): Promise<void>;

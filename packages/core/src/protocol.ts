@@ -8,7 +8,7 @@ export type { GroupSettings } from './codec/group-settings.ts';
 export { decodeMembership, encodeMembership } from './codec/membership-codec.ts';
 export { membershipFromJson, membershipToJson } from './codec/membership-json.ts';
 export type { Capabilities } from './codec/status-codec.ts';
-export { coreUrl } from './errors/duplicate-core.ts';
+export { coreModuleUrl } from './errors/duplicate-core.ts';
 export {
   type Ballot,
   zeroBallot,

@@ -1,5 +1,5 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
-import { coreUrl } from './errors/duplicate-core.ts';
+import { coreModuleUrl } from './errors/duplicate-core.ts';
 import type {
   CallOptions,
   CloseOptions,
@@ -88,7 +88,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaParts {
 }
 
 export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
-  readonly coreUrl = coreUrl; // Used to detect a second installed copy of @rsl/core.
+  readonly coreModuleUrl = coreModuleUrl; // Used to detect a second installed copy of @rsl/core.
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;

@@ -1,5 +1,5 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
-import { checkNoDuplicateCore, coreUrl } from './errors/duplicate-core.ts';
+import { checkNoDuplicateCore, coreModuleUrl } from './errors/duplicate-core.ts';
 import type { CloseOptions, Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
@@ -64,7 +64,7 @@ export class Runtime<T extends Transport = Transport> {
   /** The shared transport, for diagnostics such as TCP's `counters()`. The runtime closes it. */
   readonly transport: T;
   /** Where `@rsl/core` was loaded from, to detect an application that mixes two copies of it. */
-  readonly coreUrl = coreUrl;
+  readonly coreModuleUrl = coreModuleUrl;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;
   /** Groups whose replica is using the shared transport or is about to. */

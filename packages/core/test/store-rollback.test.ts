@@ -67,7 +67,7 @@ test('copied log files get a new store ID at startup', async () => {
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
   const { store } = disk;
-  disk.copyStatus = 'files';
+  disk.copyStatus = 'copied';
   const copy = await cluster.start(3);
   expect(copy.status().store).not.toBe(store);
   await until('replica 3 to rejoin', () => copy.status().state === 'non-voter');
@@ -78,7 +78,7 @@ test('log files keep their store ID if only the device number has changed', asyn
   await cluster.stop(3);
   const disk = cluster.disks.get(3) as MemoryDisk;
   const { store } = disk;
-  disk.copyStatus = 'device';
+  disk.copyStatus = 'device-changed';
   const replica = await cluster.start(3);
   expect(replica.status().store).toBe(store);
   await until('replica 3 to rejoin', () => replica.status().state === 'follower');

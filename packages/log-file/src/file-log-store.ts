@@ -104,7 +104,7 @@ export class FileLogStore implements LogStore {
     return new Promise((resolve, reject) => {
       appender.changeStoreId(plan, (error) => {
         if (error !== undefined) return reject(error);
-        this.#copyStatus = 'no';
+        this.#copyStatus = 'original';
         // The end marker file still contains the old store ID, so rewrite it.
         this.#components.endMarker.schedule();
         resolve(this.#state.store);

@@ -1,6 +1,6 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import { resolve } from 'node:path';
-import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import { coreModuleUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
@@ -19,7 +19,7 @@ export interface FileLogArguments {
 export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);
   return {
-    coreUrl,
+    coreModuleUrl,
     open: async (context) => {
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);

@@ -61,7 +61,7 @@ describe('copy detection (S2a)', () => {
     const directory = createTempDirectory();
     for (const round of range(0, 3)) {
       const { log } = await openAndRecover(directory);
-      expect(log.info().copyStatus).toBe('no');
+      expect(log.info().copyStatus).toBe('original');
       for (const slot of range(1, 40)) {
         await append(log, [vote(round * 40 + slot, 1, 9_000)]);
         log.truncate(round * 40 + slot);
@@ -71,16 +71,16 @@ describe('copy detection (S2a)', () => {
     const newPath = path.join(createTempDirectory(), 'renamed');
     fs.renameSync(directory, newPath);
     const { log } = await openAndRecover(newPath);
-    expect(log.info().copyStatus).toBe('no');
+    expect(log.info().copyStatus).toBe('original');
     await log.close();
   });
 
   test('reports a copy on every open', async () => {
     const directory = await createClosedLog();
     const copy = copyDirectory(directory);
-    expect(await readCopyStatus(copy)).toBe('files');
-    expect(await readCopyStatus(copy)).toBe('files');
-    expect(await readCopyStatus(directory)).toBe('no');
+    expect(await readCopyStatus(copy)).toBe('copied');
+    expect(await readCopyStatus(copy)).toBe('copied');
+    expect(await readCopyStatus(directory)).toBe('original');
   });
 
   test('reports a single segment that was restored from a backup', async () => {
@@ -91,7 +91,7 @@ describe('copy detection (S2a)', () => {
       fs.copyFileSync(file, backup);
       fs.copyFileSync(backup, `${file}.new`);
       fs.renameSync(`${file}.new`, file);
-      expect(await readCopyStatus(directory)).toBe('files');
+      expect(await readCopyStatus(directory)).toBe('copied');
     }
   });
 
@@ -100,26 +100,26 @@ describe('copy detection (S2a)', () => {
     for (const name of listSegments(directory)) {
       changeOrigin(path.join(directory, name), { device: 987_654n });
     }
-    expect(await readCopyStatus(directory)).toBe('device');
+    expect(await readCopyStatus(directory)).toBe('device-changed');
     changeOrigin(path.join(directory, '0000000001.log'), { inode: 987_654n });
-    expect(await readCopyStatus(directory)).toBe('files');
+    expect(await readCopyStatus(directory)).toBe('copied');
   });
 
   test('detects a reused inode by its birth time', () => {
     const origin = { device: 1n, inode: 2n, birthNs: 3n };
-    expect(compareFileIds(origin, origin)).toBe('no');
-    expect(compareFileIds(origin, { ...origin, birthNs: 4n })).toBe('files');
+    expect(compareFileIds(origin, origin)).toBe('original');
+    expect(compareFileIds(origin, { ...origin, birthNs: 4n })).toBe('copied');
     // Zero means that the file system does not report the field, which is not evidence of a copy.
-    expect(compareFileIds(origin, { ...origin, birthNs: 0n })).toBe('no');
-    expect(compareFileIds({ ...origin, birthNs: 0n }, origin)).toBe('no');
-    expect(compareFileIds({ device: 0n, inode: 0n, birthNs: 0n }, origin)).toBe('no');
+    expect(compareFileIds(origin, { ...origin, birthNs: 0n })).toBe('original');
+    expect(compareFileIds({ ...origin, birthNs: 0n }, origin)).toBe('original');
+    expect(compareFileIds({ device: 0n, inode: 0n, birthNs: 0n }, origin)).toBe('original');
   });
 
   test('accepts a copy for good after one open with moved: true', async () => {
     const copy = copyDirectory(await createClosedLog());
-    expect(await readCopyStatus(copy, true)).toBe('no');
-    expect(await readCopyStatus(copy)).toBe('no');
-    expect(await readCopyStatus(copyDirectory(copy))).toBe('files');
+    expect(await readCopyStatus(copy, true)).toBe('original');
+    expect(await readCopyStatus(copy)).toBe('original');
+    expect(await readCopyStatus(copyDirectory(copy))).toBe('copied');
   });
 
   test('opens after a crash at any step of recording a move', async () => {
@@ -131,7 +131,7 @@ describe('copy detection (S2a)', () => {
       for (const survives of [(i: number) => i === 0, (i: number) => i > 0, () => true]) {
         const image = createTempDirectory();
         files.writeCrashImage(image, step, survives, () => true);
-        expect(await readCopyStatus(image, true)).toBe('no');
+        expect(await readCopyStatus(image, true)).toBe('original');
         fs.rmSync(image, { recursive: true });
       }
     }
@@ -140,17 +140,17 @@ describe('copy detection (S2a)', () => {
   test('stops reporting a copy once the store is renewed', async () => {
     const copy = copyDirectory(await createClosedLog());
     const { log } = await openAndRecover(copy);
-    expect(log.info().copyStatus).toBe('files');
+    expect(log.info().copyStatus).toBe('copied');
     await log.changeStoreId();
-    expect(log.info().copyStatus).toBe('no');
+    expect(log.info().copyStatus).toBe('original');
     await append(log, [vote(50)]);
     await log.close();
     const reopened = await openAndRecover(copy);
-    expect(reopened.log.info().copyStatus).toBe('no');
+    expect(reopened.log.info().copyStatus).toBe('original');
     await reopened.log.close();
     // A copy of the renewed store is detected.
     const { log: secondCopy } = await openAndRecover(copyDirectory(copy));
-    expect(secondCopy.info().copyStatus).toBe('files');
+    expect(secondCopy.info().copyStatus).toBe('copied');
     await secondCopy.close();
   });
 });

@@ -86,6 +86,6 @@ test('reads the golden files', async () => {
   expect(formatRecords(records)).toEqual(formatRecords(expected));
   // The golden segment has no origin, so it cannot be identified as a copy.
   expect(log.info()).toMatchObject({ firstSlot: 2, lastSlot: 2 ** 40, created: false });
-  expect(log.info().copyStatus).toBe('no');
+  expect(log.info().copyStatus).toBe('original');
   await log.close();
 });

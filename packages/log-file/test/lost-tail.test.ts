@@ -80,7 +80,7 @@ describe.each<[string, (file: string) => void]>([
     const directory = await createClosedLog();
     const { position, store } = await infoOf(directory);
     segmentsOf(directory).slice(-count).forEach(destroy);
-    const expected = { position, store, copyStatus: 'no', lostTail: { through: 12, ballot } };
+    const expected = { position, store, copyStatus: 'original', lostTail: { through: 12, ballot } };
     expect(await infoOf(directory)).toMatchObject(expected);
     expect(await inspectLog(directory)).toMatchObject({
       damage: [],
@@ -147,8 +147,8 @@ test('recognizes a copy that has no segments left', async () => {
   const [original, copy] = [await createClosedLog(), createTempDirectory()];
   for (const name of ['identity', 'end.0', 'end.1'])
     fs.copyFileSync(path.join(original, name), path.join(copy, name));
-  expect((await infoOf(copy)).copyStatus).toBe('files');
-  expect((await infoOf(copy)).copyStatus).toBe('files');
+  expect((await infoOf(copy)).copyStatus).toBe('copied');
+  expect((await infoOf(copy)).copyStatus).toBe('copied');
 });
 
 test('does not restore the promise of an earlier store ID', async () => {

@@ -24,18 +24,18 @@ export interface Gap extends Pick<EndMarker, 'records'> {
   readonly to: number;
 }
 
-/** Stored as JSON, so the property names are part of the format. */
+/** Stored as JSON, so the property names are part of the format, except as in `IdentityJson`. */
 export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
   readonly store: StoreId; // The log's random ID. A new ID makes the replica a new acceptor.
   /** The log position at which the store ID last changed. Earlier records belong to a former ID. */
-  readonly lifeFrom: number;
+  readonly positionAtIdChange: number;
   /**
    * The last slot that was known to be decided when the store ID last changed. Votes cast under a
    * former ID remain valid only up to this slot.
    */
-  readonly formerThrough: Slot;
+  readonly decidedAtIdChange: Slot;
   /** Identifies the file that the log was created in, so that a copy can be detected. */
   readonly origin: FileId;
   /** Written when the log is idle or closes. It becomes outdated with the next append. */
@@ -52,19 +52,41 @@ export const createIdentity = (
   { group, self }: OpenContext,
   store: StoreId,
   origin: FileId,
-): NvmIdentity => ({ group, replica: self, store, lifeFrom: 0, formerThrough: 0, origin });
+): NvmIdentity => ({
+  group,
+  replica: self,
+  store,
+  positionAtIdChange: 0,
+  decidedAtIdChange: 0,
+  origin,
+});
 
-export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {
-  const { device, inode, birthNs } = origin;
-  const fields = [device, inode, birthNs].map(String);
-  return Buffer.from(JSON.stringify({ ...rest, origin: fields }));
+/** The stored form, in which two properties have different names. */
+type IdentityJson = Omit<NvmIdentity, 'positionAtIdChange' | 'decidedAtIdChange' | 'origin'> & {
+  lifeFrom: NvmIdentity['positionAtIdChange'];
+  formerThrough: NvmIdentity['decidedAtIdChange'];
+  origin: [string, string, string];
+};
+
+export function encodeIdentity(identity: NvmIdentity): Uint8Array {
+  const { group, replica, store, positionAtIdChange, decidedAtIdChange, origin, ...rest } =
+    identity;
+  const json: IdentityJson = {
+    group,
+    replica,
+    store,
+    lifeFrom: positionAtIdChange,
+    formerThrough: decidedAtIdChange,
+    ...rest,
+    origin: [String(origin.device), String(origin.inode), String(origin.birthNs)],
+  };
+  return Buffer.from(JSON.stringify(json));
 }
-
-type IdentityJson = Omit<NvmIdentity, 'origin'> & { origin: [string, string, string] };
 
 /** Decodes without validating: the native addon has checked the checksum and format version. */
 export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
-  const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
+  const json = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
+  const { lifeFrom: positionAtIdChange, formerThrough: decidedAtIdChange, origin, ...rest } = json;
   const [device, inode, birthNs] = [BigInt(origin[0]), BigInt(origin[1]), BigInt(origin[2])];
-  return { ...rest, origin: { device, inode, birthNs } };
+  return { ...rest, positionAtIdChange, decidedAtIdChange, origin: { device, inode, birthNs } };
 }

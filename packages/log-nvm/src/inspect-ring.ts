@@ -45,7 +45,7 @@ class RingInspector {
     const { identity } = this.#metadata;
     const { firstSlot, tail: position } = log.readState();
     const copyStatus = compareFileIds(identity.origin, fileIdOfPath(path));
-    const copied = copyStatus === 'files';
+    const copied = copyStatus === 'copied';
     this.#summary = new StoreSummary({ ...identity, firstSlot, position, copied }, lostSlots);
     this.#summary.lostTail = identity.lostTail;
   }
@@ -83,8 +83,8 @@ class RingInspector {
     const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return this.#damage.add(this.#path, position, 'corrupt record');
     // Skip promises from before the store ID last changed, which made the replica a new acceptor.
-    const { lifeFrom: idChangePosition } = this.#metadata.identity;
-    if (record.kind !== 'promise' || position >= idChangePosition)
+    const { positionAtIdChange } = this.#metadata.identity;
+    if (record.kind !== 'promise' || position >= positionAtIdChange)
       this.#addMetadata(record, position);
   }
 
@@ -96,12 +96,11 @@ class RingInspector {
 
   #addValue(memory: ByteView, header: RecordHeader, position: number): void {
     const { checksum, isValueCorrupt, length: bytes, slot } = header;
-    const { formerThrough: decidedAtIdChange, lifeFrom: idChangePosition } =
-      this.#metadata.identity;
+    const { decidedAtIdChange, positionAtIdChange } = this.#metadata.identity;
     const ballot = ballotOf(memory, header);
     // A vote cast before the store ID changed implies no promise. It remains valid only if its slot
     // was decided by then.
-    const isFormerVote = ballot !== undefined && position < idChangePosition;
+    const isFormerVote = ballot !== undefined && position < positionAtIdChange;
     if (!isFormerVote || slot <= decidedAtIdChange)
       this.#summary.applyValue(slot, ballot, isFormerVote, isValueCorrupt);
     if (isValueCorrupt)

@@ -16,7 +16,7 @@ export const layout = {
   header1At: 0x3000,
   commitWordBAt: 0x4000,
   superblockBAt: 0x5000,
-  /** The start of the metadata area, which holds the replica's identity and promise. */
+  /** The start of the two metadata areas, which hold the state that survives truncation. */
   retainedAt: 0x6000,
 
   /** The size of a CPU cache line. Every record in the ring buffer is aligned to it. */

@@ -87,8 +87,8 @@ export class NvmLogStore implements LogStore {
       }
       const record = readRecord(memory, header);
       // Skip promises from before the last `changeStoreId`, which made this replica a new acceptor.
-      const { lifeFrom: idChangePosition } = state.identity;
-      const isObsoletePromise = record?.kind === 'promise' && position < idChangePosition;
+      const { positionAtIdChange } = state.identity;
+      const isObsoletePromise = record?.kind === 'promise' && position < positionAtIdChange;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });
   }
@@ -142,7 +142,7 @@ export class NvmLogStore implements LogStore {
     return new Promise((resolve, reject) => {
       this.#committer.changeStoreId(newIdentity, (error) => {
         if (error !== undefined) return reject(error);
-        this.#copyStatus = 'no';
+        this.#copyStatus = 'original';
         resolve(store);
       });
     });

@@ -2,7 +2,7 @@
 import { type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { coreUrl, type Factory, type LogStore } from '@rsl/core/protocol';
+import { coreModuleUrl, type Factory, type LogStore } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
@@ -26,7 +26,7 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogSt
     throw new InvalidOptionError('path', reason);
   }
   return {
-    coreUrl, // Lets the replica detect that `@rsl/core` is installed twice.
+    coreModuleUrl, // Lets the replica detect that `@rsl/core` is installed twice.
     open: (context) => NvmLogStore.open(path, resolved, context),
     location: resolve(path),
     remote: {

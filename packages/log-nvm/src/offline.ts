@@ -91,7 +91,7 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
       // `origin` identifies the file in which the log was created. A log that was copied from that
       // file must still look like a copy after growing, because another replica may be voting with
       // the original.
-      const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
+      const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'copied';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
       fs.renameSync(temp, path);

@@ -82,14 +82,14 @@ async function recoverState(
   const state = await readOrRepairRing(path, native, context);
   const fileId = fileIdOfPath(path);
   const copyStatus = compareFileIds(state.identity.origin, fileId);
-  if (copyStatus === 'no' && moved) warnNotMoved(context.logger, path);
-  const wasOnlyMoved = copyStatus !== 'no' && moved;
+  if (copyStatus === 'original' && moved) warnNotMoved(context.logger, path);
+  const wasOnlyMoved = copyStatus !== 'original' && moved;
   if (!wasOnlyMoved) return { state, copyStatus };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
   state.identity = { ...state.identity, origin: fileId };
   const { records } = readMetadataArea(native, path); // A repair may have replaced them.
   writeMetadataArea(native, path, { records, identity: state.identity }, state);
-  return { state, copyStatus: 'no' };
+  return { state, copyStatus: 'original' };
 }
 
 /**

@@ -73,13 +73,13 @@ export class RingState {
    * the ID changed.
    */
   isValueInEffect(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
-    const { formerThrough: decidedAtIdChange } = this.identity;
+    const { decidedAtIdChange } = this.identity;
     return ballot === undefined || this.#hasCurrentStoreId(position) || slot <= decidedAtIdChange;
   }
 
   /** True if the record at `position` was written under the current store ID. */
   #hasCurrentStoreId(position: number): boolean {
-    const { lifeFrom: positionAtIdChange } = this.identity;
+    const { positionAtIdChange } = this.identity;
     return position >= positionAtIdChange;
   }
 
@@ -171,9 +171,9 @@ export class RingState {
 
   /** Returns the identity record that must be written to change the store ID to `store`. */
   nextIdentity(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
-    const formerThrough = this.#metadata.decidedThrough;
+    const decidedAtIdChange = this.#metadata.decidedThrough;
     const identity = { ...this.identity, end: undefined, lostTail: undefined };
-    return { ...identity, store, origin, lifeFrom: this.tail, formerThrough };
+    return { ...identity, store, origin, positionAtIdChange: this.tail, decidedAtIdChange };
   }
 
   /**
@@ -204,7 +204,7 @@ export class RingState {
    * `identity` is durable.
    */
   applyIdentity(identity: NvmIdentity): void {
-    const { formerThrough: decidedAtIdChange } = identity;
+    const { decidedAtIdChange } = identity;
     this.identity = identity;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedAtIdChange);
     this.#votes.clear();

@@ -19,7 +19,7 @@ test('keeps the repair and the metadata, even if the log was also moved', async 
   await (await open(file, 1, true)).close();
   const log = await open(file, 0);
   expect(await recoverRecords(log)).toEqual([promise(7), configuration, vote(2)]);
-  expect(log.info()).toMatchObject({ firstSlot: 2, copyStatus: 'no' });
+  expect(log.info()).toMatchObject({ firstSlot: 2, copyStatus: 'original' });
   await log.close();
 });
 

@@ -69,7 +69,7 @@ test("growNvmLog adds space, and preserves the store's identity and records", as
     store,
     position,
     firstSlot,
-    copyStatus: 'no',
+    copyStatus: 'original',
     created: false,
   });
   // Slightly less than 2 MiB, because truncated space is released in chunks.
@@ -87,6 +87,6 @@ test('growNvmLog does not hide that a file is a copy (S2a)', async () => {
   fs.copyFileSync(original, copy);
   await growNvmLog(copy, 2 * MiB);
   const log = await openLog(copy);
-  expect(log.info()).toMatchObject({ copyStatus: 'files', lastSlot: 3 });
+  expect(log.info()).toMatchObject({ copyStatus: 'copied', lastSlot: 3 });
   await log.close();
 });

@@ -100,9 +100,9 @@ test('reports a copy until it is opened with moved: true (S2a)', async () => {
   fs.copyFileSync(file, `${file}.copy`);
   fs.renameSync(`${file}.copy`, file);
   for (const [moved, copied] of [
-    [false, 'files'],
-    [true, 'no'],
-    [false, 'no'],
+    [false, 'copied'],
+    [true, 'original'],
+    [false, 'original'],
   ] as const) {
     const reopened = await openLog(file, { ...testOptions, moved });
     expect(await recoverRecords(reopened)).toEqual([vote(1)]);

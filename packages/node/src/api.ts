@@ -100,8 +100,8 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly listen?: string;
   /**
    * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. Not
-   * allowed if `transport` or `clients` is a custom factory. To encrypt only peer connections, use
-   * `transport: { tls }`. To encrypt only client connections, use `clients: { tls }`.
+   * allowed if `transport` or `clients` is a custom factory. In that case, set TLS on the one that
+   * is not custom: `transport: { tls }` or `clients: { tls }`.
    */
   readonly tls?: TlsOptions | undefined;
   /** Maps a peer's address to the address to connect to. By default, only DNS is used. */

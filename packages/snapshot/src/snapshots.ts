@@ -2,7 +2,7 @@
 import { ClosedError, InvalidOptionError } from '@rsl/core';
 import { checkNoDuplicateCore, checkOptionNames, resolveWorkerModule } from '@rsl/core/internal';
 import {
-  coreUrl,
+  coreModuleUrl,
   type ApplicationLayer,
   type EngineLayer,
   type Layer,
@@ -108,7 +108,7 @@ const leaderDownloadOptions = ({
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
 export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<EngineLayer> => ({
-  coreUrl,
+  coreModuleUrl,
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 

@@ -157,7 +157,12 @@ test('saveNow is not answered with a requested snapshot of an earlier slot', asy
 
 test('a state that may be wrong is not saved on request', async () => {
   const fixture = await new ServiceFixture(new RequestingMachine()).start(new MemorySnapshotDisk());
-  fixture.divergence = new DivergedError({ slot: 1, of: 'state', verdict: 'unknown', others: [2] });
+  fixture.divergence = new DivergedError({
+    slot: 1,
+    subject: 'state',
+    verdict: 'unknown',
+    others: [2],
+  });
   fixture.execute('save=1');
   expect(fixture.progress).toEqual([]);
   await expect(fixture.service.fetchNow()).rejects.toBe(fixture.divergence);

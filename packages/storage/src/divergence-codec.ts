@@ -1,7 +1,8 @@
 /**
  * Encodes the value of a `divergence` log record, which stores a difference found between replicas
- * in the slots `(after, slot]`. The value is `after` and `slot` (little-endian, 64 bits each), and
- * one byte that says what differs. An empty value means that the difference has been resolved.
+ * in the slots `(suspectAfter, slot]`. The value is `suspectAfter` and `slot` (little-endian, 64
+ * bits each), and one byte that says what differs. An empty value means that the difference has
+ * been resolved.
  */
 import type { LogRecord } from '@rsl/core/protocol';
 import { getUint53, setUint53 } from './byte-view.ts';
@@ -18,9 +19,9 @@ const valueBytes = 17;
 export function encodeDivergence({ difference }: DivergenceRecord): Uint8Array {
   if (difference === undefined) return new Uint8Array(0);
   const view = new DataView(new ArrayBuffer(valueBytes));
-  setUint53(view, 0, difference.after);
+  setUint53(view, 0, difference.suspectAfter);
   setUint53(view, 8, difference.slot);
-  view.setUint8(16, subjects.indexOf(difference.of));
+  view.setUint8(16, subjects.indexOf(difference.subject));
   return new Uint8Array(view.buffer);
 }
 
@@ -29,10 +30,10 @@ export function decodeDivergence(bytes: Uint8Array): DivergenceRecord | undefine
   if (bytes.length === 0) return { kind: 'divergence', difference: undefined };
   if (bytes.length !== valueBytes) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const after = getUint53(view, 0);
+  const suspectAfter = getUint53(view, 0);
   const slot = getUint53(view, 8);
   const subject = subjects[view.getUint8(16)];
   // `getUint53` returns -1 for a value that is not a safe integer.
-  if (after < 0 || slot < 0 || subject === undefined) return undefined;
-  return { kind: 'divergence', difference: { after, slot, of: subject } };
+  if (suspectAfter < 0 || slot < 0 || subject === undefined) return undefined;
+  return { kind: 'divergence', difference: { suspectAfter, slot, subject } };
 }

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { compareFileIds } from './file-id.ts';
 
 test.each([
-  [5_682_692n, 5_000_000n, 'no'],
-  [5_682_692n, 6_000_000n, 'files'],
-  [5_682_692n, 5_682_693n, 'files'],
+  [5_682_692n, 5_000_000n, 'original'],
+  [5_682_692n, 6_000_000n, 'copied'],
+  [5_682_692n, 5_682_693n, 'copied'],
 ])('birth times of %d and %d ns give the copy status %s', (a, b, status) => {
   const bornAt = (birthNs: bigint) => ({ device: 1n, inode: 2n, birthNs });
   expect(compareFileIds(bornAt(a), bornAt(b))).toBe(status);

@@ -10,12 +10,12 @@ export interface FileId {
 }
 
 /**
- * The evidence that a file was copied:
- * - `no`: there is none.
- * - `files`: the inode or birth time differs, so the file is a copy.
- * - `device`: only the device number differs. The cause may be a copy, or just a reboot.
+ * Whether a file seems to be a copy:
+ * - `original`: there is no sign of copying.
+ * - `copied`: the inode or birth time differs, so the file is a copy.
+ * - `device-changed`: only the device number differs. The cause may be a copy, or just a reboot.
  */
-export type CopyStatus = 'no' | 'device' | 'files';
+export type CopyStatus = 'original' | 'device-changed' | 'copied';
 
 export const unknownFileId: FileId = { device: 0n, inode: 0n, birthNs: 0n };
 
@@ -31,8 +31,8 @@ export function statFileId(fd: number): FileId {
 /** Determines whether a file was copied. Ignores any field that is unknown in either ID. */
 export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
   if (differ(recorded.inode, actual.inode) || birthTimesDiffer(recorded.birthNs, actual.birthNs))
-    return 'files';
-  return differ(recorded.device, actual.device) ? 'device' : 'no';
+    return 'copied';
+  return differ(recorded.device, actual.device) ? 'device-changed' : 'original';
 }
 
 const differ = (a: bigint, b: bigint): boolean => a !== 0n && b !== 0n && a !== b;

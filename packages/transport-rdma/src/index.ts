@@ -4,7 +4,7 @@
  * @module @rsl/transport-rdma
  */
 import type { Factory, ProcessContext } from '@rsl/core';
-import { coreUrl, type Transport } from '@rsl/core/protocol';
+import { coreModuleUrl, type Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
 import type { RdmaAddon } from './native.ts';
@@ -33,7 +33,7 @@ export interface RdmaTransport extends Transport {
 export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);
   return {
-    coreUrl,
+    coreModuleUrl,
     open: async (context) => {
       const addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
       const backend = new RdmaBackend(addon, settings);

@@ -10,7 +10,7 @@ import type {
   ProcessContext,
 } from '@rsl/core';
 import { InvalidOptionError } from '@rsl/core';
-import { coreUrl, type Transport } from '@rsl/core/protocol';
+import { coreModuleUrl, type Transport } from '@rsl/core/protocol';
 import { resolveWorkerModule } from '@rsl/core/internal';
 import { PeerTransport } from '@rsl/peering';
 import {
@@ -93,7 +93,7 @@ export function tcpListener(
   const securitySource = new SecurityOptions({ tls }, 'member');
   return {
     ...securitySource.control,
-    coreUrl,
+    coreModuleUrl,
     open: (context) =>
       listener.TcpClientListener.open(settings, context, (clients) =>
         openWithSecurity(securitySource, context, (security) =>
@@ -139,7 +139,7 @@ export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
       remote: { module: remoteModule, name: 'remoteTcp', options: remote },
     },
     clients: {
-      coreUrl,
+      coreModuleUrl,
       open: (context) =>
         listener.TcpClientListener.open(clientSettings, context, (opened) =>
           port.attach(opened, peerOptions.listen),
@@ -167,7 +167,7 @@ function transportFactory(
   port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
   return {
-    coreUrl,
+    coreModuleUrl,
     open: (context) =>
       openWithSecurity(securitySource, context, async (security) => {
         const backend =

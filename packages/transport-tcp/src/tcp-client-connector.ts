@@ -9,7 +9,7 @@ import {
   stderrLogger,
 } from '@rsl/core';
 import { guardLogger } from '@rsl/core/internal';
-import { coreUrl } from '@rsl/core/protocol';
+import { coreModuleUrl } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
   isLoopback,
@@ -31,7 +31,7 @@ interface DialEvents extends ClientConnectionEvents {
 }
 
 export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
-  readonly coreUrl = coreUrl;
+  readonly coreModuleUrl = coreModuleUrl;
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly reloadTls: TlsControl['reloadTls'];

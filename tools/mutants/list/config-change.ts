@@ -39,8 +39,8 @@ const configurationChain = inFile(
     {
       name: 'records the void slot after a stop as decided',
       rule: 'R9',
-      find: "{ kind: 'decided-through', slot: through }",
-      replace: "{ kind: 'decided-through', slot: through + 1 }",
+      find: "{ kind: 'decided-through', slot: decidedThrough }",
+      replace: "{ kind: 'decided-through', slot: decidedThrough + 1 }",
       killers: ['packages/config-change/test/protocol/restarts.test.ts'],
     },
     {
@@ -185,7 +185,7 @@ const configAnnouncer = inFile(
     {
       name: 'releases old members before the new ones have caught up',
       rule: 'R5',
-      find: 'hasReachedConfiguration && through >= firstSlot - 1;',
+      find: 'hasReachedConfiguration && availableThrough >= firstSlot - 1;',
       replace: 'hasReachedConfiguration;',
     },
     {

@@ -23,7 +23,7 @@ const detector = inFile(
     {
       name: 'accepts a confirmation that starts after the cause of a difference',
       rule: 'P7',
-      find: 'equalAfter <= difference.after &&',
+      find: 'equalAfter <= difference.suspectAfter &&',
       replace: 'equalAfter < difference.slot &&',
     },
     {
@@ -371,21 +371,21 @@ const record = inFile(
     {
       name: 'treats a state that includes the differing slot as rebuilt',
       rule: 'P7',
-      find: 'this.#restoredThrough <= after;',
+      find: 'this.#restoredThrough <= suspectAfter;',
       replace: 'this.#restoredThrough >= 0;',
     },
     {
       name: 'serves a rebuilt state before it is compared',
       rule: 'P7',
-      find: 'if (isConfirmed(isRebuilt ? Infinity : after, slot))',
-      replace: 'if (isRebuilt || isConfirmed(after, slot))',
+      find: 'if (isConfirmed(latestStart, slot))',
+      replace: 'if (isRebuilt || isConfirmed(suspectAfter, slot))',
       killers: ['packages/core/src/engine/members/divergence-record.test.ts'],
     },
     {
       name: 'lets checksums clear a difference of whole states',
       rule: 'P7',
-      find: "if (!isRebuilt && of === 'state') return;",
-      replace: "if (!isRebuilt && of === 'state' && slot < 0) return;",
+      find: "if (!isRebuilt && subject === 'state') return;",
+      replace: "if (!isRebuilt && subject === 'state' && slot < 0) return;",
     },
     {
       name: 'treats a snapshot that the state machine did not load as a rebuild',

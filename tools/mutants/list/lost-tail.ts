@@ -85,7 +85,7 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'forgets that a log with a lost tail was copied',
         rule: 'S3',
-        find: "marker.copied === 'files' ? marker.fileId : statFileId(fd);",
+        find: "marker.copyStatus === 'copied' ? marker.fileId : statFileId(fd);",
         replace: 'statFileId(fd);',
       },
     ],

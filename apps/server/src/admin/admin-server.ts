@@ -82,7 +82,10 @@ export class AdminServer {
     this.#awaitingHandshake = new SocketPool(
       { guestsMax, guestMsMax: requestTimeoutMs },
       (socket, reason) => {
-        this.#refusals.add('guest-closed', { remote: socket.remoteAddress, reason });
+        this.#refusals.add('unauthenticated-client-closed', {
+          remote: socket.remoteAddress,
+          reason,
+        });
         socket.destroy();
       },
     );

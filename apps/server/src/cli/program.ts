@@ -73,7 +73,7 @@ export function createProgram(actions: CliActions): Command {
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
-    .description('Runs a new replica that follows a group. Use `members add` to make it a member.')
+    .description('Runs a new replica, which waits until `members add` makes it a member.')
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
   addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>

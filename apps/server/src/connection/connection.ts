@@ -346,7 +346,7 @@ export class Connection implements ClientContext {
   }
 
   #closeGuest(reason: string): void {
-    this.server.refusals.add('guest-closed', { remote: this.address, reason });
+    this.server.refusals.add('unauthenticated-client-closed', { remote: this.address, reason });
     this.#closeWithError(`${reason} before authentication`);
   }
 

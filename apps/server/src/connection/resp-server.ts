@@ -83,7 +83,10 @@ export class RespServer {
     this.#tls = tls;
     const refusals = new RefusalLog(options.logger);
     this.#guests = new SocketPool(limits, (socket, reason) => {
-      refusals.add('guest-closed', { remote: this.#connections.get(socket)?.address, reason });
+      refusals.add('unauthenticated-client-closed', {
+        remote: this.#connections.get(socket)?.address,
+        reason,
+      });
       // Send no error, because the client would mistake it for the reply to its next command.
       socket.destroy();
     });

@@ -47,14 +47,14 @@ function* formatIdentity(report: LogReport): Generator<string> {
 }
 
 function formatSegment(segment: InspectedSegment): string {
-  const { bytes, copied, file, groups, wasRemoved, store, usedBytes } = segment;
+  const { bytes, copyStatus, file, groups, wasRemoved, store, usedBytes } = segment;
   const name = path.basename(file);
   if (store === undefined) return `${name}  ${bytes} bytes, unreadable`;
   const notes = [
     `${usedBytes} of ${bytes} bytes used`,
     `write groups: ${groups}`,
-    ...(copied === 'files' ? ['the file was copied or restored'] : []),
-    ...(copied === 'device' ? ["the file's device ID has changed"] : []),
+    ...(copyStatus === 'copied' ? ['the file was copied or restored'] : []),
+    ...(copyStatus === 'device-changed' ? ["the file's device ID has changed"] : []),
     ...(wasRemoved ? ['removed while being read'] : []),
   ];
   return `${name}  ${notes.join(', ')}`;

@@ -226,7 +226,7 @@ function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext)
     ...expiryInfoFields('rsl_tls_ca', caExpiresAt),
     rsl_users: users?.size ?? 0,
     // A guest is a client that has not authenticated.
-    rsl_closed_guests: counts['guest-closed'] ?? 0,
+    rsl_closed_guests: counts['unauthenticated-client-closed'] ?? 0,
     acl_access_denied_auth: counts['wrong-password'] ?? 0,
     acl_access_denied_cmd: counts['missing-role'] ?? 0,
   };

@@ -23,7 +23,7 @@ test('a wiped member may request its own renewal and no other change', () => {
 });
 
 test('a peer cannot report for another store', () => {
-  const status = { kind: 'status', number: 1, store: '2'.repeat(16), through: 9 } as const;
+  const status = { kind: 'status', number: 1, store: '2'.repeat(16), availableThrough: 9 } as const;
   expect(sendersOf(status, wiped, current)).toEqual([]);
 });
 
@@ -31,6 +31,6 @@ test('only a source can report a later configuration', () => {
   const sources = ['member', 'successor', 'predecessor'];
   const membership = { ...current, number: 2 };
   expect(sendersOf({ kind: 'announce', membership }, wiped, current)).toEqual(sources);
-  const status = { kind: 'status', number: 2, store: wiped.store, through: 9 } as const;
+  const status = { kind: 'status', number: 2, store: wiped.store, availableThrough: 9 } as const;
   expect(sendersOf(status, wiped, current)).toEqual(sources);
 });

@@ -61,12 +61,12 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
     case 'poll':
       fields.u32(message.number); // The sender's configuration number.
       fields.raw(Buffer.from(message.store, 'hex'));
-      return fields.u64(message.through);
+      return fields.u64(message.availableThrough);
     case 'handed-over':
       return fields.u32(message.number);
     case 'leader-info':
       fields.ballot(message.ballot);
-      return fields.u64(message.through);
+      return fields.u64(message.availableThrough);
     case 'change':
       fields.u64(message.requestId);
       fields.u8(message.isForced ? 1 : 0);
@@ -93,12 +93,12 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
     case 'poll': {
       const number = fields.u32();
       const store = Buffer.from(fields.raw(storeIdBytes)).toString('hex');
-      return { kind, number, store, through: fields.slot() };
+      return { kind, number, store, availableThrough: fields.slot() };
     }
     case 'handed-over':
       return { kind, number: fields.u32() };
     case 'leader-info':
-      return { kind, ballot: fields.ballot(), through: fields.slot() };
+      return { kind, ballot: fields.ballot(), availableThrough: fields.slot() };
     case 'change': {
       const requestId = fields.u64();
       const isForced = fields.u8();

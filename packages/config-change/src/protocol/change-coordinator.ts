@@ -29,7 +29,7 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
-  /** Whether a member that returns with a new, empty log is readmitted automatically. */
+  /** Whether a member whose log was lost or rolled back is readmitted automatically. */
   readonly renewsLostStores: boolean;
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */

@@ -36,11 +36,11 @@ export class ConfigAnnouncer {
   }
 
   /** Marks the sender as confirmed if it has all earlier slots. */
-  onStatus({ from, number, store, through }: StatusReport): void {
+  onStatus({ from, number, store, availableThrough }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
     const isMember = memberOf(this.#membership, from, store) !== undefined;
     const hasReachedConfiguration = number > ownNumber || (number === ownNumber && isMember);
-    const isCaughtUp = hasReachedConfiguration && through >= firstSlot - 1;
+    const isCaughtUp = hasReachedConfiguration && availableThrough >= firstSlot - 1;
     if (isCaughtUp) this.#unconfirmed.delete(from);
     ensures(
       () => !this.#unconfirmed.has(from),
@@ -63,8 +63,8 @@ export class ConfigAnnouncer {
    * Returns true, at most once, when this replica has all earlier slots but is still unconfirmed.
    * The caller must then pass this replica's own status to `onStatus`, once the slots are durable.
    */
-  tryStartSelfConfirmation(through: Slot): boolean {
-    const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
+  tryStartSelfConfirmation(availableThrough: Slot): boolean {
+    const hasEarlierSlots = availableThrough >= this.#membership.firstSlot - 1;
     if (this.#hasStartedSelfConfirmation || !hasEarlierSlots || !this.#unconfirmed.has(this.#self))
       return false;
     this.#hasStartedSelfConfirmation = true;

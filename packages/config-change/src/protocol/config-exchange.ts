@@ -184,12 +184,12 @@ export class ConfigExchange {
       case 'status':
         this.#announcer.onStatus({ from, ...message });
         if (from === this.#context.layerContext.self) return;
-        this.#peers.recordStatus(from, message.store, message.through, nowMs);
+        this.#peers.recordStatus(from, message.store, message.availableThrough, nowMs);
         return this.#reconcileConfiguration(from, message.number);
       case 'announce':
         return this.#onAnnounced(from, message.membership, nowMs);
       case 'poll':
-        this.#peers.recordStatus(from, message.store, message.through, nowMs);
+        this.#peers.recordStatus(from, message.store, message.availableThrough, nowMs);
         if (!memberOf(this.#membership, from, message.store)) this.#peers.addNonMember(from);
         this.#reconcileConfiguration(from, message.number);
         return this.#sendLeaderInfo(from);
@@ -230,8 +230,11 @@ export class ConfigExchange {
     const context = this.#context;
     if (next.number > this.#membership.number) {
       if (!isVoter(this.#membership, context.layerContext)) context.adoptConfiguration(next, nowMs);
-      const through = next.firstSlot - 1;
-      context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
+      const availableThrough = next.firstSlot - 1;
+      context.stepProtocol(
+        { kind: 'decided-hint', from, through: availableThrough, leader: undefined },
+        nowMs,
+      );
     }
     // Do not reply while still behind `next`, because the reply would trigger another announcement.
     if (next.number <= this.#membership.number) this.#sendStatus(from);
@@ -239,23 +242,26 @@ export class ConfigExchange {
 
   #onLeaderInfo(
     from: ReplicaId,
-    { ballot, through }: ConfigMessage & { kind: 'leader-info' },
+    { ballot, availableThrough }: ConfigMessage & { kind: 'leader-info' },
     nowMs: number,
   ): void {
     if (this.#isMember) return;
     const isLeaderKnown = ballot.configuration === this.#membership.number && ballot.proposer > 0;
     const leader = isLeaderKnown ? { id: ballot.proposer, ballot } : undefined;
     if (isLeaderKnown) this.#pollTimer.onLeaderKnown();
-    this.#context.stepProtocol({ kind: 'decided-hint', from, through, leader }, nowMs);
+    this.#context.stepProtocol(
+      { kind: 'decided-hint', from, through: availableThrough, leader },
+      nowMs,
+    );
   }
 
   #sendLeaderInfo(to: ReplicaId): void {
     const view = this.#context.view();
-    const { leader, promised, dispatchedThrough: through } = view;
+    const { leader, promised, dispatchedThrough: availableThrough } = view;
     // A proposer of 0 means that no leader is known.
     const knownBallot = leader?.ballot ?? { ...promised, proposer: 0 };
     const ballot = view.role === 'phase2' ? view.ballot : knownBallot;
-    this.#context.outbox.send(to, { kind: 'leader-info', ballot, through });
+    this.#context.outbox.send(to, { kind: 'leader-info', ballot, availableThrough });
   }
 
   #announce(to: ReplicaId): void {
@@ -264,9 +270,9 @@ export class ConfigExchange {
 
   #sendStatus(to: ReplicaId): void {
     const { number } = this.#membership;
-    const { dispatchedThrough: through } = this.#context.view();
+    const { dispatchedThrough: availableThrough } = this.#context.view();
     const store = this.#storeToSend;
-    this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
+    this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, availableThrough });
   }
 
   /**
@@ -357,11 +363,16 @@ export class ConfigExchange {
     }
   }
 
-  #pollMembers({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
-    if (!this.#pollTimer.restartIfDue(through, nowMs)) return;
+  #pollMembers({ dispatchedThrough: availableThrough }: ReplicaView, nowMs: number): void {
+    if (!this.#pollTimer.restartIfDue(availableThrough, nowMs)) return;
     const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
-    const message: ConfigMessage = { kind: 'poll', number, store: this.#storeToSend, through };
+    const message: ConfigMessage = {
+      kind: 'poll',
+      number,
+      store: this.#storeToSend,
+      availableThrough,
+    };
     for (const to of peerIdsOf(members, layerContext.self)) outbox.send(to, message);
   }
 

@@ -230,11 +230,12 @@ export class ConfigurationChain implements Protocol {
   }
 
   /**
-   * Writes `next` to the log, and records the slots up to `through` as decided. Log writes are
-   * ordered, so `next` is durable before any promise or vote made in that configuration.
+   * Writes `next` to the log, and records the slots up to `decidedThrough` as decided. Log writes
+   * are ordered, so `next` is durable before any promise or vote made in that configuration.
    */
-  #persistConfiguration(next: Membership, through: Slot): void {
-    const decided = through === noSlot ? [] : [{ kind: 'decided-through', slot: through } as const];
+  #persistConfiguration(next: Membership, decidedThrough: Slot): void {
+    const decided =
+      decidedThrough === noSlot ? [] : [{ kind: 'decided-through', slot: decidedThrough } as const];
     const records = [...decided, { kind: 'configuration', membership: next } as const];
     this.#outbox.add({ kind: 'persist', records, then: [] });
     if (this.#isLeader) this.#outbox.add({ kind: 'following', leader: undefined });

@@ -4,10 +4,10 @@
  */
 import type { Slot } from '@rsl/core/protocol';
 
-/** At time `atMs`, the slots up to `through` were decided. */
+/** At time `atMs`, the slots up to `decidedThrough` were decided. */
 interface Sample {
   readonly atMs: number;
-  readonly through: Slot;
+  readonly decidedThrough: Slot;
 }
 
 const sampleIntervalMs = 50;
@@ -18,10 +18,10 @@ const samplesMax = 4 * (lagMsMax / sampleIntervalMs);
 export class LagTracker {
   #samples: Sample[] = [];
 
-  record(through: Slot, nowMs: number): void {
+  record(decidedThrough: Slot, nowMs: number): void {
     const last = this.#samples.at(-1);
     if (last !== undefined && nowMs - last.atMs < sampleIntervalMs) return;
-    this.#samples.push({ atMs: nowMs, through });
+    this.#samples.push({ atMs: nowMs, decidedThrough });
     if (this.#samples.length > samplesMax) this.#samples.shift();
   }
 
@@ -32,6 +32,6 @@ export class LagTracker {
   isCaughtUp(reportedThrough: Slot, reportedAtMs: number, decidedThrough: Slot): boolean {
     if (reportedThrough >= decidedThrough) return true;
     const baseline = this.#samples.findLast((sample) => sample.atMs <= reportedAtMs - lagMsMax);
-    return baseline !== undefined && reportedThrough >= baseline.through;
+    return baseline !== undefined && reportedThrough >= baseline.decidedThrough;
   }
 }

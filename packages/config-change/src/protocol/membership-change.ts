@@ -99,9 +99,9 @@ export class MembershipChange {
     return this.target.members
       .filter((member) => !this.#isReady(member, context) || blocking.includes(member.id))
       .map(({ id }) => {
-        const through = peers.get(id)?.through;
-        if (through === undefined) return { id, behindSlots: undefined };
-        return { id, behindSlots: Math.max(0, decidedThrough - through) };
+        const availableThrough = peers.get(id)?.availableThrough;
+        if (availableThrough === undefined) return { id, behindSlots: undefined };
+        return { id, behindSlots: Math.max(0, decidedThrough - availableThrough) };
       });
   }
 
@@ -144,7 +144,7 @@ export class MembershipChange {
     const peer = peers.get(id);
     if (id === self) return true;
     if (peer === undefined || !this.#isUp(id, context)) return false;
-    return lagTracker.isCaughtUp(peer.through, peer.reportedAtMs, decidedThrough);
+    return lagTracker.isCaughtUp(peer.availableThrough, peer.reportedAtMs, decidedThrough);
   }
 
   /** Returns the member's store ID in the target, or undefined if that is still `anyStore`. */
@@ -178,7 +178,7 @@ function chooseNextLeader(members: readonly Member[], context: ChangeContext): R
   const { current, nowMs, peers } = context;
   const up = voters.filter(({ id }) => peers.isUp(id, nowMs));
   const incumbents = up.filter(({ id, store }) => memberOf(current, id, store)?.role === 'voter');
-  const progressOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
+  const progressOf = ({ id }: Member): number => peers.get(id)?.availableThrough ?? 0;
   const mostAdvanced = (candidates: readonly Member[]): Member | undefined =>
     candidates.toSorted((a, b) => progressOf(b) - progressOf(a))[0];
   return (mostAdvanced(incumbents) ?? mostAdvanced(up) ?? voters[0])?.id ?? 0;

@@ -7,7 +7,7 @@ export interface PeerState {
   /** Undefined until the peer reports its status. */
   store: StoreId | undefined;
   /** At `reportedAtMs`, the peer had every slot up to and including this one. */
-  through: Slot;
+  availableThrough: Slot;
   reportedAtMs: number;
   lastContactMs: number;
   /** True from a disconnect until the next report, because the store ID may change meanwhile. */
@@ -45,13 +45,13 @@ export class PeerTracker {
     }
     if (this.#peers.size >= peersMax) this.#evictOldest();
     const times = { reportedAtMs: nowMs, lastContactMs: nowMs, lastMismatchReplyMs: -Infinity };
-    const peer: PeerState = { store: undefined, through: 0, isStale: false, ...times };
+    const peer: PeerState = { store: undefined, availableThrough: 0, isStale: false, ...times };
     this.#peers.set(id, peer);
     return peer;
   }
 
-  recordStatus(id: ReplicaId, store: StoreId, through: Slot, nowMs: number): void {
-    const status = { store, through, reportedAtMs: nowMs, isStale: false };
+  recordStatus(id: ReplicaId, store: StoreId, availableThrough: Slot, nowMs: number): void {
+    const status = { store, availableThrough, reportedAtMs: nowMs, isStale: false };
     Object.assign(this.recordContact(id, nowMs), status satisfies Partial<PeerState>);
   }
 
@@ -115,8 +115,8 @@ export class PeerTracker {
   }
 
   statuses(nowMs: number): readonly PeerStatus[] {
-    const statuses = [...this.#peers].map(([id, { lastContactMs, store, through }]) => {
-      return { id, store, through, lastContactAgeMs: Math.round(nowMs - lastContactMs) };
+    const statuses = [...this.#peers].map(([id, { lastContactMs, store, availableThrough }]) => {
+      return { id, store, availableThrough, lastContactAgeMs: Math.round(nowMs - lastContactMs) };
     });
     return statuses.sort((a, b) => a.id - b.id);
   }

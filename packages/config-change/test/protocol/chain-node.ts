@@ -258,7 +258,7 @@ export class ChainNode {
         () => `R4: ${id} announced configuration ${number} before its fsync`,
       );
     } else if (message.kind === 'status') {
-      const { number, through } = message;
+      const { number, availableThrough: through } = message;
       check(
         durableNumber >= number,
         () => `R5: ${id} reported configuration ${number} before its fsync`,

@@ -253,7 +253,7 @@ export class LocalApplication implements Application, ProposalSink {
     // Use a plain object, because an Error loses its custom fields when sent to another thread.
     const finding = error && {
       slot: error.slot,
-      of: error.of,
+      subject: error.subject,
       verdict: error.verdict,
       others: error.others,
     };
@@ -390,12 +390,16 @@ export class LocalApplication implements Application, ProposalSink {
   }
 }
 
-function recordedDivergenceError({ after, of, slot }: RecordedDivergence): DivergedError {
+function recordedDivergenceError({
+  suspectAfter,
+  subject,
+  slot,
+}: RecordedDivergence): DivergedError {
   const remedy =
     'the replica serves again once a quorum agrees with its rebuilt state; if this error ' +
     'continues, stop the replica, delete any state that its state machine keeps on disk, move ' +
-    `aside the snapshots that it saved after slot ${after}, and start it again`;
-  return new DivergedError({ slot, of, verdict: 'unknown', others: [] }, remedy);
+    `aside the snapshots that it saved after slot ${suspectAfter}, and start it again`;
+  return new DivergedError({ slot, subject, verdict: 'unknown', others: [] }, remedy);
 }
 
 function closedError(failure: RslError | undefined): ClosedError {

@@ -4,13 +4,21 @@ import type { WireError } from './client-messages.ts';
 
 const { errorCodes, RslError } = errors;
 
+/** `DivergedError.subject` is named `of` on the wire. */
+const toWireKey = (code: string, key: string): string =>
+  code === 'RSL_DIVERGED' && key === 'subject' ? 'of' : key;
+const fromWireKey = (code: string, key: string): string =>
+  code === 'RSL_DIVERGED' && key === 'of' ? 'subject' : key;
+
 /** Converts an error for sending to a client. Omits `cause`, which can be any value. */
 export function toWireError(error: unknown): WireError {
   if (!(error instanceof RslError)) {
     return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
   }
   const { code, outcome, message } = error;
-  const fields = Object.entries(error).filter(isSubclassField);
+  const fields = Object.entries(error)
+    .filter(isSubclassField)
+    .map(([key, value]: [string, unknown]) => [toWireKey(code, key), value] as const);
   if (fields.length === 0) return { code, outcome, message };
   return { code, outcome, message, fields: Object.fromEntries(fields) };
 }
@@ -28,7 +36,9 @@ export function fromWireError({ code, outcome, message, fields }: WireError): er
   // constructor would compose a new message instead of keeping the received one.
   const errorClass = classes[name] as typeof RslError;
   const error = Reflect.construct(RslError, [knownCode, outcome, message], errorClass);
-  const classFields = Object.entries(fields ?? {}).filter(([key]) => !(key in error));
+  const classFields = Object.entries(fields ?? {})
+    .map(([key, value]) => [fromWireKey(code, key), value] as const)
+    .filter(([key]) => !(key in error));
   return Object.assign(error, Object.fromEntries(classFields), { name });
 }
 

@@ -20,11 +20,11 @@ export interface Checksums {
 /** The result of comparing two histories at the slots that both retain. */
 export interface Comparison {
   /** The comparison covers only the slots after this one. 0 if it covers the whole log. */
-  readonly after: Slot;
+  readonly comparedAfter: Slot;
   /** The last shared slot up to which no checksum differs. */
   readonly equalThrough: Slot;
   /** The first shared slot at which a checksum differs. */
-  readonly difference: { readonly slot: Slot; readonly of: keyof Checksums } | undefined;
+  readonly difference: { readonly slot: Slot; readonly subject: keyof Checksums } | undefined;
 }
 
 /** The history has one level per stride. A level retains the latest multiples of its stride. */
@@ -97,7 +97,7 @@ export class ChecksumHistory {
    * no such slots.
    */
   compare(other: ChecksumHistory): Comparison | undefined {
-    let after = this.isComplete && other.isComplete ? 0 : undefined;
+    let comparedAfter = this.isComplete && other.isComplete ? 0 : undefined;
     let equalThrough: Slot | undefined;
     let expectedValuesGap = 0;
     let expectedOutcomesGap = 0;
@@ -106,17 +106,17 @@ export class ChecksumHistory {
       const outcomesGap = this.#gapAt(offset + 4, other);
       // If either history is incomplete, the gap between the sums at the first shared slot is the
       // baseline. Only a change in that gap is a difference.
-      if (after === undefined) {
-        [after, expectedValuesGap, expectedOutcomesGap] = [slot, valuesGap, outcomesGap];
+      if (comparedAfter === undefined) {
+        [comparedAfter, expectedValuesGap, expectedOutcomesGap] = [slot, valuesGap, outcomesGap];
       }
       if (valuesGap !== expectedValuesGap || outcomesGap !== expectedOutcomesGap) {
-        const of = valuesGap === expectedValuesGap ? 'outcomes' : 'values';
-        return { after, equalThrough: equalThrough ?? 0, difference: { slot, of } };
+        const subject = valuesGap === expectedValuesGap ? 'outcomes' : 'values';
+        return { comparedAfter, equalThrough: equalThrough ?? 0, difference: { slot, subject } };
       }
       equalThrough = slot;
     }
-    if (after === undefined || equalThrough === undefined) return undefined;
-    return { after, equalThrough, difference: undefined };
+    if (comparedAfter === undefined || equalThrough === undefined) return undefined;
+    return { comparedAfter, equalThrough, difference: undefined };
   }
 
   #gapAt(offset: number, other: ChecksumHistory): number {

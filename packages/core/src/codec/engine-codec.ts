@@ -143,7 +143,7 @@ export interface StoreVersionMessage {
   readonly count: number;
   /** A random number, chosen at each start. */
   readonly nonce: number;
-  /** The sequence number of the last log append. */
+  /** The log's write counter; see `LogInfo.position`. */
   readonly position: number;
   /** The version that the sender found in its log at startup. */
   readonly atStartup: Omit<StoreVersion, 'store'>;

@@ -65,8 +65,8 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     name: 'does not report its original files as copied, even after a restart',
     async run(open) {
       const { info, log } = await openAndRecover(open);
-      assert.equal(info.copyStatus, 'no');
-      assert.equal((await reopenLog(log, open)).info.copyStatus, 'no');
+      assert.equal(info.copyStatus, 'original');
+      assert.equal((await reopenLog(log, open)).info.copyStatus, 'original');
     },
   },
   {
@@ -142,7 +142,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     name: 'retains the latest divergence record after truncation and changeStoreId',
     async run(open) {
       const log = await openTestLog(open);
-      const difference = { after: 0, slot: 2 ** 40, of: 'state' } as const;
+      const difference = { suspectAfter: 0, slot: 2 ** 40, subject: 'state' } as const;
       const latest: LogRecord = { kind: 'divergence', difference };
       const cleared: LogRecord = { kind: 'divergence', difference: undefined };
       await appendRecords(log, [cleared, latest]);

@@ -82,7 +82,7 @@ async function openLog(
       log = withMigration(log, recovered.migration);
     }
     const { copyStatus, store } = recovered.info;
-    if (copyStatus === 'device') {
+    if (copyStatus === 'device-changed') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
     const lostVoteCount = recovered.restored.lost.size;
@@ -90,7 +90,7 @@ async function openLog(
       const message = 'the log has lost votes; abstaining in their slots until peers repair them';
       context.logger.warn({ store, slots: lostVoteCount }, message);
     }
-    const wereFilesCopied = copyStatus === 'files';
+    const wereFilesCopied = copyStatus === 'copied';
     if (!wereFilesCopied) return { log, recovered };
     // The original files may still be in use, and two voters must never share a store ID.
     await log.changeStoreId();

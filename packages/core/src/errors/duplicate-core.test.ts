@@ -15,7 +15,7 @@ const reload = <T>(path: string): Promise<T> =>
   import(`${new URL(path, import.meta.url).href}?copy=2.ts`);
 
 const own = { open: () => Promise.reject(new Error('opened')) };
-const foreign = { ...own, coreUrl: 'file:///other/core.js' };
+const foreign = { ...own, coreModuleUrl: 'file:///other/core.js' };
 const stateMachine = defineMachine({ state: () => ({}), commands: { noop() {} } }).create();
 const options = { group: 'g', self: 1, stateMachine, log: own, transport: own };
 const layer = { name: 'layer', channel: 16, engine: foreign, application: own };
@@ -41,7 +41,9 @@ test.each(
 test('accepts an object that was made after a test runner reloaded the modules', async () => {
   const reloaded = await reload<typeof detection>('./duplicate-core.ts');
   expect(reloaded.checkNoDuplicateCore).not.toBe(checkNoDuplicateCore);
-  expect(() => checkNoDuplicateCore({ log: { coreUrl: reloaded.coreUrl } })).not.toThrow();
+  expect(() =>
+    checkNoDuplicateCore({ log: { coreModuleUrl: reloaded.coreModuleUrl } }),
+  ).not.toThrow();
 });
 
 test('instanceof recognizes the errors of another copy', async () => {

@@ -12,22 +12,22 @@ const moduleUrl = import.meta.url || 'bundle:/';
 
 /**
  * Identifies this copy of @rsl/core by its location. Objects such as log and transport factories
- * have a `coreUrl` property with this value, to show which copy they were made with.
+ * have a `coreModuleUrl` property with this value, to show which copy they were made with.
  */
-export const coreUrl: string = moduleUrl.replace(/\?.*/, '');
+export const coreModuleUrl: string = moduleUrl.replace(/\?.*/, '');
 
 /**
- * Throws RSL_DUPLICATE_CORE if any of `objects` has a `coreUrl` that differs from this copy's. The
- * keys are option names, which appear in the error message. A value without a `coreUrl` is
- * accepted.
+ * Throws RSL_DUPLICATE_CORE if any of `objects` has a `coreModuleUrl` that differs from this
+ * copy's. The keys are option names, which appear in the error message. A value without a
+ * `coreModuleUrl` is accepted.
  */
 export function checkNoDuplicateCore(objects: Readonly<Record<string, unknown>>): void {
   for (const [option, object] of Object.entries(objects)) {
-    const otherUrl = (object as { coreUrl?: unknown } | null | undefined)?.coreUrl;
-    if (typeof otherUrl !== 'string' || otherUrl === coreUrl) continue;
+    const otherUrl = (object as { coreModuleUrl?: unknown } | null | undefined)?.coreModuleUrl;
+    if (typeof otherUrl !== 'string' || otherUrl === coreModuleUrl) continue;
     const message =
       `two copies of @rsl/core are in use: \`${option}\` was made with ${describe(otherUrl)}, ` +
-      `but was passed to ${describe(coreUrl)}. Run "npm explain @rsl/core" or ` +
+      `but was passed to ${describe(coreModuleUrl)}. Run "npm explain @rsl/core" or ` +
       '"pnpm why @rsl/core" to see what requires each copy, upgrade those packages, and then run ' +
       '"npm dedupe" or "pnpm dedupe"';
     throw new RslError('RSL_DUPLICATE_CORE', 'none', message);

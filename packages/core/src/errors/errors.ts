@@ -390,7 +390,7 @@ export interface DivergenceFinding {
   /** The first slot known to differ. The cause may be in an earlier slot. */
   readonly slot: number;
   /** What differs: the decided values, the results and errors of commands, or the whole state. */
-  readonly of: 'values' | 'outcomes' | 'state';
+  readonly subject: 'values' | 'outcomes' | 'state';
   /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
   readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
   /** The IDs of the replicas that differ from this replica. */
@@ -405,12 +405,12 @@ export class DivergedError extends RslError {
   /** The IDs of the replicas that differ from this replica. */
   readonly others: readonly number[];
   /** What differs. */
-  readonly of: DivergenceFinding['of'];
+  readonly subject: DivergenceFinding['subject'];
   /** Which side disagrees with a quorum. */
   readonly verdict: DivergenceFinding['verdict'];
 
   /** Pass `remedy`, advice for the operator, only for a divergence from before the last restart. */
-  constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
+  constructor({ slot, subject, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
@@ -421,7 +421,7 @@ export class DivergedError extends RslError {
       values: 'the decided values differ',
       outcomes: 'the results or errors of commands differ',
       state: 'the saved states differ',
-    }[of];
+    }[subject];
     const advice = 'see "Divergence" in docs/guide/operations.md';
     const finding = `${evidence} at or before slot ${slot}`;
     const message =
@@ -431,7 +431,7 @@ export class DivergedError extends RslError {
     super('RSL_DIVERGED', 'not-executed', message);
     this.slot = slot;
     this.others = others;
-    this.of = of;
+    this.subject = subject;
     this.verdict = verdict;
   }
 }

@@ -1,5 +1,5 @@
 /** Combines two transports into one, so that votes never queue behind bulk data. */
-import { checkNoDuplicateCore, coreUrl } from '../errors/duplicate-core.ts';
+import { checkNoDuplicateCore, coreModuleUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
@@ -50,7 +50,7 @@ export function lanes<Votes extends Transport, Bulk extends Transport>(
   for (const [name, transport] of Object.entries({ votes, bulk }))
     if (typeof transport?.open !== 'function') throw new InvalidOptionError(name, 'is required');
   const factory: Factory<LanesTransport<Votes, Bulk>, ProcessContext> = {
-    coreUrl,
+    coreModuleUrl,
     open: async (context) => {
       const votesTransport = await votes.open(context);
       try {

@@ -1,7 +1,7 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
 import { types } from 'node:util';
 import { contractsEnabled } from '@rsl/contracts';
-import { coreUrl } from '../errors/duplicate-core.ts';
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
@@ -93,7 +93,7 @@ export function defineMachine(definition: AnyDefinition): Machine {
     const checks = isChecked ? new MachineChecks(definition, classes, onWarning) : undefined;
     return new RunningMachine(definition, classes, checks);
   };
-  return Object.freeze({ create, coreUrl, classes: definition.classes ?? {} });
+  return Object.freeze({ create, coreModuleUrl, classes: definition.classes ?? {} });
 }
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };

@@ -2,7 +2,7 @@
  * Runs a machine's definition as the byte-level `StateMachine` of one replica. Each command in a
  * batch is either a single call of a handler or a *bundle* of many calls.
  */
-import { coreUrl } from '../errors/duplicate-core.ts';
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import type { Replica } from '../api.ts';
 import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
@@ -46,7 +46,7 @@ const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
   /** Identifies the copy of @rsl/core that created this machine. */
-  readonly coreUrl = coreUrl;
+  readonly coreModuleUrl = coreModuleUrl;
   readonly version: number;
   readonly codec: MachineCodec;
   /** Defined only if the definition has `open`, which means that the state is stored on disk. */

@@ -154,7 +154,7 @@ export class Metrics {
   /** Starts timing a turn. The engine calls this only for turns that handle a tick. */
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
-    // Add the time from the tick to the start of this turn to the timer's own lateness.
+    // The delay has two parts: how late the timer fired, and how long the tick has waited since.
     this.#tickDelayMs += nowMs - this.#lastTickMs;
     this.#histograms.turnDelayUs.record(1_000 * this.#tickDelayMs);
     // Warn about a stalled log without waiting for the append, which may never complete.

@@ -194,7 +194,7 @@ async function verify(
  * migration nothing would show that the target came from a copy.
  */
 function checkIsOriginal(summary: LogSummary): void {
-  if (summary.info.copyStatus !== 'files') return;
+  if (summary.info.copyStatus !== 'copied') return;
   const advice =
     'migrate the original, or first run the replica on this log (set `moved` if you moved it)';
   throw refusal(summary, `was copied or restored; ${advice}`);

@@ -70,7 +70,7 @@ export async function claimLog(log: LogStore, migration: LogMigration): Promise<
   if (migration.phase === 'active') return;
   await recordMigration(log, { ...migration, phase: 'active' });
   // If someone copied this log's files from elsewhere, the original still needs the commit file.
-  const isCopy = log.info().copyStatus === 'files';
+  const isCopy = log.info().copyStatus === 'copied';
   if (isCopy) return;
   await new CommitFile(migration.commitFile).removeIfSelects(sideOf(migration));
 }

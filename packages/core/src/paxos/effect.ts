@@ -60,7 +60,10 @@ export type Effect =
   /** Stay connected to these joining or leaving replicas. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** Ask the log to leave `bytes` free on `volume`. See `LogStore.leaveSpaceForSnapshots`. */
+  /**
+   * Snapshots are stored on the disk volume `volume`. If the log shares that volume, ask it to
+   * leave `bytes` free, so that there is room to save snapshots.
+   */
   | { readonly kind: 'leave-space-for-snapshots'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }

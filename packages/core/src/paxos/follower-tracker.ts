@@ -85,10 +85,10 @@ export class FollowerTracker {
 
   /**
    * Lets lagging followers vote on new slots before they have caught up, by raising their *base*:
-   * the first slot in which the leader asks for their vote. For example, a follower that lacks the
-   * decided slots 10 to 99 gets base 100 in the next heartbeat. Its 2b can then acknowledge all
-   * slots through 100 after voting only in slot 100. That is safe because the earlier slots are
-   * decided.
+   * the first slot in which the leader asks for their vote. For example, if slots 1 to 99 are
+   * decided, a follower that is far behind gets base 100 in the next heartbeat. Its 2b can then
+   * acknowledge all slots through 100 after voting only in slot 100. That is safe because the
+   * earlier slots are decided.
    *
    * Does nothing until a proposal has waited a heartbeat interval for a decision. While the group
    * makes progress without these followers, their bandwidth is better spent on catching up.

@@ -16,7 +16,7 @@ export type LogRecord =
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written each time the replica starts. `count` counts the starts; `nonce` is 48 random bits. */
+  /** Written each time a member starts. `count` counts the starts; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
@@ -75,12 +75,12 @@ export interface LogMigration {
 
 /** A mismatch with another member. It remains on record until a quorum agrees with this replica. */
 export interface RecordedDivergence {
-  /** The state may be wrong from slot `after + 1` onward. */
-  readonly after: Slot;
+  /** The state may be wrong from slot `suspectAfter + 1` onward. */
+  readonly suspectAfter: Slot;
   /** The first slot known to differ. */
   readonly slot: Slot;
   /** What differs: the decided values, the results and errors of commands, or the whole state. */
-  readonly of: 'values' | 'outcomes' | 'state';
+  readonly subject: 'values' | 'outcomes' | 'state';
 }
 
 /**

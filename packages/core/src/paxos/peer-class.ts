@@ -6,7 +6,7 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * of its log). A peer can be in several classes. A peer in no other class is a `guest`.
  *
  * - `member`: the current configuration lists the peer's replica ID and store ID.
- * - `successor`: the peer is a member of a later configuration than this replica's.
+ * - `successor`: the peer is listed in a later configuration that a trusted peer has reported.
  * - `former`: the latest membership change removed the peer.
  * - `predecessor`: the peer is `former`, and this replica still lacks slots from before the change.
  * - `new-store`: the peer has a member's replica ID but another store ID, as after a disk loss.

@@ -38,7 +38,10 @@ export interface ClientConnection {
   readonly remote: string;
   /** Set on the replica's end if the client presented a certificate. It never changes. */
   readonly identity?: ClientIdentity | undefined;
-  /** True if the connection uses TLS. Set on the replica's end. */
+  /**
+   * True if the connection uses TLS. Set on the replica's end. If true, the client must present a
+   * certificate or a password.
+   */
   readonly isEncrypted?: boolean;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.

@@ -41,10 +41,11 @@ export interface Factory<T, Context extends ProcessContext = OpenContext> {
    */
   readonly location?: string;
   /**
-   * Set this to the `coreUrl` export of `@rsl/core/protocol`. If `@rsl/core` is installed twice,
-   * and the factory and the replica use different copies, opening fails with RSL_DUPLICATE_CORE.
+   * Set this to the `coreModuleUrl` export of `@rsl/core/protocol`. If `@rsl/core` is installed
+   * twice, and the factory and the replica use different copies, opening fails with
+   * RSL_DUPLICATE_CORE.
    */
-  readonly coreUrl?: string;
+  readonly coreModuleUrl?: string;
   /**
    * How to recreate the factory on a worker thread: import `module` and call its export `name` with
    * `options`. Absent if the factory cannot be used on another thread.

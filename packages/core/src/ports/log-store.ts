@@ -30,10 +30,11 @@ export interface LogInfo {
    */
   readonly position: number;
   /**
-   * Whether the store seems to have been copied. `no`: the files are the originals. `files`: they
-   * were copied or restored from a backup. `device`: only the disk's device number has changed.
+   * Whether the store seems to have been copied. `original`: the files are the originals. `copied`:
+   * they were copied or restored from a backup. `device-changed`: only the disk's device number has
+   * changed.
    */
-  readonly copyStatus: 'no' | 'device' | 'files';
+  readonly copyStatus: 'original' | 'device-changed' | 'copied';
   /**
    * An estimate of the bytes that can still be appended. It must fall as the log grows and rise
    * after a truncation. Otherwise snapshots are not saved in time to keep the log from filling up.

@@ -13,7 +13,10 @@ export const sessionLimits = {
   resultBytesMax: 256 * 1024 * 1024,
   /** For these limits, a cached result counts as its length plus this many bytes. */
   resultOverheadBytes: 64,
-  /** The bounds on a session's TTL: how long it may go unused before it expires. */
+  /**
+   * The bounds on a session's TTL: how long it may go unused before it expires. Time counts only
+   * while a leader is able to propose.
+   */
   sessionTtlMsMin: 1_000,
   sessionTtlMsMax: 86_400_000,
 } as const;

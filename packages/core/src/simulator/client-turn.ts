@@ -90,9 +90,11 @@ export class ClientTurn {
   /** Proposes one command and returns its result. */
   propose(command: Uint8Array, options: ProposeOptions = {}): Promise<Uint8Array> {
     const { nextCommandId } = this.#options;
-    const { outcomes, placement, reads } = this.#options.checkers;
+    const { exclusiveCommands, outcomes, reads } = this.#options.checkers;
     const id = nextCommandId();
-    if (options.exclusive === true || options.last === true) placement.onExclusiveProposed(id);
+    // `last` makes this the leader's final command in its term, and implies `exclusive`.
+    const needsOwnSlot = options.exclusive === true || options.last === true;
+    if (needsOwnSlot) exclusiveCommands.onExclusiveProposed(id);
     const { timeoutMs = defaultTimeoutMs } = options;
     return this.#trackCall(`command ${id}`, timeoutMs, async () => {
       const bytes = withCommandId(id, command);

@@ -21,7 +21,7 @@ export interface SimulationReport {
   readonly reads: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
-  /** How many times a periodic check found a replica idle, with its heartbeats suspended. */
+  /** How many times a replica was found idle, with its heartbeats suspended. */
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;

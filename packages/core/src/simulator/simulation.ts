@@ -624,7 +624,7 @@ export class Simulation {
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
       transfers: this.#transferFaults.completedCount,
-      exclusiveCommands: this.checkers.placement.executedCount,
+      exclusiveCommands: this.checkers.exclusiveCommands.executedCount,
       voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
       version: this.checkers.versions.version,
       incompatibleStops: this.#upgradeFaults.incompatibleStops,

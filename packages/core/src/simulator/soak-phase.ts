@@ -8,7 +8,10 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** The phase lasts a random time, from about 25% to 100% of this value. 0 disables the phase. */
+  /**
+   * The phase lasts a random 25% to 100% of this time. It then continues until a burst of faults
+   * ends, which can take ten more minutes. 0 disables the phase.
+   */
   readonly soakMsMax: number;
   /** Setting `loadDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { loadDivisor: number }[];

@@ -53,7 +53,7 @@ export class MemoryDisk {
   /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
   /** Test hook: whether the store reports that its files were copied or restored from a backup. */
-  copyStatus: LogInfo['copyStatus'] = 'no';
+  copyStatus: LogInfo['copyStatus'] = 'original';
   isOpen = false;
   pending: PendingAppend[] = [];
   /**
@@ -176,7 +176,7 @@ export class MemoryDisk {
     this.#voteBounds = { through: 0, ballot: zeroBallot };
     this.store = store;
     this.position += 1;
-    this.copyStatus = 'no';
+    this.copyStatus = 'original';
   }
 
   /** Corrupts a slot's value, or returns false if it has none. Call it while the log is closed. */

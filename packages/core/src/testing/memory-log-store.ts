@@ -1,5 +1,5 @@
 /** The in-memory LogStore. */
-import { coreUrl } from '../errors/duplicate-core.ts';
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import { crc32 } from '../codec/crc32.ts';
 import {
   CorruptionError,
@@ -31,7 +31,7 @@ export interface MemoryLogOptions {
 export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   const disk = options.disk ?? new MemoryDisk();
   return {
-    coreUrl,
+    coreModuleUrl,
     open: async (context) => {
       if (disk.isOpen) throw new StorageError('RSL_STORAGE_LOCKED', 'the disk is already open');
       return new MemoryLogStore(disk, context, options);

@@ -1,6 +1,6 @@
 /** The in-memory SnapshotStore. */
 import { hash } from 'node:crypto';
-import { coreUrl } from '../errors/duplicate-core.ts';
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import {
   InvalidOptionError,
   SnapshotCorruptError,
@@ -34,7 +34,7 @@ export function memorySnapshots(
   disk = new MemorySnapshotDisk(),
   ioDelay = noDelay,
 ): Factory<SnapshotStore> {
-  return { coreUrl, open: async () => new MemorySnapshotStore(disk, ioDelay) };
+  return { coreModuleUrl, open: async () => new MemorySnapshotStore(disk, ioDelay) };
 }
 
 class MemorySnapshotStore implements SnapshotStore {

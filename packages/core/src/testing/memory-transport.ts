@@ -4,7 +4,7 @@
  * *guest* is a connected peer that `setPeers` has not listed. It is limited to small frames, and is
  * disconnected after a timeout.
  */
-import { coreUrl } from '../errors/duplicate-core.ts';
+import { coreModuleUrl } from '../errors/duplicate-core.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -148,7 +148,7 @@ export function memoryTransport(
   address: string,
 ): Factory<Transport, ProcessContext> {
   return {
-    coreUrl,
+    coreModuleUrl,
     open: async ({ clock, limits }) => {
       const transport = new MemoryTransport(network, address, clock, limits);
       network.transports.set(address, transport);

@@ -113,7 +113,7 @@ test('refuses calls once its status shows a failure whose message has not arrive
   const { application, engine, events, shared } = createFixture();
   const error = new DivergedError({
     slot: 7,
-    of: 'outcomes',
+    subject: 'outcomes',
     verdict: 'this-replica',
     others: [2],
   });

@@ -284,10 +284,12 @@ test.each([
   };
   const { cluster } = await startPersistent(() => false, { useWorker, layers });
   await proposeSome(cluster);
-  const error = new DivergedError({ slot: 2, of: 'state', verdict, others: [1] });
+  const error = new DivergedError({ slot: 2, subject: 'state', verdict, others: [1] });
   contexts
     .get(2)
-    ?.setDivergence(new DivergedError({ slot: 2, of: 'state', verdict: 'unknown', others: [1] }));
+    ?.setDivergence(
+      new DivergedError({ slot: 2, subject: 'state', verdict: 'unknown', others: [1] }),
+    );
   contexts.get(2)?.setDivergence(undefined);
   if (verdict === 'unknown') contexts.get(3)?.setDivergence(error);
   else contexts.get(3)?.fail(error);

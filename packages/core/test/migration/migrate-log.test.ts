@@ -91,14 +91,14 @@ test('does not overwrite the target with an old image of the source', async () =
 test.each(['source', 'target'] as const)('refuses a %s that was copied', async (side) => {
   const setup = await setUp();
   await interrupt(setup.pair, reopenStep);
-  setup[side].copyStatus = 'files';
+  setup[side].copyStatus = 'copied';
   await expect(migrate(setup.pair)).rejects.toThrow('was copied or restored');
 });
 
 test('a copy of a migrated log becomes a new acceptor', async () => {
   const { expected, pair, target, to } = await setUp();
   await migrate(pair);
-  target.copyStatus = 'files';
+  target.copyStatus = 'copied';
   expect((await stateOf(to))?.store).toBe(target.store);
   expect(target.store).not.toBe(expected?.store);
 });

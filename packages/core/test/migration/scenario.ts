@@ -35,7 +35,7 @@ export async function fill(log: Log): Promise<void> {
   await append(log, fixture.sampleRecords);
   const records: LogRecord[] = [
     { kind: 'lease', leaseMs: 100 },
-    { kind: 'divergence', difference: { after: 1, slot: 2, of: 'state' } },
+    { kind: 'divergence', difference: { suspectAfter: 1, slot: 2, subject: 'state' } },
     fixture.voteRecord(4, 7),
     fixture.voteRecord(4, 8),
     fixture.decidedRecord(9),

@@ -21,8 +21,8 @@ const fromOf = ({ from, through }: Replica): number => (from <= through ? from :
 function historyOf(replica: Replica, fault?: Fault): ChecksumHistory {
   const history = new ChecksumHistory();
   for (let slot = 1; slot <= replica.through; slot += 1) {
-    const of = fault?.slot === slot ? fault.of : undefined;
-    history.add(of === 'values' ? -slot : slot, of === 'outcomes' ? 1 : 0);
+    const subject = fault?.slot === slot ? fault.subject : undefined;
+    history.add(subject === 'values' ? -slot : slot, subject === 'outcomes' ? 1 : 0);
     if (slot === replica.from)
       history.restart(slot, replica.keepsSums ? history.latest : undefined);
   }
@@ -39,14 +39,18 @@ function modelOf(pair: readonly Replica[], fault: Fault): Comparison | undefined
   for (let slot = 0; slot <= last; slot += 1)
     if (steps.some((step) => pair.every((r) => retains(r, slot, step)))) shared.push(slot);
   if (shared[0] === undefined) return undefined;
-  const after = pair.every((r) => r.keepsSums || fromOf(r) === 0) ? 0 : shared[0];
-  const slot = fault.slot > after ? shared.find((s) => s >= fault.slot) : undefined;
+  const comparedAfter = pair.every((r) => r.keepsSums || fromOf(r) === 0) ? 0 : shared[0];
+  const slot = fault.slot > comparedAfter ? shared.find((s) => s >= fault.slot) : undefined;
   const equalThrough = shared.findLast((s) => s < (slot ?? Infinity)) ?? 0;
-  return { after, equalThrough, difference: slot === undefined ? slot : { slot, of: fault.of } };
+  return {
+    comparedAfter,
+    equalThrough,
+    difference: slot === undefined ? slot : { slot, subject: fault.subject },
+  };
 }
 
 test('reports the first shared slot at or after a fault, and nothing else', () => {
-  const faults = fc.record({ slot: slots, of: fc.constantFrom('values', 'outcomes') });
+  const faults = fc.record({ slot: slots, subject: fc.constantFrom('values', 'outcomes') });
   const property = fc.property(replicas, replicas, faults, (a, b, fault) => {
     const [faulty, correct] = [historyOf(a, fault), historyOf(b)];
     const expected = modelOf([a, b], fault);

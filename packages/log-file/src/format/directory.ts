@@ -74,7 +74,10 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   }
 }
 
-/** Creates `directory` and any missing parents, and syncs each new entry to disk. */
+/**
+ * Creates `directory` and any missing parents, and syncs each new entry to disk. Node's recursive
+ * mkdir is not used, because it hangs under a directory such as /proc.
+ */
 function makeDirectory(directory: string, files: FileSystem): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);

@@ -51,7 +51,7 @@ export interface StoredEndMarker extends EndMarker {
   /** Identifies the file that the marker was written to. */
   readonly fileId: FileId;
   /** Whether the marker's file has been copied since it was written, judging by `fileId`. */
-  readonly copied: CopyStatus;
+  readonly copyStatus: CopyStatus;
 }
 
 export const endMarkerFiles = (directory: string): readonly string[] =>
@@ -145,7 +145,7 @@ function decodeEndMarker(memory: ByteView, actualFileId: FileId): StoredEndMarke
     oldestNeededSegment: header.oldestNeededSegment,
     records,
     fileId,
-    copied: compareFileIds(fileId, actualFileId),
+    copyStatus: compareFileIds(fileId, actualFileId),
   };
 }
 

@@ -58,7 +58,7 @@ interface SegmentFile {
   readonly file: string;
   readonly bytes: number;
   /** Whether this file is a copy of the file that the log originally wrote. */
-  readonly copied: CopyStatus;
+  readonly copyStatus: CopyStatus;
   /** Undefined if the header is unreadable or belongs to another segment. */
   readonly segment: Segment | undefined;
 }
@@ -130,26 +130,26 @@ class ScanPass {
     const firstBlock = this.#tryReadFirstBlock(file);
     if (firstBlock === 'gone') return [];
     if (firstBlock === undefined)
-      return [{ sequence, file, bytes: 0, copied: 'no', segment: undefined }];
+      return [{ sequence, file, bytes: 0, copyStatus: 'original', segment: undefined }];
     const { block, size: bytes, fileId } = firstBlock;
     const header = readSegmentHeader(block);
     // A string describes why the header is invalid.
     if (typeof header === 'string') {
       this.#damage.add(file, 0, header);
-      return [{ sequence, file, bytes, copied: 'no', segment: undefined }];
+      return [{ sequence, file, bytes, copyStatus: 'original', segment: undefined }];
     }
     const mismatch = findSegmentMismatch(header, sequence, bytes, identity);
     if (mismatch !== undefined) this.#damage.add(file, mismatch.offset, mismatch.problem);
-    const copied = hasCurrentStoreId(header, identity?.store)
+    const copyStatus = hasCurrentStoreId(header, identity?.store)
       ? compareFileIds(header.fileId, fileId)
-      : 'no';
+      : 'original';
     // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
     const canInspect = mismatch === undefined || mismatch.isOnlySizeWrong;
     const segment = canInspect ? new Segment(file, { ...header, size }) : undefined;
     // Inspection does not need the segment's index of slots.
     if (segment !== undefined) segment.table = undefined;
-    return [{ sequence, file, bytes, copied, segment }];
+    return [{ sequence, file, bytes, copyStatus, segment }];
   }
 
   /** Returns the first block, `'gone'` if the file was deleted, or undefined after a read error. */
@@ -168,8 +168,8 @@ class ScanPass {
     i: number,
     files: readonly SegmentFile[],
   ): Promise<InspectedSegment> {
-    const { sequence, file, bytes, copied, segment } = entry;
-    const summary = { sequence, file, bytes, copied, wasRemoved: false };
+    const { sequence, file, bytes, copyStatus, segment } = entry;
+    const summary = { sequence, file, bytes, copyStatus, wasRemoved: false };
     if (segment === undefined) return { ...summary, store: undefined, usedBytes: 0, groups: 0 };
     const damageCountBefore = this.#damage.count;
     const nextFile = files[i + 1];

@@ -118,7 +118,7 @@ function openSegment(
   const copyStatus = compareFileIds(header.fileId, fileId);
   // The caller gives a copied log a new store ID (its identity as an acceptor). Skip segments with
   // an older ID, so that the same copy is not reported at every start.
-  if (copyStatus !== 'no' && header.store === identity.store)
+  if (copyStatus !== 'original' && header.store === identity.store)
     copiedSegments.set(segment, copyStatus);
   return segment;
 }

@@ -180,8 +180,7 @@ export class GroupLog implements LogStore {
       damaged: lost.damagedSlots(requestedFirstSlot),
       lostTail: this.#owner.votes.lostTail,
       position,
-      // `files`: the files were copied. `device`: only the disk's device number has changed.
-      copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
+      copyStatus: copied ? 'copied' : isOnOtherDevice ? 'device-changed' : 'original',
       mode: modeDescriptions[options.sync],
     };
   }

@@ -1,6 +1,6 @@
 /** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import { resolve } from 'node:path';
-import { coreUrl, type LogStore, type Factory, type OpenContext } from '@rsl/core/protocol';
+import { coreModuleUrl, type LogStore, type Factory, type OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkElectionReserveFits, checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';
@@ -43,7 +43,7 @@ export function sharedFileLog(directory: string, options: FileLogOptions = {}): 
     checkElectionReserveFits(context.limits, resolved);
     return shared.group().open(context);
   };
-  return { group: () => ({ coreUrl, open, location: resolve(directory) }) };
+  return { group: () => ({ coreModuleUrl, open, location: resolve(directory) }) };
 }
 
 export function resolveSharedOptions(directory: string, options: FileLogOptions): ResolvedOptions {

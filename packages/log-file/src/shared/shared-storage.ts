@@ -86,7 +86,7 @@ export class SharedStorage {
 
   /** True if the only sign that the files were copied is a change in their disk's device number. */
   get isOnOtherDevice(): boolean {
-    return this.#components.copyStatus === 'device';
+    return this.#components.copyStatus === 'device-changed';
   }
 
   /** Marks the group's log as open and returns its owner, which is created durably on first use. */
@@ -232,7 +232,7 @@ export class SharedStorage {
    */
   async #recordCopyStatus(): Promise<void> {
     const { copyStatus, options, appender, directory, context, state } = this.#components;
-    const isCopied = copyStatus === 'files';
+    const isCopied = copyStatus === 'copied';
     if (!isCopied && !options.moved) return;
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
     await this.#appendOwners(

@@ -67,7 +67,9 @@ export class EndMarkerWriter {
   constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
     this.#context = context;
     // Force a rewrite of any marker file that is unusable or may have been copied from elsewhere.
-    this.#versions = stored.map((file) => (file?.copied === 'no' ? versionOf(file) : undefined));
+    this.#versions = stored.map((file) =>
+      file?.copyStatus === 'original' ? versionOf(file) : undefined,
+    );
     this.#nextCopy = newestEndMarker(stored) === stored[0] ? 1 : 0;
   }
 

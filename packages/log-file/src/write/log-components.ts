@@ -203,11 +203,11 @@ function resolveCopyStatus(
 ): CopyStatus {
   if (moved) {
     recordFileIds(copiedSegments.keys(), files);
-    return 'no';
+    return 'original';
   }
   const statuses = [...copiedSegments.values()];
-  const isCertainlyCopied = statuses.includes('files');
-  return isCertainlyCopied ? 'files' : (statuses[0] ?? 'no');
+  const isCertainlyCopied = statuses.includes('copied');
+  return isCertainlyCopied ? 'copied' : (statuses[0] ?? 'original');
 }
 
 const createWriter = <S extends SegmentCatalog>({

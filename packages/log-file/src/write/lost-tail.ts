@@ -87,7 +87,7 @@ export function repairLostTail(context: RepairContext, catalog: SegmentCatalog):
   try {
     // A log counts as copied if the file IDs (inode and birth time) in its headers do not match its
     // files. If this log is a copy, write the original's ID, so that it still counts as copied.
-    const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
+    const fileId = marker.copyStatus === 'copied' ? marker.fileId : statFileId(fd);
     files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
   } finally {
     files.close(fd);
@@ -110,8 +110,8 @@ function encodeRepairSegment(
     salt: random.nextInt(2 ** 32),
     writeBytesMax,
     size: blockBytes + groupBytes + freeBytes,
-    // The number of the next real append. The records below are marked `isCarryOver`, so they do
-    // not count as an append, and the log stays at `marker.position`.
+    // The write group below gets this number. It is marked `isCarryOver`, so it does not count as
+    // an append, and the log stays at `marker.position`.
     firstWriteGroupNumber: marker.position + 1,
     previousEnd: previous?.end ?? 0,
     fileId: marker.fileId,

@@ -59,7 +59,7 @@ describe('an intact log', () => {
       mayHaveLostWrites: false,
       identity: { format: 1, group: 'test', replica: 1, formerly: [] },
       isShared: false,
-      segments: [{ sequence: 1, bytes: 64 * KiB, copied: 'no' }],
+      segments: [{ sequence: 1, bytes: 64 * KiB, copyStatus: 'original' }],
       spares: { files: 0, bytes: 0 },
       tail: { torn: false },
       damage: [],
@@ -130,7 +130,7 @@ describe('an intact log', () => {
       fs.copyFileSync(path.join(directory, name), path.join(copy, name));
     }
     expect((await inspectReadOnly(copy)).report).toMatchObject({
-      segments: [{ copied: 'files' }],
+      segments: [{ copyStatus: 'copied' }],
       damage: [],
     });
   });

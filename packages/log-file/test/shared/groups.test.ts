@@ -281,12 +281,12 @@ describe('copied files (S2a)', () => {
       }
       return statuses;
     };
-    expect(await readCopyStatuses()).toEqual(['files', 'files', 'files']);
+    expect(await readCopyStatuses()).toEqual(['copied', 'copied', 'copied']);
     const { log } = await recoverGroup(copy, 'group 2');
     const { store } = log.info();
     expect(await log.changeStoreId()).not.toBe(store);
     await log.close();
-    expect(await readCopyStatuses()).toEqual(['files', 'no', 'files']);
+    expect(await readCopyStatuses()).toEqual(['copied', 'original', 'copied']);
   });
 
   test('are not reported after an open with moved: true', async () => {
@@ -296,10 +296,10 @@ describe('copied files (S2a)', () => {
     await log.close();
     const copy = copyDirectory(directory);
     const moved = await openGroup(createSharedLog(copy, { ...options, moved: true }), 'a');
-    expect(moved.info()).toMatchObject({ copyStatus: 'no', store });
+    expect(moved.info()).toMatchObject({ copyStatus: 'original', store });
     await moved.close();
     const reopened = await openGroup(createSharedLog(copy, options), 'a');
-    expect(reopened.info()).toMatchObject({ copyStatus: 'no', store });
+    expect(reopened.info()).toMatchObject({ copyStatus: 'original', store });
     await reopened.close();
   });
 });

@@ -47,7 +47,7 @@ export interface PeerOwner {
  *    lower ID withdraws its join. The other replica holds the incoming join, and accepts it only if
  *    its own join fails, for example because it dialed a wrong address.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
- *    only one replica per group. The exception is a join that crossed ours in transit: if our join
+ *    only one replica per group. However, the join may have crossed ours in transit: if our join
  *    opened the channel and the peer has not restarted since, we refuse the peer's join.
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We

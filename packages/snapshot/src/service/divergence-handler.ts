@@ -32,7 +32,7 @@ export class DivergenceHandler {
   /** Handles differing digests. `verdict` says which replica has the wrong state, if known. */
   onDifference({ others, slot, verdict }: StateDifference): void {
     const { logger, onDiverged, replica, reporter } = this.#context;
-    const error = new DivergedError({ slot, of: 'state', verdict, others });
+    const error = new DivergedError({ slot, subject: 'state', verdict, others });
     const level = onDiverged === 'stop' && verdict !== 'unknown' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
@@ -45,7 +45,7 @@ export class DivergenceHandler {
     if (verdict === 'this-replica') replica.fail(error);
   }
 
-  /** Raises the alarm, because the wait for a quorum of matching digests has timed out. */
+  /** Raises the alarm, because no quorum agrees and no more digests are expected. */
   onDifferenceUnresolved(): void {
     this.#context.replica.setDivergence(this.#unconfirmedStateError);
   }

@@ -47,7 +47,7 @@ export const defaultSaveOptions = {
    * Raises the `snapshot-space` alarm while the store's free space is less than this many times the
    * size of the newest snapshot. 0 disables the alarm.
    */
-  alarmFreeSnapshots: 2,
+  alarmHeadroomSnapshots: 2,
 } as const;
 
 type NumericOptions = { readonly [K in keyof typeof defaultSaveOptions]: number };
@@ -84,7 +84,7 @@ const ranges: Readonly<Record<keyof NumericOptions, Range>> = {
   saveBytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
   readersMax: [1, 1_024],
   alarmBytes: [0, Number.MAX_SAFE_INTEGER],
-  alarmFreeSnapshots: [0, 1_024],
+  alarmHeadroomSnapshots: [0, 1_024],
 };
 
 /** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid option. */

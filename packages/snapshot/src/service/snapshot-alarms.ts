@@ -7,7 +7,7 @@ const checkIntervalMs = 10_000;
 
 export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logger' | 'self'> {
   readonly store: Pick<SnapshotStore, 'bytesFree'>;
-  readonly options: Pick<SaveOptions, 'alarmBytes' | 'alarmFreeSnapshots'>;
+  readonly options: Pick<SaveOptions, 'alarmBytes' | 'alarmHeadroomSnapshots'>;
   readonly setAlarms: (alarms: readonly LayerAlarm[]) => void;
 }
 
@@ -31,7 +31,7 @@ export class SnapshotAlarms {
     this.#newestBytes = newest?.bytes ?? 0;
     this.#update();
     if (newest === undefined || store.bytesFree === undefined) return;
-    if (options.alarmFreeSnapshots === 0) return;
+    if (options.alarmHeadroomSnapshots === 0) return;
     this.#stopTimer ??= clock.everyMs(checkIntervalMs, () => void this.#measure());
     void this.#measure();
   }
@@ -67,7 +67,7 @@ export class SnapshotAlarms {
 
   #findAlarms(): LayerAlarm[] {
     const { options, self: member } = this.#context;
-    const { alarmBytes, alarmFreeSnapshots } = options;
+    const { alarmBytes, alarmHeadroomSnapshots } = options;
     const bytes = this.#newestBytes;
     const alarms: LayerAlarm[] = [];
     if (alarmBytes > 0 && bytes > alarmBytes) {
@@ -75,9 +75,9 @@ export class SnapshotAlarms {
       const message = `${problem}; reduce the state, or raise the threshold`;
       alarms.push({ kind: 'snapshot-large', member, message });
     }
-    if (this.#bytesFree < alarmFreeSnapshots * bytes) {
+    if (this.#bytesFree < alarmHeadroomSnapshots * bytes) {
       const message =
-        `the snapshot store has ${this.#bytesFree} bytes free, too few for ${alarmFreeSnapshots} ` +
+        `the snapshot store has ${this.#bytesFree} bytes free, too few for ${alarmHeadroomSnapshots} ` +
         `more snapshots of ${bytes} bytes; free some space, because the log cannot be ` +
         'truncated without new snapshots';
       alarms.push({ kind: 'snapshot-space', member, message });

@@ -240,7 +240,7 @@ export class SnapshotSaver {
   /**
    * The membership to store with the current state, if known. After a restart, `appliedMembership`
    * is unknown until a new slot executes, which may never happen in an idle group. A save that
-   * cannot wait uses `startupMembership` instead.
+   * cannot wait uses `startupMembership` instead, if it applies to the current slot.
    */
   get #currentMembership(): Membership | undefined {
     const { appliedMembership, startupMembership, policy, state } = this.#context;

@@ -10,7 +10,7 @@ import {
   StorageError,
 } from '@rsl/core';
 import {
-  coreUrl,
+  coreModuleUrl,
   type Factory,
   type OpenContext,
   type Slot,
@@ -53,7 +53,7 @@ export function fileSnapshots(
 ): Factory<SnapshotStore> {
   const resolved = resolveStoreOptions(directory, options);
   return {
-    coreUrl, // Lets the replica check that this package uses the same copy of `@rsl/core`.
+    coreModuleUrl, // Lets the replica check that this package uses the same copy of `@rsl/core`.
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),
   };
 }
@@ -131,7 +131,8 @@ export class FileSnapshotStore implements SnapshotStore {
       if (newest === undefined) return { volume, newestBytes: 0 };
       const file = await this.#files.open(this.locationOf(newest), 'read');
       try {
-        // Use the file's length, because its disk usage may be reduced by file system compression.
+        // Report the file's length, not its disk usage. The next snapshot may not compress as well,
+        // and some file systems report too little usage just after a write.
         return { volume, newestBytes: await file.length() };
       } finally {
         await file.close();

@@ -114,7 +114,7 @@ test('neither saves nor serves snapshots while the state may be wrong', async ()
     expect(fixture.slots).toEqual([5]);
   };
   const difference = { slot: 7, verdict: 'unknown', others: [2] } as const;
-  fixture.divergence = new DivergedError({ ...difference, of: 'outcomes' });
+  fixture.divergence = new DivergedError({ ...difference, subject: 'outcomes' });
   await expectWithheld();
   fixture.sendRequest({ kind: 'diverged', ...difference });
   fixture.divergence = undefined;

@@ -39,11 +39,11 @@ export interface InspectedSegment {
   readonly groups: number;
   /**
    * Whether this file is a copy, for example from a backup.
-   * - `'files'`: certainly a copy.
-   * - `'device'`: possibly a copy. The file's device number has changed, but a reboot can also
-   *   cause that.
+   * - `'copied'`: certainly a copy.
+   * - `'device-changed'`: possibly a copy. The file's device number has changed, but a reboot can
+   *   also cause that.
    */
-  readonly copied: 'no' | 'device' | 'files';
+  readonly copyStatus: 'original' | 'device-changed' | 'copied';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
   readonly wasRemoved: boolean;
 }
@@ -88,8 +88,8 @@ export interface InspectedStore {
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
   /**
-   * Upper bounds on the slots and ballots of the votes that were most recently lost from the end of
-   * the log. Undefined if the log has never lost its end.
+   * Upper bounds on the slots and ballots of the votes that may have been lost from the end of the
+   * log. Undefined if the log has never lost its end.
    */
   readonly lostTail: VoteBounds | undefined;
   /** The latest move of this log from one log store to another, if any. */

@@ -99,7 +99,7 @@ function estimateSort(keyspace: Keyspace, request: SortRequest, work: Work): voi
   }
   work.itemSteps += lookupSteps + size * comparisonsPerItem;
   if (work.stepsLeft < 0) return;
-  // Finding the sizes of the values takes the same lookups as sorting, so count them again.
+  // The estimate does these lookups itself, so they are charged even if SORT is then refused.
   work.estimationSteps += lookupSteps;
   const items = itemsOf(source);
   // An upper bound on the size of the values that `pattern` yields for any `itemCount` items.

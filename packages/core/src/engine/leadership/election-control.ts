@@ -43,7 +43,10 @@ export class ElectionControl {
     return canLead(this.#state.policy, this.#context.self.id);
   }
 
-  /** Queues the policy for the protocol, and resolves once the protocol has processed it. */
+  /**
+   * Queues the policy for the protocol, and resolves once the protocol has processed it. The caller
+   * must wake the engine, which runs the protocol.
+   */
   setPolicy(policy: ElectionPolicy): Promise<void> {
     const { logger, pushInput } = this.#context;
     this.#state.policy = policy;

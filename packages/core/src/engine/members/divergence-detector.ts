@@ -13,15 +13,15 @@ export interface Divergence {
   /** The first slot known to differ. */
   readonly slot: Slot;
   /** Which checksum differs in that slot. */
-  readonly of: keyof Checksums;
+  readonly subject: keyof Checksums;
   /** The difference arose after this slot, and no later than `slot`. */
-  readonly after: Slot;
+  readonly suspectAfter: Slot;
   /** The members that differ from this replica. */
   readonly others: readonly ReplicaId[];
 }
 
-/** The range of slots, `(after, slot]`, in which this replica and a member began to differ. */
-interface Difference extends Pick<Divergence, 'after' | 'of' | 'slot'> {
+/** The slots `(suspectAfter, slot]`, in which this replica and a member began to differ. */
+interface Difference extends Pick<Divergence, 'suspectAfter' | 'subject' | 'slot'> {
   /**
    * True once a quorum has agreed with this replica in these slots, which shows that the other
    * member is wrong. It stays true even if members of that quorum restart.
@@ -123,11 +123,12 @@ export class DivergenceDetector {
     return difference.isPeerOutvoted;
   }
 
-  /** True if `check` found that a quorum agrees with this replica in the slots `(after, slot]`. */
-  quorumAgreesIn(difference: Pick<Difference, 'after' | 'slot'>, quorum: Quorum): boolean {
+  /** True if `check` found that a quorum agrees with this replica in `(suspectAfter, slot]`. */
+  quorumAgreesIn(difference: Pick<Difference, 'suspectAfter' | 'slot'>, quorum: Quorum): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
-      if (equalAfter <= difference.after && difference.slot <= equalThrough) agreeing.add(id);
+      if (equalAfter <= difference.suspectAfter && difference.slot <= equalThrough)
+        agreeing.add(id);
     }
     return quorum.isMetBy(agreeing);
   }
@@ -135,9 +136,9 @@ export class DivergenceDetector {
 
 const divergenceOf = (
   verdict: Divergence['verdict'],
-  { after, of, slot }: Difference,
+  { suspectAfter, subject, slot }: Difference,
   others: readonly ReplicaId[],
-): Divergence => ({ verdict, after, slot, of, others });
+): Divergence => ({ verdict, suspectAfter, slot, subject, others });
 
 const notYetCompared = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 
@@ -145,17 +146,19 @@ function compare(local: ChecksumHistory, peer: Peer): void {
   const isUpToDate = peer.equalThrough >= Math.min(local.through, peer.history.through);
   const comparison = isUpToDate || peer.difference ? undefined : local.compare(peer.history);
   if (comparison === undefined) return;
-  const { after, difference, equalThrough } = comparison;
-  const extendsRange = after <= peer.equalThrough;
-  peer.equalAfter = extendsRange ? Math.min(peer.equalAfter, after) : after;
+  const { comparedAfter, difference, equalThrough } = comparison;
+  const extendsRange = comparedAfter <= peer.equalThrough;
+  peer.equalAfter = extendsRange ? Math.min(peer.equalAfter, comparedAfter) : comparedAfter;
   peer.equalThrough = Math.max(peer.equalThrough, equalThrough);
   if (difference === undefined) return;
-  peer.difference = { ...difference, after: peer.equalThrough, isPeerOutvoted: false };
+  peer.difference = { ...difference, suspectAfter: peer.equalThrough, isPeerOutvoted: false };
 }
 
 /** True if two members have the same checksums in the slot in which a difference was found. */
 function agreeOn({ slot }: Difference, a: ChecksumHistory, b: ChecksumHistory): boolean {
   if (a === b) return true;
   const comparison = a.compare(b);
-  return comparison !== undefined && comparison.after < slot && slot <= comparison.equalThrough;
+  return (
+    comparison !== undefined && comparison.comparedAfter < slot && slot <= comparison.equalThrough
+  );
 }

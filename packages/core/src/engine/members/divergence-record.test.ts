@@ -11,32 +11,32 @@ function open(difference: RecordedDivergence | undefined, restoredThrough: numbe
 }
 
 test.each([
-  { of: 'outcomes', restored: 16, installed: 0, agreedAfter: 40, remains: false },
-  { of: 'outcomes', restored: 17, installed: 0, agreedAfter: 17, remains: true },
-  { of: 'outcomes', restored: 40, installed: 0, agreedAfter: 0, remains: false },
-  { of: 'state', restored: 40, installed: 0, agreedAfter: 0, remains: true },
-  { of: 'state', restored: 40, installed: 40, agreedAfter: 40, remains: true },
-  { of: 'state', restored: 40, installed: 41, agreedAfter: 41, remains: false },
+  { subject: 'outcomes', restored: 16, installed: 0, agreedAfter: 40, remains: false },
+  { subject: 'outcomes', restored: 17, installed: 0, agreedAfter: 17, remains: true },
+  { subject: 'outcomes', restored: 40, installed: 0, agreedAfter: 0, remains: false },
+  { subject: 'state', restored: 40, installed: 0, agreedAfter: 0, remains: true },
+  { subject: 'state', restored: 40, installed: 40, agreedAfter: 40, remains: true },
+  { subject: 'state', restored: 40, installed: 41, agreedAfter: 41, remains: false },
 ] as const)('a difference in slots 17 to 32: %o', (row) => {
-  const { record } = open({ after: 16, slot: 32, of: row.of }, row.restored);
+  const { record } = open({ suspectAfter: 16, slot: 32, subject: row.subject }, row.restored);
   record.onSnapshotInstalled(row.installed);
-  record.clearIfResolved((after) => row.agreedAfter <= after);
+  record.clearIfResolved((suspectAfter) => row.agreedAfter <= suspectAfter);
   expect(record.fromEarlierRun !== undefined).toBe(row.remains);
 });
 
 test('the record covers every finding that has not ended', () => {
-  const first = { after: 16, slot: 32, of: 'outcomes' } as const;
+  const first = { suspectAfter: 16, slot: 32, subject: 'outcomes' } as const;
   const { record, written } = open(first, 40);
-  record.set(1, { after: 49, slot: 50, of: 'state' });
+  record.set(1, { suspectAfter: 49, slot: 50, subject: 'state' });
   record.set(1, undefined);
   expect(written).toEqual([
-    { kind: 'divergence', difference: { after: 16, slot: 50, of: 'state' } },
+    { kind: 'divergence', difference: { suspectAfter: 16, slot: 50, subject: 'state' } },
     { kind: 'divergence', difference: first },
   ]);
 });
 
 test('a rebuilt state keeps the difference until it has been compared', () => {
-  const { record } = open({ after: 16, slot: 32, of: 'outcomes' }, 0);
+  const { record } = open({ suspectAfter: 16, slot: 32, subject: 'outcomes' }, 0);
   record.clearIfResolved(() => false);
   expect(record.fromEarlierRun).toBeDefined();
 });
@@ -45,7 +45,7 @@ test('the caller continues only when the record is durable', () => {
   const writes: (() => void)[] = [];
   const record = new DivergenceRecord({ persist: (_, then) => void writes.push(then) }, undefined);
   const then = vi.fn();
-  record.set('verdict', { after: 16, slot: 32, of: 'outcomes' }, then);
+  record.set('verdict', { suspectAfter: 16, slot: 32, subject: 'outcomes' }, then);
   expect(then).not.toHaveBeenCalled();
   writes[0]?.();
   expect(then).toHaveBeenCalledOnce();

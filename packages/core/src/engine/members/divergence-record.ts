@@ -20,8 +20,9 @@ export class DivergenceRecord {
   readonly #context: Pick<EngineContext, 'persist'>;
   readonly #differences = new Map<Source, RecordedDivergence>();
   /**
-   * The last slot whose effects were loaded from disk at startup. It is `Infinity` until that slot
-   * is known, and 0 once a snapshot has replaced the loaded state.
+   * The state up to this slot was loaded from disk at startup, so it may carry errors from the
+   * earlier run. Until `onRestored` is called, `Infinity` treats all of the state that way. The
+   * value drops to 0 when a snapshot replaces the loaded state.
    */
   #restoredThrough: Slot = Infinity;
 
@@ -43,8 +44,8 @@ export class DivergenceRecord {
   }
 
   /**
-   * Records that a snapshot has replaced the restored state. Ignores a snapshot at or below
-   * `#restoredThrough`, which a state machine that persists its own state would not load.
+   * Records that a snapshot has replaced the restored state, but only if the snapshot is newer. A
+   * state machine that persists its own state skips a snapshot of a slot that it already has.
    */
   onSnapshotInstalled(slot: Slot): void {
     if (slot > this.#restoredThrough) this.#restoredThrough = 0;
@@ -52,20 +53,21 @@ export class DivergenceRecord {
 
   /**
    * Clears `fromEarlierRun` once the current state is known to be unaffected. `isConfirmed`
-   * tells whether a quorum agrees with this replica's checksums over at least `(after, slot]`.
+   * tells whether a quorum agrees with this replica's checksums over a range of slots that starts
+   * no later than `latestStart` and reaches `slot`.
    */
-  clearIfResolved(isConfirmed: (after: Slot, slot: Slot) => boolean): void {
+  clearIfResolved(isConfirmed: (latestStart: Slot, slot: Slot) => boolean): void {
     if (this.fromEarlierRun === undefined) return;
-    // The slots in `(after, slot]` are suspect. `of` is the kind of data that differed.
-    const { after, of, slot } = this.fromEarlierRun;
+    const { suspectAfter, subject, slot } = this.fromEarlierRun;
     // For example, suppose that slots 17 to 32 are suspect. A replica that restored its state
     // through slot 10 executes them again, which rebuilds the state. A replica that restored it
     // through slot 40 still has their old effects.
-    const isRebuilt = this.#restoredThrough <= after;
-    if (!isRebuilt && of === 'state') return; // Checksums do not cover the whole state.
-    // The peers may no longer have checksums for the suspect slots. For a rebuilt state, matching
-    // checksums of later slots are enough, so `Infinity` lets the match begin at any slot.
-    if (isConfirmed(isRebuilt ? Infinity : after, slot)) this.set('earlier-run', undefined);
+    const isRebuilt = this.#restoredThrough <= suspectAfter;
+    if (!isRebuilt && subject === 'state') return; // Checksums do not cover the whole state.
+    // A state that was not rebuilt needs matching checksums for all the suspect slots. For a
+    // rebuilt state, the match may start at any slot: peers may have discarded older checksums.
+    const latestStart = isRebuilt ? Infinity : suspectAfter;
+    if (isConfirmed(latestStart, slot)) this.set('earlier-run', undefined);
   }
 
   /** Sets or clears the difference that `source` found. Calls `then` once the change is durable. */
@@ -74,9 +76,9 @@ export class DivergenceRecord {
     else if (!this.#differences.delete(source)) return;
     const all = [...this.#differences.values()];
     const combined = all[0] && {
-      after: Math.min(...all.map(({ after }) => after)),
+      suspectAfter: Math.min(...all.map(({ suspectAfter }) => suspectAfter)),
       slot: Math.max(...all.map(({ slot }) => slot)),
-      of: all.some(({ of }) => of === 'state') ? 'state' : all[0].of,
+      subject: all.some(({ subject }) => subject === 'state') ? 'state' : all[0].subject,
     };
     this.#context.persist({ kind: 'divergence', difference: combined }, then);
   }

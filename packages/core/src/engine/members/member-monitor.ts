@@ -507,9 +507,9 @@ export class MemberMonitor implements GroupView {
     if (record.fromEarlierRun === undefined || !this.#context.hasPassedRollbackCheck()) return;
     const { application } = this.#options;
     record.clearIfResolved(
-      (after, slot) =>
+      (suspectAfter, slot) =>
         application.progress.checksums.through >= slot &&
-        this.#divergenceDetector.quorumAgreesIn({ after, slot }, this.#quorum),
+        this.#divergenceDetector.quorumAgreesIn({ suspectAfter, slot }, this.#quorum),
     );
     if (record.fromEarlierRun === undefined) application.setDivergence(undefined);
   }
@@ -517,7 +517,7 @@ export class MemberMonitor implements GroupView {
   /** Records or clears a divergence that a layer found. See `Engine.onLayerDivergence`. */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
     if (this.#isStopping) return;
-    const difference = finding && { ...finding, after: Math.max(0, finding.slot - 1) };
+    const difference = finding && { ...finding, suspectAfter: Math.max(0, finding.slot - 1) };
     if (difference?.verdict === 'this-replica') this.#stop(difference);
     else this.divergenceRecord.set(channel, difference);
   }
@@ -526,7 +526,7 @@ export class MemberMonitor implements GroupView {
    * Records the verdict in the log, and then stops the replica by throwing. The record must be
    * durable first, because the application may exit as soon as the replica stops.
    */
-  #stop(finding: DivergenceFinding & { readonly after: Slot }): void {
+  #stop(finding: DivergenceFinding & { readonly suspectAfter: Slot }): void {
     const error = new DivergedError(finding);
     this.#isStopping = true;
     this.#options.application.setDivergence(error);

@@ -145,8 +145,8 @@ export class QuorumClock {
    * If the local wall clock has jumped since the reading, the reading is invalid: the host may have
    * been suspended, which stops its monotonic clock.
    *
-   * The exception is a wall clock that also jumped just before the reading. Repeated jumps suggest
-   * a faulty clock, not a suspended host. Without this exception, a leader with such a clock would
+   * The reading stays valid if the wall clock also jumped just before it. Repeated jumps suggest
+   * a faulty clock, not a suspended host. Without this rule, a leader with such a clock would
    * discard every reading, and could never propose.
    */
   #offsetOf(id: ReplicaId, nowMs: number, wallMs: number): Offset | undefined {

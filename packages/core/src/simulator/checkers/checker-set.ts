@@ -16,7 +16,7 @@ import type { SimProcess } from '../process.ts';
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
   readonly outcomes = new OutcomeChecker();
-  readonly placement = new PlacementChecker();
+  readonly exclusiveCommands = new PlacementChecker();
   readonly reads = new ReadChecker();
   readonly calls = new CallChecker();
   readonly decisions = new DecisionChecker();
@@ -58,7 +58,7 @@ export class CheckerSet {
       const quorum = this.decisions.quorumAt(executed.slot);
       this.time.onExecuted(executed, quorum);
       this.versions.onExecuted(executed, quorum);
-      this.placement.onExecuted(executed.slot, commands);
+      this.exclusiveCommands.onExecuted(executed.slot, commands);
       for (const [offset, command] of commands.entries()) {
         this.outcomes.onExecuted(command, { slot: executed.slot, offset });
       }
@@ -91,7 +91,7 @@ export class CheckerSet {
       record.membership.number > this.decisions.configurations.length;
     if (record.kind === 'promise') this.decisions.checkVoter(id, store, record.ballot);
     if (record.kind === 'vote') this.decisions.checkVoter(id, store, record.vote.ballot);
-    if (record.kind === 'vote') this.placement.onVote(record.slot, record.vote);
+    if (record.kind === 'vote') this.exclusiveCommands.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
     if (isNewConfiguration) this.onNewConfiguration(process);
   }

@@ -190,7 +190,8 @@ export class MachineChecker {
     when: string,
     before?: SavedState,
   ): void {
-    // Renamed to avoid confusion with the library's own `invariant()` assertion.
+    // Renamed because the production build must contain no call to `invariant`, which is also the
+    // name of a development-only assertion.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const prefix = `The invariant failed on replica ${replica} ${when}`;
